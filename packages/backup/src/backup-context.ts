@@ -7,8 +7,10 @@ import type {
   BackupStepRequest,
   BackupStepResponse,
   NodeId,
+  TopicPartition,
   UpdateBackupRequest,
   UpdateBackupResponse,
+  UpdateRestoreRequest,
 } from '@kavka/protocol'
 import type { ReplicaManager } from '@kavka/replication'
 import type { Tiering, TieringContext } from '@kavka/tiering'
@@ -17,7 +19,11 @@ import type { Tiering, TieringContext } from '@kavka/tiering'
 export interface BackupContext extends TieringContext {
   readonly replicas: Pick<ReplicaManager, 'partition' | 'partitions' | 'watch'>
   /** The `CommitGate` of this broker's transaction coordinator. */
-  readonly commits: { drained(timeoutMs: number): Promise<boolean>; hold(durationMsMax: number): () => boolean }
+  readonly commits: {
+    readonly undelivered: readonly TopicPartition[]
+    drained(timeoutMs: number, isSkipped: (partition: TopicPartition) => boolean): Promise<boolean>
+    hold(durationMsMax: number): () => boolean
+  }
   readonly isTransactionLogLoaded: (partition: number) => boolean
   readonly tiers: Pick<Tiering, 'requestAudits' | 'isAuditing'>
   /** Resolves with null if no response arrives. */
@@ -65,8 +71,21 @@ export function updateBackup(context: BackupContext, change: Partial<UpdateBacku
     isComplete: false,
     topics: 0,
     sizeBytes: 0,
+    stale: null,
   }
   return askController(context, 'UpdateBackup', { ...unused, ...change, brokerId: context.nodeId })
+}
+
+export function updateRestore(
+  context: BackupContext,
+  change: Partial<UpdateRestoreRequest> & { action: string },
+): Work {
+  const unused = { restoreId: ZERO_UUID, topicId: ZERO_UUID, partition: 0, leaderEpoch: -1, nextOffset: 0, losses: [] }
+  return askController(context, 'UpdateRestore', {
+    ...unused,
+    ...change,
+    timeMs: Math.floor(context.calendar.wallMs()),
+  })
 }
 
 export async function replayedTo({ changes, stopped, image, scheduler, nodeId }: BackupContext, offset: number): Work {

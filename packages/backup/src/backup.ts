@@ -25,6 +25,7 @@ import type { BegunRestore } from './restore/begin-restore.ts'
 import { listBackups, readSummary } from './restore/point-choice.ts'
 import { describeRestore } from './restore/restore-status.ts'
 import { RestoreWork } from './restore/restore-work.ts'
+import { isExcluded } from './create/point-scope.ts'
 
 const TICK_MS = 250
 const POINT_WAIT_MS = 5_000
@@ -41,6 +42,7 @@ export class Backup {
   readonly #restores: RestoreWork
   #timer: TimerHandle | null = null
   #isEnabled = false
+  #excluded = ''
 
   constructor(ports: BackupContext) {
     const context: BackupContext = {
@@ -64,9 +66,12 @@ export class Backup {
   /** Call it after tiered storage and the replicas have received a new image. */
   publish(): void {
     const { config, replicas, scheduler, stopped } = this.context
-    const { kavkaBackupEnable } = config()
-    if (this.#isEnabled && !kavkaBackupEnable) for (const view of replicas.partitions()) view.reviewTombstones()
+    const { kavkaBackupEnable, kavkaBackupExcludeTopics } = config()
+    const excluded = kavkaBackupExcludeTopics.join()
+    if (this.#isEnabled && (!kavkaBackupEnable || excluded !== this.#excluded))
+      for (const view of replicas.partitions()) view.reviewTombstones()
     this.#isEnabled = kavkaBackupEnable
+    this.#excluded = excluded
     if (this.#hasWork() && stopped.count === 0) this.#timer ??= every(scheduler, TICK_MS, () => this.#tick())
   }
 
@@ -74,7 +79,8 @@ export class Backup {
   backedUpOffset(view: PartitionView): number {
     const { config, image } = this.context
     const isBackedUp = config().kavkaBackupEnable && image().backup.current !== null
-    return isBackedUp && view.topicPartition.topic !== TRANSACTION_STATE_TOPIC
+    const { topic } = view.topicPartition
+    return isBackedUp && topic !== TRANSACTION_STATE_TOPIC && !isExcluded(config(), topic)
       ? this.#participant.backedUpOffset(view)
       : Infinity
   }
@@ -120,7 +126,9 @@ export class Backup {
       // A corrupt summary must not hide the other points.
       const newest = await readSummary(bucket, all.at(-1)!)
       const points = all.map((one) =>
-        newest.ok && one === all.at(-1) ? newest.value : { ...one, topics: -1, sizeBytes: -1 },
+        newest.ok && one === all.at(-1)
+          ? { stale: null, ...newest.value }
+          : { ...one, topics: -1, sizeBytes: -1, stale: null },
       )
       backups.push(described({ backupId, clusterId: newest.ok ? newest.value.clusterId : '', points }, allPoints))
     }

@@ -70,8 +70,8 @@ export { listGroups } from './admin/list-groups.ts'
 export type { ListedGroup } from './admin/list-groups.ts'
 export { requestFromLeaders } from './admin/leader-requests.ts'
 export type { LeaderResult } from './admin/leader-requests.ts'
-export { listOffsets, offsetsAt, OffsetTime } from './admin/list-offsets.ts'
-export type { OffsetQuery } from './admin/list-offsets.ts'
+export { listedOffsetsAt, listOffsets, offsetsAt, OffsetTime } from './admin/list-offsets.ts'
+export type { ListedOffset, OffsetQuery } from './admin/list-offsets.ts'
 export {
   alterShareGroupOffsets,
   deleteShareGroupOffsets,

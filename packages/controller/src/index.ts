@@ -172,7 +172,16 @@ export { clusterSettingsOf } from './metadata/backup/cluster-settings.ts'
 export type { ClusterSettings } from './metadata/backup/cluster-settings.ts'
 export { runnerOf } from './metadata/runner-updates.ts'
 export { obstacleToBackup } from './metadata/backup/backup-settings.ts'
-export { inheritsObjects, isLoadingFromBackup, topicFromBackup, wholeClusterRestore } from './metadata/restores-part.ts'
+export {
+  backupLoadedAtMs,
+  inheritsObjects,
+  isAwaitingRestore,
+  isLoadingFromBackup,
+  topicFromBackup,
+  wholeClusterRestore,
+} from './metadata/restores-part.ts'
+export { RESTORE_LOSSES_MAX } from './metadata/backup/restore-losses.ts'
+export type { RestoreLoss } from './metadata/backup/restore-losses.ts'
 export type { TopicFromBackup } from './metadata/restores-part.ts'
 export { isFollowedSetting } from './metadata/links/linked-settings.ts'
 export { checkNewLink } from './metadata/links/update-link.ts'
@@ -181,7 +190,7 @@ export type { LedgerEntry, LedgerKind, LedgerMark, LedgerValues } from './metada
 export { updateLinkRequest } from './metadata/links/link-change-messages.ts'
 export { foreignAclsOf } from './metadata/links/foreign-acls.ts'
 export { isCurrentTerm, newTerm } from './metadata/links/runner-term.ts'
-export { changedLineages, lineageOf } from './metadata/lineage/derive-lineage.ts'
+export { changedLineages, lineageOf, offsetGapsOf } from './metadata/lineage/derive-lineage.ts'
 export { offsetLineageOf, offsetRetentionStartMs } from './metadata/lineage/offset-lineage.ts'
 export type { OffsetLineage } from './metadata/lineage/offset-lineage.ts'
 export { endOfEpoch, NO_LINEAGE } from './metadata/lineage/partition-lineage.ts'

@@ -299,6 +299,7 @@ function createEndpoints(
     meters: new RequestMeters(metrics),
     image: () => loader.image,
     tableOf: (role) => tables[role]!,
+    acknowledgmentsResume: () => broker?.transactions.markers.commits.resumed ?? null,
     startupReport: (peer) => startupReportOf(settings, metadata, peer),
   })
   const { listeners, pools } = nodeListeners

@@ -7,6 +7,7 @@ import type { BrokerSelfReport, ClusterEvidence, StartupReport } from './health-
 import type { TopicPartition } from './ids.ts'
 import type { PlacementIntent } from './placement-commands.ts'
 import type { PlacementPlanReport, PlacementStatusReport } from './placement-reports.ts'
+import type { OffsetGap } from './offset-gaps.ts'
 
 export const LAG_CAUSES = [
   'awaiting-redrive',
@@ -110,6 +111,7 @@ export interface LeaderPosition {
   readonly highWatermark: number
   readonly lastStableOffset: number
   readonly logStartOffset?: number
+  readonly gaps?: readonly OffsetGap[]
   /** The time since an open transaction last wrote to the partition. */
   readonly transactionAgeMs: number | null
   /** The producer whose open transaction holds the last stable offset (LSO). */

@@ -13,6 +13,8 @@ export interface LogConfig {
   readonly flushMs: number
   readonly retentionBytes: number
   readonly retentionMs: number
+  /** `retentionMs` deletes nothing before this time. */
+  readonly retainUntilMs?: number
   /** Retention by time and size is then left to tiered storage, which advances the log start offset. */
   readonly remoteStorageEnable?: boolean
   readonly deleteRetentionMs: number

@@ -1,5 +1,5 @@
 /** The tier of one replica on this broker. It serves reads in every role, and runs a `TierLeader` while it leads. */
-import { failure, Signal } from '@kavka/kernel'
+import { expiryTimeMs, failure, Signal, withRetentionGrace } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import type { TierPartition } from '@kavka/controller'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
@@ -155,7 +155,8 @@ export class ReplicaTier {
         view: this.view,
         stored: this.#stored,
         clock: context.calendar,
-        config: () => context.topicConfig(this.view.topicPartition.topic),
+        config: () =>
+          withRetentionGrace(context.topicConfig(this.view.topicPartition.topic), expiryTimeMs(context.calendar)),
         taskIntervalMs: () => context.config().remoteLogManagerTaskIntervalMs,
         state: () => this.state,
         isFromTrash: context.image().tiers.byId.get(this.tierId)!.topicId !== topicId,

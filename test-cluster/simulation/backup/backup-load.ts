@@ -18,6 +18,7 @@ export interface BackupLoad {
 
 /** The leading underscores keep the other producers away from these topics. */
 export const KEYED_TOPIC = '__keyed'
+export const CHAIN_TOPIC = '__chain'
 export const COPY_PREFIX = '__copy-'
 
 /** Adds a backup to half of the runs with tiered storage, and to a third of the others. */

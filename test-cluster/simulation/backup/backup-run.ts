@@ -1,4 +1,4 @@
-/** The parts of a run with a backup: the checks of each point, two clients, and the restores. */
+/** The parts of a run with a backup: the checks of each point, three clients, and the restores. */
 import { isInternalTopic } from '@kavka/protocol'
 import { Client } from '../clients/client.ts'
 import type { Cluster } from '../cluster.ts'
@@ -13,7 +13,10 @@ import type { JudgePoint } from './point-history.ts'
 import { withOutcomes } from './record-history.ts'
 import { KEEP_RECORDS, RestoreClient } from './restore-client.ts'
 import type { MayLoseMarkers, StoredPoint } from './stored-point.ts'
+import { ChainWriter } from './chain-writer.ts'
+import { judgeCarried } from './point-history.ts'
 
+const CHAIN_ADDRESS = 93
 const WRITER_ADDRESS = 94
 const RESTORER_ADDRESS = 95
 const TOPIC_RESTORES_MAX = 2
@@ -41,15 +44,19 @@ export class BackupRun {
     this.#client = new Client('restorer', RESTORER_ADDRESS, cluster)
     this.#restorer = new RestoreClient(this.#client)
     const writer = new KeyedWriter(new Client('keyed-writer', WRITER_ADDRESS, cluster))
+    const chain = new ChainWriter(new Client('chain-writer', CHAIN_ADDRESS, cluster))
     this.#checks.onPublished = (point) => {
       if (cluster.bucket.isRewound) return
       this.#points.set(point.sequence, { ...point, publishedMs: cluster.world.nowMs })
       judge(point, this.#beganMs(point))
       writer.judge(point, this.#beganMs(point))
+      chain.judge(point)
+      judgeCarried(cluster.world, point, this.#points.values())
       this.#considerDisaster(point)
     }
     if (!load.isLossless) return
     void writer.run(load.pauseMsMax)
+    void chain.run(load.pauseMsMax / 2, () => cluster.isHealing)
     void this.#restoreTopics()
   }
 

@@ -54,6 +54,7 @@ export class KeyedWriter {
   judge(point: StoredPoint, beganMs: number): void {
     const { world } = this.#client.cluster
     const log = point.logs.find(({ topic }) => topic === KEYED_TOPIC)
+    if (log?.isCarried === true) return
     const found = new Map((log === undefined ? [] : committedRecords(log)).map((record) => [record.key, record]))
     const owed = this.#acknowledged.filter(({ offset, atMs }) => offset < (log?.endOffset ?? 0) || atMs < beganMs)
     for (const [key, written] of new Map(owed.map((record) => [record.key, record]))) {

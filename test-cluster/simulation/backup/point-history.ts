@@ -35,6 +35,7 @@ export function byCommittedLogs(cluster: Cluster): JudgePoint {
       if (cluster.isCleaned(truth.topic) || truth.topic === TRANSACTION_STATE_TOPIC) continue
       const log = point.logs.find((one) => one.topicId === truth.topicId && one.partition === truth.partition)
       if (log === undefined && truth.isDeleted) continue
+      if (log?.isCarried === true) continue
       const { startOffset = 0, endOffset = 0, batches = [] } = log ?? {}
       const details = { point: point.sequence, partition: nameOf(truth), startOffset, endOffset }
       const deletedBelow = truth.isDeleted ? Infinity : tierHistory!.startOf(truth)
@@ -76,7 +77,7 @@ export function byLedger(scene: Scene): JudgePoint {
   return (point, beganMs) => {
     if (ledger.isMetadataRewound) return
     const lineageOf = ({ topicId }: PointLog) => ledger.lineageOf(topicId, scene.image)
-    for (const log of point.logs) {
+    for (const log of point.logs.filter(({ isCarried }) => !isCarried)) {
       // After a restore from the trash with data loss, an empty batch can cover the offsets of tiered records.
       const byBase = new Map(log.batches.filter(({ count }) => count > 0).map((batch) => [batch.base, batch.bytes]))
       for (const ack of lineageOf(log)?.acks ?? []) {
@@ -108,6 +109,21 @@ export function byLedger(scene: Scene): JudgePoint {
   }
 }
 
+/** B17: a partition that a point carries forward has at least the records of the point whose time it names. */
+export function judgeCarried(world: World, point: StoredPoint, earlier: Iterable<StoredPoint>): void {
+  for (const log of point.logs.filter(({ isCarried }) => isCarried)) {
+    world.probes.hit('point carries a partition forward')
+    const { timeMs } = point.stalePartitions.find((one) => nameOf(one) === nameOf(log))!
+    const named = [...earlier].find((one) => one.timeMs === timeMs && one.backupId === point.backupId)
+    const before = named?.logs.find((one) => one.topicId === log.topicId && one.partition === log.partition)
+    world.judge('B17 CarriedPartitionKeepsItsRecords', log.endOffset >= (before?.endOffset ?? 0), {
+      point: point.sequence,
+      partition: nameOf(log),
+      endOffsets: [before?.endOffset, log.endOffset],
+    })
+  }
+}
+
 /** B12, for the offsets of groups that commit only what they have read. */
 export function judgeOffsets(
   world: World,
@@ -115,7 +131,7 @@ export function judgeOffsets(
   offsets: readonly GroupOffset[],
   exemptionOf: (offset: GroupOffset) => ExemptionName | null = () => null,
 ): void {
-  for (const { group, log, offset } of offsets)
+  for (const { group, log, offset } of offsets.filter((one) => !one.log.isCarried))
     world.judgeUnless(exemptionOf({ group, log, offset }), 'B12 OffsetIsWithinPoint', offset <= log.endOffset, {
       point: point.sequence,
       group,
@@ -142,12 +158,15 @@ function transactionsIn<T>(
 
 function judgeWhole(
   world: World,
-  { sequence }: StoredPoint,
+  { sequence, stalePartitions }: StoredPoint,
   transaction: string,
   outcomes: ReadonlyMap<string, Outcome>,
   exemption: () => ExemptionName | null = () => null,
 ): void {
-  const kinds = new Set(outcomes.values())
+  // Nobody finishes the transactions of an unavailable coordinator, and the point says so.
+  if (stalePartitions.some(({ topic }) => topic === TRANSACTION_STATE_TOPIC)) return
+  const stale = new Set(stalePartitions.map(nameOf))
+  const kinds = new Set([...outcomes].flatMap(([name, outcome]) => (stale.has(name) ? [] : [outcome])))
   const holds = !kinds.has('commit') || kinds.size === 1
   world.judge('B11 TransactionIsWholeOrAbsent', holds || world.exempts(exemption()), () => ({
     point: sequence,

@@ -18,6 +18,13 @@ export interface Summary {
   readonly timeMs: number
 }
 
+interface StalePartition {
+  readonly topic: string
+  readonly partition: number
+  readonly cause: string
+  readonly timeMs: number
+}
+
 interface Bounds {
   readonly topicId: Uuid
   readonly partition: number
@@ -29,11 +36,15 @@ interface Bounds {
 export interface PointLog extends Bounds {
   readonly topic: string
   readonly isCompacted: boolean
+  /** The point says that it has an earlier state of the partition. */
+  readonly isCarried: boolean
   readonly batches: readonly StoredBatch[]
 }
 
 export interface StoredPoint extends Summary {
   readonly logs: readonly PointLog[]
+  /** The partitions for which the point announces that transactions can be incomplete. */
+  readonly stalePartitions: readonly StalePartition[]
   /** Every object that the point leads to, whether it exists or not. */
   readonly keys: ReadonlySet<string>
 }
@@ -42,6 +53,7 @@ export interface StoredPoint extends Summary {
 export type MayLoseMarkers = (topicId: Uuid, partition: number) => boolean
 
 interface Content {
+  readonly stalePartitions?: readonly StalePartition[]
   readonly topics: readonly {
     readonly name: string
     readonly topicId: Uuid
@@ -58,6 +70,7 @@ export function readPoint(bucket: MemoryObjectStore, summary: Summary, mayLoseMa
   const prefix = `${BACKUPS}data/${summary.backupId}/`
   const pointKey = `${prefix}${attemptNameOf({ manifestVersion: summary.sequence, manifestAttempt: summary.attempt })}point.json`
   const content = contentOf<Content>(bucket, pointKey) ?? { topics: [], logs: [] }
+  const { stalePartitions = [] } = content
   const keys = new Set([pointKey])
   const read = (
     manifest: ManifestName,
@@ -90,9 +103,12 @@ export function readPoint(bucket: MemoryObjectStore, summary: Summary, mayLoseMa
       ...own.filter(({ last }) => last >= log.startOffset),
     ]
     const isCompacted = configs.some(({ name, value }) => name === 'cleanup.policy' && value.includes('compact'))
-    return { topic, topicId, partition, startOffset, endOffset, isCompacted, batches }
+    const isCarried = stalePartitions.some(
+      (one) => one.topic === topic && one.partition === partition && one.cause !== 'markers',
+    )
+    return { topic, topicId, partition, startOffset, endOffset, isCompacted, isCarried, batches }
   })
-  return { ...summary, logs, keys }
+  return { ...summary, logs, stalePartitions, keys }
 }
 
 /** A marker can be lost only if it was not uploaded together with its records. */

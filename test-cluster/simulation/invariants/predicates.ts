@@ -122,6 +122,8 @@ export const predicateNames = [
   'B13 PointHasLatestValue',
   'B14 BackupCatchesUp',
   'B15 RestoreEqualsPoint',
+  'B16 PointHasEarlierWrites',
+  'B17 CarriedPartitionKeepsItsRecords',
   'B15 RestoreCompletes',
   'D1 LastCopySurvives',
   'D2 RecordStaysInItsTopic',

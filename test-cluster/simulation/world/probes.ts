@@ -178,6 +178,7 @@ export const probeNames = [
   'restore point expired',
   'incomplete point continued',
   'point has an open transaction',
+  'point carries a partition forward',
   'point lacks an expired tombstone',
   'topic restored from a point',
   'cluster restored from a point',

@@ -34,11 +34,28 @@ export function serveAuditStep({ tiers }: BackupContext, audit: PointAudit, step
   if (step === 'check-point') audit.requestCheck()
   else if (step === 'check-tiers') tiers.requestAudits()
   else if (step !== 'await-tiers') return null
-  return { errorCode: ErrorCode.NONE, errorMessage: null, isPending: tiers.isAuditing(), isComplete: false, logs: [] }
+  return {
+    errorCode: ErrorCode.NONE,
+    errorMessage: null,
+    isPending: tiers.isAuditing(),
+    isComplete: false,
+    logs: [],
+    unavailable: [],
+  }
 }
 
 function send({ nodeId, sendStep }: BackupContext, brokerId: NodeId, step: string): Promise<BackupStepResponse | null> {
-  const unused = { sequence: 0, attempt: '', metadataOffset: 0, holdMs: 0, topic: null, exceptTopic: null, logs: [] }
+  const unused = {
+    sequence: 0,
+    attempt: '',
+    metadataOffset: 0,
+    holdMs: 0,
+    topic: null,
+    exceptTopic: null,
+    logs: [],
+    allowsStale: false,
+    excludedTopicIds: [],
+  }
   const request: BackupStepRequest = { ...unused, runnerId: nodeId, step }
   return sendStep(brokerId, request)
 }

@@ -1,6 +1,5 @@
 /** Uploads what one partition has gained between the previous point and its pin. An unchanged log sends no request. */
-import { success } from '@kavka/kernel'
-import { tierOf } from '@kavka/controller'
+import { sleep, success } from '@kavka/kernel'
 import { batchBaseOffset, topicPartitionName } from '@kavka/protocol'
 import { epochBefore } from '@kavka/replication'
 import type { PartitionView } from '@kavka/replication'
@@ -12,6 +11,7 @@ import type { BackupContext, Work } from '../backup-context.ts'
 import type { BackedUpLog } from '../stored/point-content.ts'
 import type { StoredBackup } from '../stored/stored-backup.ts'
 import { cleanedOffsetOf, continuesPrevious } from './upload-plan.ts'
+import { emptyLog } from './stale-partitions.ts'
 
 export interface UploadSession {
   readonly stored: StoredBackup
@@ -22,6 +22,8 @@ export interface UploadSession {
   isAbandoned(): boolean
   bucketFailed(message: string): void
 }
+
+const COMMIT_POLL_MS = 20
 
 type ChunkEnd = Pick<BackedUpLog, 'endOffset' | 'lastEpoch'>
 
@@ -49,37 +51,14 @@ export class LogUpload {
     this.#context = context
     this.#leaderEpoch = view.leaderEpoch
     this.#pin = view.log.tiering!.pin()
-    const tier = tierOf(context.image(), topicId)?.partitions.get(partition)
-    const startOffset = Math.max(this.#pin.startOffset, tier?.endOffset ?? 0)
-    this.#pin.skipTo(startOffset)
-    this.#empty = {
-      topicId,
-      partition,
-      startOffset,
-      endOffset: startOffset,
-      lastEpoch: -1,
-      cleanedOffset: startOffset,
-      sizeBytes: 0,
-      manifestVersion: 0,
-      manifestAttempt: '',
-      baseSequence: session.attempt.manifestVersion,
-      baseTimeMs: Math.floor(context.calendar.wallMs()),
-      tier:
-        tier === undefined || tier.manifestVersion === 0
-          ? null
-          : {
-              tierId: tier.tierId,
-              startOffset: tier.startOffset,
-              sizeBytes: tier.sizeBytes,
-              maxTimestampMs: tier.maxTimestampMs,
-              manifestVersion: tier.manifestVersion,
-              manifestAttempt: tier.manifestAttempt,
-            },
-    }
+    const base = { baseSequence: session.attempt.manifestVersion, baseTimeMs: Math.floor(context.calendar.wallMs()) }
+    this.#empty = emptyLog(context.image(), { topicId, partition }, this.#pin.startOffset, base)
+    this.#pin.skipTo(this.#empty.startOffset)
   }
 
+  /** With acks=1, records above the high watermark are acknowledged too. */
   pinEnd(): void {
-    this.#endOffset = this.view.highWatermark
+    this.#endOffset = this.view.log.logEndOffset
   }
 
   release(): void {
@@ -88,11 +67,27 @@ export class LogUpload {
 
   async run(previous: BackedUpLog | null): Work {
     this.result = previous
-    const uploaded = await this.#upload(previous !== null && this.#continues(previous) ? previous : null)
+    const committed = await this.#awaitCommit()
+    const uploaded = committed.ok
+      ? await this.#upload(previous !== null && this.#continues(previous) ? previous : null)
+      : committed
     this.release()
     return uploaded.ok
       ? DONE
       : problem(`Partition ${topicPartitionName(this.view.topicPartition)}: ${uploaded.error.message}`)
+  }
+
+  /** A partition under min ISR commits nothing, so its entry ends at the high watermark. */
+  async #awaitCommit(): Work {
+    const { view } = this
+    while (this.#isLeading && view.highWatermark < this.#endOffset && !view.isUnderMinIsr) {
+      if (this.#session.isAbandoned() || this.#session.isOverdue())
+        return problem('its records are not being replicated')
+      await sleep(this.#context.scheduler, COMMIT_POLL_MS)
+    }
+    if (!this.#isLeading) return problem('its leader changed during the upload')
+    this.#endOffset = Math.min(this.#endOffset, view.highWatermark)
+    return DONE
   }
 
   /** Only a follower truncates its log, so everything that was read in the pin's leader epoch belongs to the pin. */

@@ -3,7 +3,7 @@ import { Signal } from '@kavka/kernel'
 import type { TimerHandle } from '@kavka/kernel'
 import { runnerOf } from '@kavka/controller'
 import { ErrorCode, topicPartitionName, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
-import type { BackupStepRequest, BackupStepResponse, TopicPartition } from '@kavka/protocol'
+import type { BackupStepRequest, BackupStepResponse, TopicPartition, Uuid } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
 import type { Attempt } from '@kavka/tiering'
 import { DONE, problem, replayedTo } from '../backup-context.ts'
@@ -14,6 +14,8 @@ import { attemptOf, checkBucketHas, ownBucket, StoredBackup } from '../stored/st
 import { LogUpload } from './log-upload.ts'
 import type { UploadSession } from './log-upload.ts'
 import { topicsInScope } from './point-scope.ts'
+import { commitsNothing } from './stale-partitions.ts'
+import type { Unavailable } from './stale-partitions.ts'
 
 const DRAIN_TIMEOUT_MS = 5_000
 const POLL_MS = 5_000
@@ -28,6 +30,7 @@ const NO_UPLOAD: BackupStepResponse = {
   isPending: false,
   isComplete: false,
   logs: [],
+  unavailable: [],
 }
 
 export class Participant {
@@ -79,7 +82,7 @@ export class Participant {
     const isCurrent = runnerOf(context.image()) === request.runnerId && context.stopped.count === 0
     if (backup?.nextSequence !== request.sequence || !isCurrent) return problem('Another broker creates the points now')
     this.#session?.end()
-    const session = new Session(context, new StoredBackup(ownBucket(context), backup.backupId), attemptOf(request))
+    const session = new Session(context, new StoredBackup(ownBucket(context), backup.backupId), request)
     this.#session = session
     const shared = await checkBucketHas(session.stored, context.nodeId)
     if (!shared.ok) return shared
@@ -93,6 +96,9 @@ class Session implements UploadSession {
   readonly attempt: Attempt
   readonly #context: BackupContext
   readonly #transactionLogs: readonly TopicPartition[]
+  readonly #allowsStale: boolean
+  readonly #excludedIds: ReadonlySet<Uuid>
+  readonly #unavailable: Unavailable[]
   readonly #finished = new Signal()
   #unpinned: readonly TopicPartition[]
   #uploads: LogUpload[] = []
@@ -103,15 +109,20 @@ class Session implements UploadSession {
   #isEnded = false
   #bucketError: string | null = null
 
-  constructor(context: BackupContext, stored: StoredBackup, attempt: Attempt) {
+  constructor(context: BackupContext, stored: StoredBackup, request: BackupStepRequest) {
     this.#context = context
     this.stored = stored
-    this.attempt = attempt
-    const led = topicsInScope(context.image()).flatMap(({ name: topic, partitions }) =>
+    this.attempt = attemptOf(request)
+    this.#allowsStale = request.allowsStale
+    this.#excludedIds = new Set(request.excludedTopicIds)
+    const led = topicsInScope(context.image(), this.#excludedIds).flatMap(({ name: topic, partitions }) =>
       partitions.filter(({ leader }) => leader === context.nodeId).map(({ partition }) => ({ topic, partition })),
     )
-    this.#transactionLogs = led.filter(({ topic }) => topic === TRANSACTION_STATE_TOPIC)
-    this.#unpinned = led.filter(({ topic }) => topic !== TRANSACTION_STATE_TOPIC)
+    const skipped = new Set(request.allowsStale ? led.filter((one) => this.#staysUnready(one)) : [])
+    this.#unavailable = Array.from(skipped, (one) => ({ ...one, cause: 'not-ready' }))
+    const ready = led.filter((one) => !skipped.has(one))
+    this.#transactionLogs = ready.filter(({ topic }) => topic === TRANSACTION_STATE_TOPIC)
+    this.#unpinned = ready.filter(({ topic }) => topic !== TRANSACTION_STATE_TOPIC)
     this.renew()
   }
 
@@ -145,6 +156,20 @@ class Session implements UploadSession {
     this.#bucketError ??= `Broker ${this.#context.nodeId} cannot use the bucket: ${message}`
   }
 
+  /** Any other partition that is not ready fails the attempt, because it is ready for the next one. */
+  #staysUnready(one: TopicPartition): boolean {
+    const { replicas, isTransactionLogLoaded } = this.#context
+    const view = replicas.partition(one)
+    if (view?.role !== 'leader') return false
+    const isReady = one.topic === TRANSACTION_STATE_TOPIC ? isTransactionLogLoaded(one.partition) : view.knowsCommitted
+    return (!isReady && view.isUnderMinIsr) || view.highWatermark < view.lineage.recopyEndOffset
+  }
+
+  #isExcluded({ topic }: TopicPartition): boolean {
+    const topicId = this.#context.image().topics.byName.get(topic)?.id
+    return topicId !== undefined && this.#excludedIds.has(topicId)
+  }
+
   checkReady(partitions = this.#unpinned): Awaited<Work> {
     const { replicas, isTransactionLogLoaded, nodeId } = this.#context
     const waiting =
@@ -166,7 +191,9 @@ class Session implements UploadSession {
 
   async drain(timeoutMs: number): Work {
     const { commits, nodeId } = this.#context
-    if (await commits.drained(timeoutMs)) return DONE
+    const isSkipped = (one: TopicPartition): boolean =>
+      this.#isExcluded(one) || (this.#allowsStale && commitsNothing(this.#context, one))
+    if (await commits.drained(timeoutMs, isSkipped)) return DONE
     return problem(
       `The transaction coordinator on broker ${nodeId} did not write its commit markers within ${timeoutMs} ms. Run \`kavka cluster health\``,
     )
@@ -185,7 +212,10 @@ class Session implements UploadSession {
     const ready = this.checkReady([])
     if (!ready.ok) return ready
     this.#endHold = this.#context.commits.hold(holdMs)
-    return this.drain(holdMs)
+    const drained = await this.drain(holdMs)
+    const undelivered = this.#context.commits.undelivered.filter((one) => !this.#isExcluded(one))
+    for (const one of undelivered) this.#unavailable.push({ ...one, cause: 'markers' })
+    return drained
   }
 
   pin({ topic, exceptTopic }: BackupStepRequest): Awaited<Work> {
@@ -200,8 +230,8 @@ class Session implements UploadSession {
   }
 
   release(): Awaited<Work> {
-    if (this.#endHold() || this.#transactionLogs.length === 0) return this.checkReady([])
-    return problem(`Broker ${this.#context.nodeId} resumed its transactions before all brokers had responded`)
+    if (this.#endHold()) return this.checkReady([])
+    return problem(`Broker ${this.#context.nodeId} resumed its acknowledgments before all brokers had responded`)
   }
 
   async upload(
@@ -235,6 +265,7 @@ class Session implements UploadSession {
       errorMessage: this.#bucketError ?? errorMessage,
       isComplete: this.#uploads.every(({ isComplete }) => isComplete),
       logs: this.#uploads.flatMap(({ result }) => result ?? []),
+      unavailable: this.#unavailable,
     }
     this.#finished.notify()
   }

@@ -2,61 +2,89 @@
  * One attempt of the runner to create the next point. Nothing that it writes counts before the controller commits it.
  */
 import { success } from '@kavka/kernel'
-import { clusterSettingsOf } from '@kavka/controller'
+import { clusterSettingsOf, FormatLevel, formatLevel } from '@kavka/controller'
 import type { BackupPoint, MetadataImage } from '@kavka/controller'
-import { ErrorCode, errorName, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
-import type { BackupStepResponse, NodeId } from '@kavka/protocol'
+import { ErrorCode, errorName, topicPartitionName, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
+import type { BackupStepResponse, NodeId, Uuid } from '@kavka/protocol'
 import { LAYOUT_VERSION, newAttempt } from '@kavka/tiering'
 import { allDone, DONE, problem, updateBackup } from '../backup-context.ts'
 import type { BackupContext, Work } from '../backup-context.ts'
 import type { BackedUpLog, PointContent } from '../stored/point-content.ts'
 import type { StoredBackup } from '../stored/stored-backup.ts'
-import { leadersIn, pinAll } from './consistent-cut.ts'
+import { pinAll } from './consistent-cut.ts'
 import type { SendStep } from './consistent-cut.ts'
+import { excludedIn, isExcluded, topicsInScope } from './point-scope.ts'
+import { carryForward, staleSummary } from './stale-partitions.ts'
+import type { Predecessor, Unavailable } from './stale-partitions.ts'
 
 interface AttemptOptions {
   readonly stored: StoredBackup
   readonly sequence: number
   /** The logs of the point before `sequence`, or none for a full upload. */
   readonly previous: readonly BackedUpLog[]
+  readonly predecessor: Predecessor
   readonly holdMs: number
 }
 
-type Uploaded = Pick<BackupStepResponse, 'isComplete' | 'errorMessage' | 'logs'>
+type Uploaded = Pick<BackupStepResponse, 'isComplete' | 'errorMessage' | 'logs' | 'unavailable'>
 
 export class PointAttempt {
   readonly #context: BackupContext
   readonly #options: AttemptOptions
   readonly #image: MetadataImage
   readonly #attempt: string
+  readonly #excludedIds: ReadonlySet<Uuid>
+  /** Release 0.4.0 would restore such a point without a warning. */
+  readonly #allowsStale: boolean
 
   constructor(context: BackupContext, options: AttemptOptions) {
     this.#context = context
     this.#options = options
     this.#image = context.image()
     this.#attempt = newAttempt(options.sequence, context.random).manifestAttempt
+    const excluded = [...this.#image.topics.byId.values()].filter(({ name }) => isExcluded(context.config(), name))
+    this.#excludedIds = new Set(excluded.map(({ id }) => id))
+    this.#allowsStale = formatLevel(this.#image) >= FormatLevel.V0_5
   }
 
   /** Can succeed with an incomplete point, and can fail after it has committed one. */
   async run(): Work {
-    const leaders = leadersIn(this.#image)
-    if (!leaders.ok) return leaders
-    const created = await this.#create(leaders.value)
-    for (const brokerId of leaders.value) void this.#send(brokerId, { step: 'cancel' })
+    const partitions = topicsInScope(this.#image, this.#excludedIds).flatMap(({ name: topic, partitions: all }) =>
+      all.map(({ partition, leader }) => ({ topic, partition, leader })),
+    )
+    const offline = partitions.flatMap(({ leader, ...one }) => (leader === null ? [{ ...one, cause: 'offline' }] : []))
+    if (offline.length > 0 && !this.#allowsStale)
+      return problem(
+        `Partition ${topicPartitionName(offline[0]!)} is offline. Run \`kavka cluster health\`, or finalize the upgrade to back up the other partitions`,
+      )
+    const leaders = [...new Set(partitions.flatMap(({ leader }) => leader ?? []))]
+    const created = await this.#create(leaders, offline)
+    for (const brokerId of leaders) void this.#send(brokerId, { step: 'cancel' })
     return created
   }
 
-  async #create(leaders: readonly NodeId[]): Work {
+  async #create(leaders: readonly NodeId[], offline: readonly Unavailable[]): Work {
     const context = this.#context
-    const { stored, sequence, holdMs } = this.#options
-    const prepared = await allDone(leaders.map((brokerId) => this.#send(brokerId, { step: 'prepare' })))
+    const { stored, sequence, holdMs, predecessor } = this.#options
+    const excludedIds = this.#excludedIds
+    const prepare = { step: 'prepare', allowsStale: this.#allowsStale, excludedTopicIds: [...excludedIds] }
+    const prepared = await allDone(leaders.map((brokerId) => this.#send(brokerId, prepare)))
     if (!prepared.ok) return prepared
     const timeMs = Math.floor(context.calendar.wallMs())
-    const pinned = await pinAll(context, this.#image, { leaders, send: this.#send, holdMs })
+    const pinned = await pinAll(context, this.#image, { leaders, send: this.#send, holdMs, excludedIds })
     if (!pinned.ok) return pinned
     const { image, topics } = pinned.value
     const uploads = await Promise.all(leaders.map((brokerId) => this.#upload(brokerId)))
-    const logs = uploads.flatMap((upload) => upload.logs)
+    const reported = uploads.flatMap((upload) => upload.unavailable)
+    const unavailable = [
+      ...offline,
+      ...reported.toSorted((a, b) => Number(a.cause === 'markers') - Number(b.cause === 'markers')),
+    ]
+    const { logs: carried, stalePartitions } = carryForward(image, unavailable, predecessor, { sequence, timeMs })
+    // A broker of release 0.4.0 uploads excluded topics too.
+    const logs = [...uploads.flatMap((upload) => upload.logs), ...carried].filter(
+      ({ topicId }) => !excludedIds.has(topicId),
+    )
     const error = uploads.find(({ errorMessage }) => errorMessage !== null)?.errorMessage ?? null
     if (error !== null && !logs.some(({ manifestVersion }) => manifestVersion === sequence)) return problem(error)
     const point: BackupPoint = {
@@ -66,6 +94,7 @@ export class PointAttempt {
       isComplete: uploads.every(({ isComplete }) => isComplete),
       topics: topics.filter(({ isInternal }) => !isInternal).length,
       sizeBytes: logs.reduce((sum, { sizeBytes, tier }) => sum + sizeBytes + (tier?.sizeBytes ?? 0), 0),
+      stale: staleSummary(stalePartitions),
     }
     const { backupId } = stored
     const content: PointContent = {
@@ -77,6 +106,8 @@ export class PointAttempt {
       topics: topics.filter(({ name }) => name !== TRANSACTION_STATE_TOPIC),
       transactionLog: topics.find(({ name }) => name === TRANSACTION_STATE_TOPIC) ?? null,
       logs,
+      stalePartitions,
+      ...excludedIn(image, excludedIds),
     }
     const written = await stored.putJson(stored.pointKey(point), content)
     const committed = written.ok ? await updateBackup(context, { ...point, backupId, action: 'add-point' }) : written
@@ -91,13 +122,23 @@ export class PointAttempt {
     )
     let response = await this.#send(brokerId, { step: 'upload', logs })
     while (response.ok && response.value.isPending) response = await this.#send(brokerId, { step: 'upload' })
-    return response.ok ? response.value : { isComplete: false, errorMessage: response.error.message, logs }
+    return response.ok
+      ? response.value
+      : { isComplete: false, errorMessage: response.error.message, logs, unavailable: [] }
   }
 
   readonly #send: SendStep = async (brokerId, step) => {
     const { nodeId: runnerId, sendStep } = this.#context
     const { sequence } = this.#options
-    const unused = { step: '', holdMs: 0, topic: null, exceptTopic: null, logs: [] }
+    const unused = {
+      step: '',
+      holdMs: 0,
+      topic: null,
+      exceptTopic: null,
+      logs: [],
+      allowsStale: false,
+      excludedTopicIds: [],
+    }
     const request = {
       ...unused,
       ...step,

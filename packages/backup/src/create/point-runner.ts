@@ -12,11 +12,11 @@ import { DONE, problem, updateBackup } from '../backup-context.ts'
 import type { BackupContext, Work } from '../backup-context.ts'
 import { RecurringTask } from '../recurring-task.ts'
 import { phaseOf } from '../restore/restore-status.ts'
-import type { BackedUpLog } from '../stored/point-content.ts'
+import type { BackedUpLog, PointContent } from '../stored/point-content.ts'
 import { checkBucketHas, isSuperseded, ownBucket, publishPoint, StoredBackup } from '../stored/stored-backup.ts'
 import { PointAttempt } from './point-attempt.ts'
 
-/** Commit markers wait at most this long. The limit grows after failures, so that a slow cluster gets a point too. */
+/** Acknowledgments and commit markers wait at most this long. The limit grows after failures, so that a slow cluster gets a point too. */
 const HOLD_MS = [1_000, 1_000, 2_000, 4_000]
 
 /** Returns why an enabled backup creates no points, or null. */
@@ -112,10 +112,12 @@ export class PointRunner {
     const stored = new StoredBackup(ownBucket(this.#context), backup.backupId)
     const published = await this.#publish(stored)
     if (!published.ok || !this.#isDue()) return published
-    const previous = await this.#previousLogs(stored, backup)
+    const previous = await this.#previousPoint(stored, backup)
     if (!previous.ok) return previous
     const holdMs = HOLD_MS[this.task.failures] ?? HOLD_MS.at(-1)!
-    const options = { stored, sequence: backup.nextSequence, previous: previous.value, holdMs }
+    const predecessor = { content: previous.value, newestComplete: newestRestorePoint(backup) }
+    const continued = this.#isFull ? [] : (previous.value?.logs ?? []).filter((log) => !this.#isDamaged(log))
+    const options = { stored, sequence: backup.nextSequence, previous: continued, predecessor, holdMs }
     const created = await new PointAttempt(this.#context, options).run()
     return created.ok ? this.#publish(stored) : created
   }
@@ -171,13 +173,13 @@ export class PointRunner {
   }
 
   /** A lost point causes a full upload, unless this broker has the wrong bucket. */
-  async #previousLogs(stored: StoredBackup, { points, nextSequence }: BackupState): Work<readonly BackedUpLog[]> {
+  async #previousPoint(stored: StoredBackup, { points, nextSequence }: BackupState): Work<PointContent | null> {
     const last = points.get(nextSequence - 1)
-    if (last === undefined || this.#isFull) return success([])
+    if (last === undefined) return success(null)
     const read = await stored.point(last)
-    if (read.ok) return success(read.value.logs.filter((log) => !this.#isDamaged(log)))
+    if (read.ok) return read
     const shared = isLost(read.error) ? await checkBucketHas(stored, this.#context.nodeId) : read
-    return shared.ok ? success([]) : shared
+    return shared.ok ? success(null) : shared
   }
 
   /** A new runner repeats this step, because its predecessor may have failed after the commit. */

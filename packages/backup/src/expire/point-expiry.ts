@@ -144,7 +144,7 @@ export class PointExpiry {
       )
       const deleted = await inBatches([
         ...expired.value.logs.map((log) => () => deleteDroppedChunks(stored, log, after.get(logKey(log)))),
-        ...tiers.map((tier) => () => this.#deleteObsolete(stored, tier)),
+        ...[...tiers, ...(kept.value.excludedTiers ?? [])].map((tier) => () => this.#deleteObsolete(stored, tier)),
         () => deleteFailedUploads(stored, oldest, before),
       ])
       if (!deleted.ok) return deleted

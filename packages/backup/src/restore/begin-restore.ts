@@ -1,7 +1,15 @@
-/** Serves RestoreBackup: it reads the point, holds it, and has the controller create its settings and topics. */
+/** Serves RestoreBackup: it reads and checks the point, holds it, and has the controller create its settings and topics. */
 import { parseBucketUrl, success } from '@kavka/kernel'
-import { grownReplicas, pointsOf, reservedSchemaIds, wholeClusterRestore } from '@kavka/controller'
-import { ErrorCode } from '@kavka/protocol'
+import {
+  formatLevel,
+  FormatLevel,
+  grownReplicas,
+  pointsOf,
+  reservedSchemaIds,
+  RESTORE_LOSSES_MAX,
+  wholeClusterRestore,
+} from '@kavka/controller'
+import { ErrorCode, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
 import type {
   RestoreBackupRequest,
   RestoreBackupResponse,
@@ -10,27 +18,34 @@ import type {
   StartRestoreRequestTopic,
 } from '@kavka/protocol'
 import { sizeOf } from '@kavka/tiering'
-import { askController, DONE, problem } from '../backup-context.ts'
+import { askController, DONE, problem, updateRestore } from '../backup-context.ts'
 import type { BackupContext, Work } from '../backup-context.ts'
 import { holderOf, placeHold, releaseHold } from '../stored/holds.ts'
 import type { PointContent } from '../stored/point-content.ts'
 import { StoredBackup } from '../stored/stored-backup.ts'
 import { gapsAfter, schemaIdGap } from './gaps.ts'
 import { choosePoint, listBackups, readSummary, timeOf } from './point-choice.ts'
-import { inRequests, planTopics } from './restore-plan.ts'
+import { chooseTopics, inRequests, planTopics } from './restore-plan.ts'
+import { staleSummary } from '../create/stale-partitions.ts'
+import { intactPoint } from './intact-point.ts'
+import type { IntactPoint } from './intact-point.ts'
+import { isLostObject } from './restore-losses.ts'
 
 type Restore = Omit<RestoreRecord, 'state'>
 export type BegunRestore = Omit<RestoreBackupResponse, 'throttleTimeMs' | 'errorCode' | 'errorMessage'>
 
 export async function beginRestore(context: BackupContext, request: RestoreBackupRequest): Work<BegunRestore> {
+  const hasLevel5 = formatLevel(context.image()) >= FormatLevel.V0_5
+  if (request.allowDataLoss && !hasLevel5)
+    return problem('--allow-data-loss needs format level 5. Finalize the upgrade first', ErrorCode.UNSUPPORTED_VERSION)
   const chosen = await chooseRestore(context, request)
   if (!chosen.ok) return chosen
-  const restore = chosen.value
-  const stored = new StoredBackup(context.bucketAt(restore.url), restore.backupId)
-  const summary = await readSummary(stored.bucket, restore)
-  const read = summary.ok ? await stored.point(summary.value) : summary
+  const stored = new StoredBackup(context.bucketAt(chosen.value.url), chosen.value.backupId)
+  const allowsDataLoss = chosen.value.allowsDataLoss || request.allowDataLoss
+  const read = await readPoint(context, stored, { ...chosen.value, allowsDataLoss }, request)
   if (!read.ok) return read
-  const point = read.value
+  const { point, losses } = read.value
+  const restore = { ...chosen.value, allowsDataLoss, losses: losses.slice(0, RESTORE_LOSSES_MAX) }
   if (
     restore.isWholeCluster &&
     point.acls.length > 0 &&
@@ -43,7 +58,7 @@ export async function beginRestore(context: BackupContext, request: RestoreBacku
     )
   const replicasMax = Math.max(1, grownReplicas(context.image(), [], context.image().brokers.size, {}).length)
   const gaps = gapsAfter(context.calendar.wallMs() - restore.timeMs)
-  const topics = planTopics(point, request, { url: restore.url, replicasMax, gaps })
+  const topics = planTopics(point, request, { url: restore.url, replicasMax, gaps, keepsEarlierGaps: hasLevel5 })
   if (!topics.ok) return topics
   const config = context.config()
   const { ceiling } = reservedSchemaIds(context.image(), config.kavkaSchemaRegistryReservedIds)
@@ -64,17 +79,56 @@ export async function beginRestore(context: BackupContext, request: RestoreBacku
   )
   const created = valid.ok && !request.validateOnly ? await create(context, stored, restore, requests) : valid
   if (!created.ok) return created
-  return success({
-    ...restore,
+  const retentionGraceMs = hasLevel5 ? config.kavkaRestoreRetentionGraceMs : 0
+  return success({ ...restore, ...describePlan(point, topics.value, restore), losses, retentionGraceMs })
+}
+
+/** A restore that is running was checked at its start, and its leaders report what has been lost since. */
+async function readPoint(
+  context: BackupContext,
+  stored: StoredBackup,
+  restore: Restore,
+  request: RestoreBackupRequest,
+): Work<IntactPoint> {
+  const summary = await readSummary(stored.bucket, restore)
+  const read = summary.ok ? await stored.point(summary.value) : summary
+  if (!read.ok && isLostObject(read.error))
+    return problem(
+      `${read.error.message}. This point cannot be restored; select an earlier one with --at`,
+      ErrorCode.KAFKA_STORAGE_ERROR,
+    )
+  if (!read.ok) return read
+  const chosen = chooseTopics(read.value, request)
+  if (!chosen.ok) return chosen
+  const { state = 'creating' } = context.image().restores.byId.get(restore.restoreId) ?? {}
+  if (state !== 'creating') return success({ point: read.value, losses: restore.losses })
+  const names = new Map(chosen.value.map(([{ topicId }, name]) => [topicId, name]))
+  return intactPoint(context, stored, read.value, { ...restore, names })
+}
+
+function describePlan(
+  point: PointContent,
+  topics: readonly StartRestoreRequestTopic[],
+  { isWholeCluster }: Restore,
+): Pick<BegunRestore, 'clusterId' | 'topics' | 'stale' | 'excludedTopics'> {
+  const sources = new Map([...point.topics, point.transactionLog ?? []].flat().map((one) => [one.topicId, one]))
+  const names = new Set(topics.map(({ sourceTopicId }) => sources.get(sourceTopicId)!.name))
+  const stale = (point.stalePartitions ?? []).filter(
+    ({ topic }) => names.has(topic) || topic === TRANSACTION_STATE_TOPIC,
+  )
+  return {
     clusterId: point.clusterId,
-    topics: topics.value.map(({ name, partitions, replicationFactor }) => ({
+    topics: topics.map(({ name, partitions, replicationFactor, sourceTopicId }) => ({
       name,
       partitions: partitions.length,
       replicas: replicationFactor,
+      backupReplicas: sources.get(sourceTopicId)!.replicationFactor,
       sizeBytes: sizeOf(partitions),
       tieredBytes: sizeOf(partitions.flatMap(({ tier }) => tier ?? [])),
     })),
-  })
+    stale: staleSummary(stale, Infinity),
+    excludedTopics: isWholeCluster ? (point.excludedTopics ?? []) : [],
+  }
 }
 
 /** A repeated command continues the restore of the whole cluster with its point, even if the source has a newer one. */
@@ -102,7 +156,17 @@ async function chooseRestore(context: BackupContext, request: RestoreBackupReque
   const { sequence, timeMs } = point.value
   const begun = isWholeCluster ? wholeClusterRestore(image) : null
   if (begun === null)
-    return success({ restoreId, url, backupId: point.value.backupId, sequence, timeMs, isWholeCluster, isReadOnly })
+    return success({
+      restoreId,
+      url,
+      backupId: point.value.backupId,
+      sequence,
+      timeMs,
+      isWholeCluster,
+      isReadOnly,
+      allowsDataLoss: false,
+      losses: [],
+    })
   const isSame = begun.backupId === point.value.backupId && (atMs < 0 || begun.sequence === sequence)
   if (isSame && begun.isReadOnly === isReadOnly && begun.state !== 'complete') return success(begun)
   return problem(
@@ -145,7 +209,8 @@ async function create(
 ): Work {
   const { restoreId, sequence, isReadOnly } = restore
   const stateOf = (): string | undefined => context.image().restores.byId.get(restoreId)?.state
-  if ((stateOf() ?? 'creating') !== 'creating') return DONE
+  if ((stateOf() ?? 'creating') !== 'creating')
+    return restore.allowsDataLoss ? updateRestore(context, { action: 'allow-data-loss', restoreId }) : DONE
   if (isReadOnly) return sendAll(context, requests)
   const held = await placeHold(stored, sequence, holderOf(context, restoreId))
   if (!held.ok && held.error.errorCode === undefined)

@@ -13,16 +13,23 @@ import {
 import type { LeaderEpoch } from '@kavka/protocol'
 import { emptyBatches } from '@kavka/lineage'
 import type { PartitionView } from '@kavka/replication'
-import { blocksOf, isChunk, visitNodes } from '@kavka/tiering'
-import type { Chunk, Outcome, PartitionObjects } from '@kavka/tiering'
+import { blocksOf, ChunkSuffix, isChunk, manifestName } from '@kavka/tiering'
+import type { Chunk, ManifestNode, Outcome, PartitionObjects } from '@kavka/tiering'
 import { DONE, problem } from '../backup-context.ts'
 import type { BackupContext, Work } from '../backup-context.ts'
 import type { StoredBackup } from '../stored/stored-backup.ts'
+import { PartitionLosses } from './restore-losses.ts'
 
 const READ_AHEAD_BLOCKS = 8
 /** Two steps fill the offset range of a segment. */
 const GAP_STEP = 2 ** 30
 const REPLICATION_TIMEOUT_MS = 30_000
+
+interface Download {
+  readonly name: string
+  readonly endOffset: number
+  readonly batches: Outcome<Buffer>
+}
 
 export class PartitionLoad {
   readonly #context: BackupContext
@@ -31,7 +38,10 @@ export class PartitionLoad {
   readonly #source: TopicFromBackup['partitions'][number]
   readonly #offsetGap: number
   readonly #objects: PartitionObjects
-  readonly #downloads: Outcome<Buffer>[] = []
+  readonly #losses: PartitionLosses
+  readonly #downloads: Download[] = []
+  /** The lost object whose offsets are not closed yet. */
+  #lostKey: string | null = null
 
   constructor(context: BackupContext, view: PartitionView, topic: TopicFromBackup, stored: StoredBackup) {
     const { partition } = view.topicPartition
@@ -40,6 +50,7 @@ export class PartitionLoad {
     this.#leaderEpoch = view.leaderEpoch
     this.#source = topic.partitions[partition]!
     this.#offsetGap = topic.offsetGap
+    this.#losses = new PartitionLosses(context, topic.restoreId, view.topicPartition)
     this.#objects = stored.objectsOf({ topicId: topic.sourceTopicId, partition })
   }
 
@@ -64,20 +75,38 @@ export class PartitionLoad {
 
   async #loadRecords(): Work {
     const manifest = await this.#objects.manifest(this.#source)
-    if (!manifest.ok) return manifest
-    const visited = await visitNodes(
-      manifest.value.nodes,
-      this.#objects.readPage,
-      this.#view.log.logEndOffset,
-      async (node) => (isChunk(node) ? this.#loadChunk(node) : DONE),
-    )
-    return visited.ok ? this.#appendDownloads(0) : visited
+    if (!manifest.ok) {
+      this.#queueFailure(manifestName(this.#source), this.#source.endOffset, manifest)
+      return this.#appendDownloads(0)
+    }
+    const loaded = await this.#loadNodes(manifest.value.nodes)
+    return loaded.ok ? this.#appendDownloads(0) : loaded
+  }
+
+  async #loadNodes(nodes: readonly ManifestNode[]): Work {
+    for (const node of nodes.filter(({ endOffset }) => endOffset > this.#view.log.logEndOffset)) {
+      const loaded = await (isChunk(node) ? this.#loadChunk(node) : this.#loadPage(node))
+      if (!loaded.ok) return loaded
+    }
+    return DONE
+  }
+
+  async #loadPage({ name, endOffset }: ManifestNode): Work {
+    const page = await this.#objects.readPage(name)
+    if (page.ok) return this.#loadNodes(page.value.nodes)
+    this.#queueFailure(name, endOffset, page)
+    return this.#appendDownloads(0)
+  }
+
+  #queueFailure(name: string, endOffset: number, failed: Awaited<Outcome<never>>): void {
+    this.#downloads.push({ name, endOffset, batches: Promise.resolve(failed) })
   }
 
   async #loadChunk(chunk: Chunk): Work {
     for (const located of blocksOf(chunk).filter(({ block }) => block.endOffset > this.#view.log.logEndOffset)) {
-      const { downloads } = this.#context
-      this.#downloads.push(downloads.throttle(located.block.sizeBytes).then(() => this.#objects.records(located)))
+      const { sizeBytes, endOffset } = located.block
+      const batches = this.#context.downloads.throttle(sizeBytes).then(() => this.#objects.records(located))
+      this.#downloads.push({ name: chunk.name + ChunkSuffix.records, endOffset, batches })
       const appended = await this.#appendDownloads(READ_AHEAD_BLOCKS - 1)
       if (!appended.ok) return appended
     }
@@ -86,11 +115,32 @@ export class PartitionLoad {
 
   async #appendDownloads(remaining: number): Work {
     while (this.#downloads.length > remaining) {
-      const read = await this.#downloads.shift()!
-      const appended = read.ok ? await this.#append(read.value) : read
+      const { name, endOffset, batches } = this.#downloads.shift()!
+      const read = await batches
+      if (!read.ok && !this.#losses.maySkip(read.error)) return read
+      if (!read.ok) this.#lostKey = this.#objects.keyOf(name)
+      const appended = await (read.ok && this.#lostKey === null ? this.#append(read.value) : this.#skipTo(endOffset))
       if (!appended.ok) return appended
     }
     return DONE
+  }
+
+  /**
+   * The lost offsets can include abort markers, so the open transactions are aborted there. A later commit marker of
+   * the producer would otherwise commit them. If the markers do not fit, the next block is skipped too.
+   */
+  async #skipTo(endOffset: number): Work {
+    if (!this.#isLeading) return problem('the partition has another leader')
+    const startOffset = this.#view.log.logEndOffset
+    const reported = await this.#losses.report({ key: this.#lostKey!, startOffset, endOffset })
+    if (!reported.ok) return reported
+    if (!this.#isLeading) return problem('the partition has another leader')
+    const markers = this.#abortMarkers(startOffset)
+    if (startOffset + markers.length > endOffset) return DONE
+    this.#lostKey = null
+    return this.#append(
+      Buffer.concat([...markers, ...emptyBatches(startOffset + markers.length, endOffset, this.#stamp)]),
+    )
   }
 
   /** The leader stays at most two blocks ahead, so that its followers stay in the ISR. */
@@ -108,27 +158,35 @@ export class PartitionLoad {
   #closingBatches(): Buffer[] {
     const { log } = this.#view
     const { endOffset } = this.#source
-    const stamp = { partitionLeaderEpoch: this.#leaderEpoch, timestamp: Math.floor(this.#context.calendar.wallMs()) }
-    const batches = emptyBatches(log.logEndOffset, endOffset, stamp)
-    const abort = (baseOffset: number, producerId: number, producerEpoch: number): Buffer =>
-      buildEndTransactionMarker({
-        ...stamp,
-        outcome: 'abort',
-        baseOffset,
-        producerId,
-        producerEpoch,
-        coordinatorEpoch: 0,
-      })
-    let offset = Math.max(log.logEndOffset, endOffset)
-    for (const { producerId, producerEpoch, currentTransactionStartOffset } of log.activeProducers)
-      if (currentTransactionStartOffset >= 0) batches.push(abort(offset++, producerId, producerEpoch))
+    const stamp = this.#stamp
+    const markersOffset = Math.max(log.logEndOffset, endOffset)
+    const markers = this.#abortMarkers(markersOffset)
+    const batches = [...emptyBatches(log.logEndOffset, endOffset, stamp), ...markers]
+    let offset = markersOffset + markers.length
     // Some clients do not advance past a response without records or markers, and a large gap spans several segments.
     // Each empty batch is therefore followed by a marker, which aborts nothing.
     for (const nextOffset = endOffset + this.#offsetGap; offset < nextOffset; offset += GAP_STEP) {
       const lastOffset = Math.min(nextOffset, offset + GAP_STEP) - 1
-      batches.push(...emptyBatches(offset, lastOffset, stamp), abort(lastOffset, 0, 0))
+      batches.push(
+        ...emptyBatches(offset, lastOffset, stamp),
+        this.#abort(lastOffset, { producerId: 0, producerEpoch: 0 }),
+      )
     }
     return batches
+  }
+
+  get #stamp() {
+    return { partitionLeaderEpoch: this.#leaderEpoch, timestamp: Math.floor(this.#context.calendar.wallMs()) }
+  }
+
+  #abortMarkers(firstOffset: number): Buffer[] {
+    const open = this.#view.log.activeProducers.filter((one) => one.currentTransactionStartOffset >= 0)
+    return open.map((producer, index) => this.#abort(firstOffset + index, producer))
+  }
+
+  #abort(baseOffset: number, { producerId, producerEpoch }: { producerId: number; producerEpoch: number }): Buffer {
+    const marker = { outcome: 'abort', baseOffset, producerId, producerEpoch, coordinatorEpoch: 0 } as const
+    return buildEndTransactionMarker({ ...this.#stamp, ...marker })
   }
 
   async #committed(offset: number): Work {

@@ -21,6 +21,7 @@ const EMPTY_PARTITION = {
   manifestVersion: 0,
   manifestAttempt: '',
   tier: null,
+  gaps: [],
 }
 
 interface Target {
@@ -28,6 +29,8 @@ interface Target {
   /** The highest replication factor that the cluster can provide. */
   readonly replicasMax: number
   readonly gaps: Gaps
+  /** Whether the metadata can store the offset gaps that the topics already have. */
+  readonly keepsEarlierGaps: boolean
 }
 
 export function planTopics(
@@ -85,14 +88,20 @@ export function inRequests(topics: readonly StartRestoreRequestTopic[]): StartRe
   return requests
 }
 
-function chooseTopics(
-  { topics }: PointContent,
+/** Returns each topic with its new name. */
+export function chooseTopics(
+  { topics, excludedTopics = [] }: PointContent,
   request: RestoreBackupRequest,
 ): Awaited<Work<[BackedUpTopic, string][]>> {
   if (request.topics.length === 0) return success(topics.map((topic) => [topic, topic.name]))
   const chosen: [BackedUpTopic, string][] = []
   for (const { name, newName } of request.topics) {
     const topic = topics.find((one) => one.name === name)
+    if (excludedTopics.includes(name))
+      return problem(
+        `The restore point has no topic ${name}, because kavka.backup.exclude.topics excluded it`,
+        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+      )
     if (topic === undefined)
       return problem(
         `The restore point has no topic ${name}. If the topic was deleted, select a point before its deletion with --at; \`kavka backup list\` shows the number of topics in each`,
@@ -113,16 +122,22 @@ function planTopic(
     logs,
   }: { readonly topic: BackedUpTopic; readonly name: string; readonly logs: readonly BackedUpLog[] },
   request: RestoreBackupRequest,
-  { url, replicasMax, gaps }: Target,
+  { url, replicasMax, gaps, keepsEarlierGaps }: Target,
 ): StartRestoreRequestTopic {
-  const partitions = logs.map(({ startOffset, endOffset, sizeBytes, manifestVersion, manifestAttempt, tier }) => ({
-    startOffset,
-    endOffset,
-    sizeBytes,
-    manifestVersion,
-    manifestAttempt,
-    tier: tier !== null && tier.startOffset < startOffset ? tier : null,
-  }))
+  const earlierGaps = keepsEarlierGaps ? (topic.gaps ?? []) : []
+  const partitions = logs.map(
+    ({ partition, startOffset, endOffset, sizeBytes, manifestVersion, manifestAttempt, tier }) => ({
+      startOffset,
+      endOffset,
+      sizeBytes,
+      manifestVersion,
+      manifestAttempt,
+      tier: tier !== null && tier.startOffset < startOffset ? tier : null,
+      gaps: (earlierGaps[partition] ?? []).filter(
+        ({ nextOffset }) => nextOffset > (tier?.startOffset ?? startOffset) && nextOffset <= endOffset,
+      ),
+    }),
+  )
   const tierId = partitions.find(({ tier }) => tier !== null)?.tier!.tierId
   const overrides = topic.isInternal ? [] : request.configs.map((config) => ({ ...config, isDefault: false }))
   // Kafka Streams discards local state from after the point only if its checkpoint is beyond the changelog's end.

@@ -1,13 +1,12 @@
 /** A broker's share of the running restores: it loads and copies the partitions that it leads. */
 import { runnerOf, currentTopicId, inheritsObjects } from '@kavka/controller'
 import type { TopicFromBackup } from '@kavka/controller'
-import { topicPartitionName, ZERO_UUID } from '@kavka/protocol'
-import type { RestoreRecord, UpdateRestoreRequest } from '@kavka/protocol'
+import { topicPartitionName } from '@kavka/protocol'
+import type { RestoreRecord } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
-import { isInheriting, isLost } from '@kavka/tiering'
-import type { TierError } from '@kavka/tiering'
-import { askController, DONE, problem } from '../backup-context.ts'
-import type { BackupContext, Work } from '../backup-context.ts'
+import { failure } from '@kavka/kernel'
+import { DONE, problem, updateRestore } from '../backup-context.ts'
+import type { BackupContext, Problem, Work } from '../backup-context.ts'
 import { RecurringTask } from '../recurring-task.ts'
 import type { TaskProblem } from '../recurring-task.ts'
 import { holderOf, placeHold, releaseHold } from '../stored/holds.ts'
@@ -16,6 +15,7 @@ import { PartitionLoad } from './partition-load.ts'
 import { timeOf } from './point-choice.ts'
 import { phaseOf, topicsOf } from './restore-status.ts'
 import { TierCopy } from './tier-copy.ts'
+import { isLostObject } from './restore-losses.ts'
 
 /** Each job holds up to 16 MiB. Copies have their own limit, because a load must not wait for them. */
 const CONCURRENT_JOBS_MAX = { load: 8, copy: 4, upkeep: 4 }
@@ -117,22 +117,32 @@ export class RestoreWork {
       topicPartition: { partition },
     } = view
     if (view.lineage.access !== 'loading' || view.role !== 'leader') return DONE
-    const loaded = await new PartitionLoad(this.#context, view, topic, stored).run()
-    if (!loaded.ok && 'kind' in loaded.error && isLost(loaded.error as TierError))
-      return problem(
-        `${loaded.error.message}. Put the object back, or delete the topic and restore it from another point with --topic and --at`,
-      )
-    if (!loaded.ok) return loaded
-    return this.#update({ action: 'loaded', topicId: topic.topicId, partition, leaderEpoch, nextOffset: loaded.value })
+    const dropped = await new TierCopy(this.#context, view, topic).dropMissing()
+    const loaded = dropped.ok ? await new PartitionLoad(this.#context, view, topic, stored).run() : dropped
+    if (!loaded.ok) return this.#advised(loaded.error, topic)
+    return updateRestore(this.#context, {
+      action: 'loaded',
+      topicId: topic.topicId,
+      partition,
+      leaderEpoch,
+      nextOffset: loaded.value,
+    })
   }
 
   async #copy(view: PartitionView, topic: TopicFromBackup): Work {
-    const { image } = this.#context
     const { partition } = view.topicPartition
-    const isWanted = (): boolean => view.role === 'leader' && isInheriting(image(), topic.topicId, partition)
-    if (!isWanted()) return DONE
-    const copied = await new TierCopy(this.#context, topic, partition, isWanted).run()
-    return copied.ok ? this.#update({ action: 'copied', topicId: topic.topicId, partition }) : copied
+    const copy = new TierCopy(this.#context, view, topic)
+    if (!copy.isWanted) return DONE
+    const copied = await copy.run()
+    if (!copied.ok) return this.#advised(copied.error, topic)
+    return updateRestore(this.#context, { action: 'copied', topicId: topic.topicId, partition })
+  }
+
+  #advised(error: Problem, { restoreId }: TopicFromBackup): Awaited<Work> {
+    if (!isLostObject(error)) return failure(error)
+    const { isWholeCluster = false } = this.#context.image().restores.byId.get(restoreId) ?? {}
+    const retry = isWholeCluster ? 'repeat `kavka restore`' : 'delete the topic and restore it again'
+    return problem(`${error.message}. Put the object back, or ${retry} with --allow-data-loss`)
   }
 
   /** The runner confirms the hold once, because a simultaneous restore may have overwritten it. It also releases it. */
@@ -146,7 +156,7 @@ export class RestoreWork {
       return held
     }
     const released = isReadOnly ? DONE : await releaseHold(stored, sequence, restoreId)
-    const completed = released.ok ? await this.#update({ action: 'complete', restoreId }) : released
+    const completed = released.ok ? await updateRestore(this.#context, { action: 'complete', restoreId }) : released
     this.#confirmedHolds.delete(restoreId)
     if (completed.ok)
       logger.info(
@@ -154,10 +164,5 @@ export class RestoreWork {
         `The restore of the point ${timeOf(restore)} from ${url} has ended`,
       )
     return completed
-  }
-
-  #update(change: Partial<UpdateRestoreRequest> & { action: string }): Work {
-    const unused = { restoreId: ZERO_UUID, topicId: ZERO_UUID, partition: 0, leaderEpoch: -1, nextOffset: 0 }
-    return askController(this.#context, 'UpdateRestore', { ...unused, ...change })
   }
 }

@@ -123,9 +123,18 @@ export async function listPoints(bucket: Bucket, backupId?: Uuid): Outcome<Liste
 
 /** Lets restores find a committed restore point. A repeated call writes the same bytes. */
 export function publishPoint(stored: StoredBackup, clusterId: string, point: BackupPoint): Outcome<void> {
-  const { sequence, attempt, timeMs, isComplete, topics, sizeBytes } = point
+  const { sequence, attempt, timeMs, isComplete, topics, sizeBytes, stale } = point
   const owner = { layout: LAYOUT_VERSION, clusterId, backupId: stored.backupId }
-  const summary: PointSummary = { ...owner, sequence, attempt, timeMs, isComplete, topics, sizeBytes }
+  const summary: PointSummary = {
+    ...owner,
+    sequence,
+    attempt,
+    timeMs,
+    isComplete,
+    topics,
+    sizeBytes,
+    ...(stale && { stale }),
+  }
   return stored.putJson(stored.summaryKey(point), summary)
 }
 

@@ -11,7 +11,7 @@ import {
   rowsOf,
 } from '@kavka/kernel'
 import type { BrokerConfig, Logger, TopicConfig } from '@kavka/kernel'
-import { resourceKey } from '@kavka/controller'
+import { backupLoadedAtMs, resourceKey } from '@kavka/controller'
 import type { ConfigResourceKey, MetadataChanges, MetadataImage } from '@kavka/controller'
 import { ConfigResourceType } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
@@ -89,12 +89,18 @@ export class DynamicConfig {
 
   /** Returns the effective configuration of a topic on this broker. */
   topicConfig(topic: string): TopicConfig {
-    const { links, topics } = this.#image
+    const { links, restores, topics } = this.#image
     const config = this.#resolve(topic)
-    const topicId = links.topics.size === 0 ? undefined : topics.byName.get(topic)?.id
+    const topicId = links.topics.size + restores.topics.size === 0 ? undefined : topics.byName.get(topic)?.id
+    if (topicId === undefined) return config
     // A linked topic deletes only what its source has deleted.
-    const isLinked = topicId !== undefined && links.topics.get(topicId)?.state === 'linked'
-    return isLinked ? { ...config, retentionMs: -1, retentionBytes: -1 } : config
+    if (links.topics.get(topicId)?.state === 'linked') return { ...config, retentionMs: -1, retentionBytes: -1 }
+    const loadedAtMs = backupLoadedAtMs(this.#image, topicId)
+    if (loadedAtMs === null) return config
+    return {
+      ...config,
+      retainUntilMs: loadedAtMs + Math.min(config.retentionMs, this.#current.kavkaRestoreRetentionGraceMs),
+    }
   }
 
   #resolve(topic: string): TopicConfig {

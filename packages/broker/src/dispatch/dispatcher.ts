@@ -40,8 +40,11 @@ import { acceptedNow, ApiCall, reportFailure, throttleTimeOf } from './api-call.
 import type { ApiCallDeps } from './api-call.ts'
 import { LISTING_BYTES, replyLaneOf } from './large-responses.ts'
 import { startupResponse } from './startup-response.ts'
+import { AWAITING_RESTORE, delayOf, deniesAccess } from './response-gate.ts'
+import type { ResponseGate } from './response-gate.ts'
 
 export interface DispatcherDeps extends ApiCallDeps {
+  readonly responses: ResponseGate
   readonly startupReport: (peer: Peer) => StartupReport
   readonly isFromBroker: (proof: Buffer, peer: Peer) => boolean
   /** Whether the peer is a node of this cluster, and may therefore send the extension APIs that only nodes use. */
@@ -159,9 +162,9 @@ class DispatchedRequest implements PipelinedRequest {
       return close('malformed delegation')
     const call = new ApiCall(bound, context, this.#meter!, this.#moments, this.#deps)
     const result = call.handle(request)
-    if (!(result instanceof Promise)) return this.#outcomeOf(call, result)
+    if (!(result instanceof Promise)) return this.#gatedOutcomeOf(call, result)
     return result.then(
-      (settled) => this.#guardedOutcomeOf(call, settled),
+      (settled) => this.#gatedOutcomeOf(call, settled),
       (error: unknown) => this.#failed(error),
     )
   }
@@ -208,6 +211,13 @@ class DispatchedRequest implements PipelinedRequest {
     return true
   }
 
+  #gatedOutcomeOf(call: ApiCall, result: HandlerResult<unknown>): RequestOutcome | Promise<RequestOutcome> {
+    const delay = delayOf(this.#deps.responses, call.context.apiKey)
+    return delay === null
+      ? this.#guardedOutcomeOf(call, result)
+      : delay.then(() => this.#guardedOutcomeOf(call, result))
+  }
+
   #guardedOutcomeOf(call: ApiCall, result: HandlerResult<unknown>): RequestOutcome {
     try {
       return this.#outcomeOf(call, result)
@@ -222,6 +232,10 @@ class DispatchedRequest implements PipelinedRequest {
     if (result.kind === 'close') return close(result.reason)
     const { body, sent } = result
     call.record(body, result.errorCodes)
+    // The user of `kavka restore` or of the console needs to see the error.
+    const isApplication =
+      this.#peer.role === 'broker' && !call.bound.api.isExtension && call.context.isFromConsole !== true
+    if (isApplication && this.#deps.responses.isAwaitingRestore() && deniesAccess(body)) return close(AWAITING_RESTORE)
     const buffers = this.#encoded(call, body)
     if (!call.hasQuota) return this.#reply(buffers, sent)
     const replyBytes = buffers.reduce((sum, { length }) => sum + length, 0)

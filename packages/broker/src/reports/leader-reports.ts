@@ -1,5 +1,5 @@
 /** Reports on the partitions that this broker leads. Reads from logs have a time budget per request. */
-import { batchMaxTimestamp } from '@kavka/protocol'
+import { batchMaxTimestamp, offsetsBetween } from '@kavka/protocol'
 import type { LeaderPosition, Offset, PositionQuery, TopicReport } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
 import type { BrokerServices } from '../handlers/services.ts'
@@ -27,7 +27,7 @@ export class LeaderReports {
     const topics = new Map<string, TopicReport>()
     await this.#each(
       led,
-      async ({ topicPartition: { topic }, log, records: source, highWatermark: end }, _, mayRead) => {
+      async ({ topicPartition: { topic }, log, records: source, highWatermark: end, lineage }, _, mayRead) => {
         if (mayRead() && end > log.logStartOffset && this.#lastRecords.get(log)?.end !== end)
           this.#lastRecords.set(log, { end, timeMs: await lastRecordMs(log, end) })
         const [, records = 0, sizeBytes, lastMs, count = 0] = topics.get(topic) ?? []
@@ -35,7 +35,7 @@ export class LeaderReports {
         const size = withSizes ? (sizeBytes ?? 0) + log.sizeBytes : null
         topics.set(topic, [
           topic,
-          records + Math.max(0, end - source.startOffset),
+          records + offsetsBetween(source.startOffset, end, lineage.gaps),
           size,
           newestMs < 0 ? null : newestMs,
           count + 1,
@@ -71,6 +71,7 @@ export class LeaderReports {
         highWatermark,
         lastStableOffset,
         logStartOffset,
+        ...(view.lineage.gaps.length > 0 && { gaps: view.lineage.gaps }),
         transactionAgeMs: quietestTransactionMs === null ? null : scheduler.wallMs() - quietestTransactionMs,
         transactionProducerId: holder?.producerId ?? null,
         timestampMs: records === 0 ? NO_RECORD : first === null || first.timestampMs < 0 ? null : first.timestampMs,

@@ -8,7 +8,10 @@ import { startRestore, waitForRestore } from './restore-backup.ts'
 import { createRestorePoint } from './restore-points.ts'
 
 const restoreId = 'AAAAAAAAAAAAAAAAAAAAZA' as Uuid
-const BEGUN = { restoreId, topics: [{ name: 'orders', partitions: 2, replicas: 1, sizeBytes: 100, tieredBytes: 0 }] }
+const BEGUN = {
+  restoreId,
+  topics: [{ name: 'orders', partitions: 2, replicas: 1, sizeBytes: 100, tieredBytes: 0, backupReplicas: 1 }],
+}
 const LOADING: DescribeBackupResponseRestore = {
   restoreId,
   url: '/bucket',
@@ -23,6 +26,7 @@ const LOADING: DescribeBackupResponseRestore = {
   copyingPartitions: 0,
   sizeBytes: 100,
   loadedBytes: 50,
+  losses: [],
   brokerLoadingBytes: 10,
 }
 const scheduler = skippingClock()

@@ -1,5 +1,5 @@
 /** Looks up offsets by timestamp, with one ListOffsets request per leader and retries after leader changes. */
-import type { TopicPartition } from '@kavka/protocol'
+import type { OffsetGap, TopicPartition } from '@kavka/protocol'
 import { DEBUGGING_REPLICA_ID, ErrorCode } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { BrokerError } from '../errors.ts'
@@ -26,6 +26,8 @@ export interface ListedOffset {
   readonly offset: number
   readonly timestamp: number
   readonly leaderEpoch: number
+  /** Only with `withGaps`. */
+  readonly gaps?: readonly OffsetGap[]
 }
 
 export interface ListOffsetsOptions {
@@ -33,6 +35,8 @@ export interface ListOffsetsOptions {
   readonly isolationLevel?: 'read_uncommitted' | 'read_committed'
   /** Makes `LATEST` the log end offset, which includes the records above the high watermark. */
   readonly isLogEnd?: boolean
+  /** Also returns the offsets that a restore or a cutover has skipped. */
+  readonly withGaps?: boolean
   /** Disables retries. */
   readonly isOnce?: boolean
 }
@@ -53,6 +57,7 @@ export function listOffsets(
         (version) => ({
           replicaId: options.isLogEnd === true ? DEBUGGING_REPLICA_ID : -1,
           ...(version >= 2 ? { isolationLevel } : {}),
+          ...(options.withGaps === true ? { includeGaps: true } : {}),
           ...(version >= 10 ? { timeoutMs: Math.round(timeoutMs) } : {}),
           topics: topics.map(({ name, items }) => ({
             name,
@@ -62,11 +67,11 @@ export function listOffsets(
         { timeoutMs },
       )
       return responses.flatMap(({ name, partitions }) =>
-        partitions.map(({ partitionIndex, errorCode, ...rest }) => ({
+        partitions.map(({ partitionIndex, errorCode, gaps, ...rest }) => ({
           topic: name,
           partition: partitionIndex,
           errorCode,
-          value: errorCode === ErrorCode.NONE ? rest : null,
+          value: errorCode === ErrorCode.NONE ? { ...rest, ...(options.withGaps === true && { gaps }) } : null,
         })),
       )
     },
@@ -80,9 +85,19 @@ export async function offsetsAt(
   time: number,
   options: ListOffsetsOptions = {},
 ): Promise<readonly number[]> {
+  return (await listedOffsetsAt(client, partitions, time, options)).map(({ offset }) => offset)
+}
+
+/** Like `offsetsAt`, but with all that the leaders return. */
+export async function listedOffsetsAt(
+  client: KafkaClient,
+  partitions: readonly TopicPartition[],
+  time: number,
+  options: ListOffsetsOptions = {},
+): Promise<readonly ListedOffset[]> {
   const queries = partitions.map(({ topic, partition }) => ({ topic, partition, time }))
   return (await listOffsets(client, queries, options)).map(({ item, value, error }) => {
-    if (value !== null) return value.offset
+    if (value !== null) return value
     if (!(error instanceof BrokerError)) throw error!
     throw new BrokerError(error.code, `Failed to list the offsets of ${item.topic}-${item.partition}: ${error.message}`)
   })

@@ -1,19 +1,24 @@
 /** Positions in partitions: `start`, `end`, `42`, `-10` (the last ten), `@2026-12-20T10:00`, `@-2h`, `@1700000000`. */
 import type { TopicPartition } from '@kavka/protocol'
+import { parseDate } from '@kavka/kernel'
+import { offsetBefore, offsetsBetween } from '@kavka/protocol'
 import { OffsetTime } from './list-offsets.ts'
+import type { ListedOffset } from './list-offsets.ts'
 
 export type Position =
   | { readonly kind: 'start' | 'end' }
   | { readonly kind: 'offset' | 'last' | 'time'; readonly value: number }
 
-/** Runs ListOffsets for a timestamp or an `OffsetTime`, and returns one offset per partition. */
-export type OffsetLookup = (time: number) => Promise<readonly number[]>
+/** Runs ListOffsets for a timestamp or an `OffsetTime`, and returns one offset per partition, with its gaps. */
+export type OffsetLookup = (time: number) => Promise<readonly ListedOffset[]>
 
 export interface ResolvedPosition extends TopicPartition {
   readonly start: number
   readonly end: number
   /** Between `start` and `end`. */
   readonly offset: number
+  /** The offsets from `offset` to `end`, without gaps. */
+  readonly remaining: number
 }
 
 const UNIT_MS = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const
@@ -36,7 +41,7 @@ function timeOf(text: string, nowMs: number): number {
   if (ago !== null) return Math.floor(nowMs) - Number(ago[1]) * UNIT_MS[ago[2] as keyof typeof UNIT_MS]
   if (/^\d+$/.test(text)) return Number(text) < SECONDS_MAX ? Number(text) * 1_000 : Number(text)
   // Date.parse reads `-2` as a day in 2001.
-  return /^[^-]/.test(text) && /\d{4}/.test(text) ? Date.parse(text) : Number.NaN
+  return /^[^-]/.test(text) && /\d{4}/.test(text) ? parseDate(text) : Number.NaN
 }
 
 export async function resolvePosition(
@@ -50,15 +55,16 @@ export async function resolvePosition(
     position.kind === 'time' ? lookUp(position.value) : [],
   ])
   return partitions.map(({ topic, partition }, index) => {
-    const [start, end] = [starts[index]!, ends[index]!]
-    const wanted = wantedOffset(position, end, byTime[index] ?? -1)
-    return { topic, partition, start, end, offset: Math.min(Math.max(wanted, start), end) }
+    const start = starts[index]!.offset
+    const { offset: end, gaps } = ends[index]!
+    const offset = Math.min(Math.max(wantedOffset(position, ends[index]!, byTime[index]?.offset ?? -1), start), end)
+    return { topic, partition, start, end, offset, remaining: offsetsBetween(offset, end, gaps) }
   })
 }
 
-function wantedOffset(position: Position, end: number, byTime: number): number {
+function wantedOffset(position: Position, { offset: end, gaps }: ListedOffset, byTime: number): number {
   if (!('value' in position)) return position.kind === 'start' ? 0 : end
   if (position.kind === 'offset') return position.value
-  if (position.kind === 'last') return end - position.value
+  if (position.kind === 'last') return offsetBefore(end, position.value, gaps)
   return byTime < 0 ? end : byTime
 }

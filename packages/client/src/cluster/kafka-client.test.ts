@@ -51,7 +51,7 @@ test('follows a leader change', async () => {
       topics: [
         {
           name: 't',
-          partitions: [{ partitionIndex: 0, errorCode, offset: 7, timestamp: -1, leaderEpoch: 0, oldStyleOffsets: [] }],
+          partitions: [{ partitionIndex: 0, errorCode, offset: 7, timestamp: -1, leaderEpoch: 0, gaps: [] }],
         },
       ],
     }

@@ -27,9 +27,7 @@ async function cluster(): Promise<readonly [MockBroker, MockBroker]> {
     topics: [
       {
         name: 't',
-        partitions: [
-          { partitionIndex: 0, errorCode: 0, offset: 10, timestamp: -1, leaderEpoch: 0, oldStyleOffsets: [] },
-        ],
+        partitions: [{ partitionIndex: 0, errorCode: 0, offset: 10, timestamp: -1, leaderEpoch: 0, gaps: [] }],
       },
     ],
   })

@@ -22,12 +22,12 @@ async function planReset(
   if (partitions.length === 0)
     throw new HttpError(400, 'INVALID_REQUEST', `Group ${group.id} has no committed offsets: name the topics to reset`)
   const before = new Map(group.partitions.map((one) => [topicPartitionName(one), one.committedOffset]))
-  const planned = (await resolve(kafka, partitions, to)).map(({ topic, partition, offset, end }) => ({
+  const planned = (await resolve(kafka, partitions, to)).map(({ topic, partition, offset, remaining }) => ({
     topic,
     partition,
     before: before.get(topicPartitionName({ topic, partition })) ?? null,
     after: offset,
-    lagAfter: end - offset,
+    lagAfter: remaining,
   }))
   return {
     partitions: planned.toSorted((a, b) =>

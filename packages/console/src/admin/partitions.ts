@@ -1,5 +1,5 @@
 /** Resolves the topics, partitions and positions that a request names. */
-import { BrokerError, offsetsAt, positionIn, resolvePosition } from '@kavka/client'
+import { BrokerError, listedOffsetsAt, positionIn, resolvePosition } from '@kavka/client'
 import type { KafkaClient, ResolvedPosition, TopicView } from '@kavka/client'
 import { HttpError } from '@kavka/http'
 import { ErrorCode } from '@kavka/protocol'
@@ -54,6 +54,6 @@ export function resolve(
     throw new HttpError(400, 'INVALID_REQUEST', `Invalid position '${text}': use ${forms}`)
   }
   return resolvePosition(partitions, position, (time) =>
-    offsetsAt(kafka, partitions, time, { ...READ_TIMEOUT, isolationLevel: isolation }),
+    listedOffsetsAt(kafka, partitions, time, { ...READ_TIMEOUT, isolationLevel: isolation, withGaps: true }),
   )
 }

@@ -1,5 +1,5 @@
 /** Parses the filter language of record searches; docs/reference/http-api.md describes it. */
-import { failure, success } from '@kavka/kernel'
+import { failure, parseDate, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 
 export type Operator = '=' | '!=' | '<' | '<=' | '>' | '>=' | 'contains'
@@ -126,7 +126,7 @@ class Parser {
       return { kind: 'comparison', field, operator, operand: null, isQuoted }
     }
     if ('path' in field || 'name' in field) return { kind: 'comparison', field, operator, operand: text, isQuoted }
-    const number = field.kind === 'timestamp' && /^\d{4}-/.test(text) ? Date.parse(text) : Number(text)
+    const number = field.kind === 'timestamp' && /^\d{4}-/.test(text) ? parseDate(text) : Number(text)
     if (Number.isNaN(number)) throw new FilterError(`${field.kind} requires a number`, column)
     return { kind: 'comparison', field, operator, operand: String(number), isQuoted: false }
   }

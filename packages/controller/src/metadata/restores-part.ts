@@ -81,6 +81,20 @@ export function isLoadingFromBackup({ restores }: WithRestores, topicId: Uuid): 
   return topic !== undefined && topic.progress.size < topic.partitions.length
 }
 
+/** A topic can have thousands of partitions, and each of them asks. */
+const loadTimes = new WeakMap<TopicFromBackup, number>()
+
+/** When a topic from a backup began to serve. Infinity while it loads, and null for other topics or if unknown. */
+export function backupLoadedAtMs(image: WithRestores, topicId: Uuid): number | null {
+  const topic = topicFromBackup(image, topicId)
+  if (topic === null) return null
+  if (topic.progress.size < topic.partitions.length) return Infinity
+  const timeMs =
+    loadTimes.get(topic) ?? [...topic.progress.values()].reduce((max, one) => Math.max(max, one.loadedAtMs), -1)
+  loadTimes.set(topic, timeMs)
+  return timeMs < 0 ? null : timeMs
+}
+
 /** Whether the partition's tier still reads objects of the source cluster. */
 export function inheritsObjects({ tiers }: WithRestores, topic: TopicFromBackup, partition: number): boolean {
   if (topic.partitions[partition]?.tier == null || tiers.byId.get(topic.tierId)?.isDeleting !== false) return false
@@ -90,4 +104,13 @@ export function inheritsObjects({ tiers }: WithRestores, topic: TopicFromBackup,
 export function wholeClusterRestore({ restores }: WithRestores): RestoreRecord | null {
   for (const restore of restores.byId.values()) if (restore.isWholeCluster) return restore
   return null
+}
+
+/** Whether the cluster still lacks the topics, users and ACLs of its restore. `isRequired`: kavka.restore.required. */
+export function isAwaitingRestore(
+  image: WithRestores & { readonly topics: { readonly byId: { readonly size: number } } },
+  isRequired: boolean,
+): boolean {
+  const restore = wholeClusterRestore(image)
+  return restore === null ? isRequired && image.topics.byId.size === 0 : restore.state === 'creating'
 }

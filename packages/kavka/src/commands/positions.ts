@@ -43,14 +43,14 @@ async function offsetsAt(
   partitions: readonly TopicPartition[],
   time: number,
   isolationLevel: IsolationLevel = 'read_uncommitted',
-): Promise<readonly number[]> {
+) {
   const results = await listOffsets(
     client,
     partitions.map((partition) => ({ ...partition, time })),
-    { isolationLevel },
+    { isolationLevel, withGaps: true },
   )
   return results.map(({ item, value, error }) => {
     if (value === null) throw asUsageError(error, `${item.topic}, partition ${item.partition}`)
-    return value.offset
+    return value
   })
 }

@@ -1,4 +1,4 @@
-import { boolean, long } from './config-key.ts'
+import { boolean, list, long } from './config-key.ts'
 
 /** Settings of the continuous backup. Its transfers share the limits of tiered storage. */
 export const backupKeys = {
@@ -19,8 +19,19 @@ export const backupKeys = {
     scope: 'cluster-wide',
     doc: 'How long a restore point is kept. The newest one is kept while the backup is enabled.',
   }),
+  kavkaBackupExcludeTopics: list('kavka.backup.exclude.topics', {
+    default: [],
+    scope: 'cluster-wide',
+    doc: 'The topics that restore points omit. In a name, * matches any characters. Internal topics are never omitted.',
+  }),
+  kavkaRestoreRetentionGraceMs: long('kavka.restore.retention.grace.ms', {
+    default: 86_400_000,
+    min: 0,
+    scope: 'cluster-wide',
+    doc: 'After a topic is restored from a backup, retention.ms deletes nothing for this long, or for retention.ms if that is shorter.',
+  }),
   kavkaRestoreRequired: boolean('kavka.restore.required', {
     default: false,
-    doc: 'A cluster without topics creates none until `kavka restore` has restored the whole cluster, so that running clients cannot get in its way. Set it on every controller.',
+    doc: 'A cluster without topics creates none until `kavka restore` has restored the whole cluster, and returns only retriable errors to running clients. Set it on every node.',
   }),
 }

@@ -6,7 +6,20 @@ import { rowsOf } from './config-table.ts'
 import { topicConfigKeys } from './topic-keys.ts'
 
 /** The effective settings of a topic: its overrides, or else the broker defaults. */
-export type TopicConfig = ConfigValues<typeof topicConfigKeys>
+export type TopicConfig = ConfigValues<typeof topicConfigKeys> & RetentionGrace
+
+type RetentionGrace = {
+  /** `retention.ms` deletes nothing before this time, so that consumers can read a restored topic. */
+  readonly retainUntilMs?: number
+}
+
+/** The settings as they apply at `nowMs`. */
+export function withRetentionGrace<Config extends RetentionGrace & { readonly retentionMs: number }>(
+  config: Config,
+  nowMs: number,
+): Config {
+  return nowMs < (config.retainUntilMs ?? -Infinity) ? { ...config, retentionMs: -1 } : config
+}
 
 /**
  * Maps a topic key to the broker keys that supply its default. The first broker key that is set takes effect. The

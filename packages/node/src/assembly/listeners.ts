@@ -27,6 +27,7 @@ import type {
 } from '@kavka/network'
 import { isBrokerProof, RequestDispatcher } from '@kavka/broker'
 import type { ApiTable, ClientGate, Delegation, DynamicConfig, RequestMeters, RequestQuotas } from '@kavka/broker'
+import { isAwaitingRestore } from '@kavka/controller'
 import type { NodeTransport } from '../world/node-transport.ts'
 import type { World } from '../world/world.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
@@ -58,6 +59,7 @@ export interface NodeListenersDependencies extends PartDependencies, Pick<World,
   readonly quotas: RequestQuotas
   readonly connectionRate: ConnectionRateLimit
   readonly clients: ClientGate
+  readonly acknowledgmentsResume: DispatcherDeps['responses']['acknowledgmentsResume']
   readonly startupReport: DispatcherDeps['startupReport']
   readonly nodeSecurity: NodeSecurity
   readonly trust: NodeTrust
@@ -135,6 +137,11 @@ function callDependencies(deps: NodeListenersDependencies): Omit<DispatcherDeps,
     logger,
     trace,
     clients,
+    responses: {
+      acknowledgmentsResume: deps.acknowledgmentsResume,
+      isAwaitingRestore: () =>
+        isAwaitingRestore(deps.dynamicConfig.image, deps.dynamicConfig.current.kavkaRestoreRequired),
+    },
     audit,
     startupReport,
   }

@@ -9,6 +9,7 @@ import type { PartitionView } from '@kavka/replication'
 import type { Listener } from '@kavka/network'
 import { brokerStateNumber, EndOffsets } from '@kavka/broker'
 import type { BrokerReporter } from '@kavka/broker'
+import { offsetGapsOf } from '@kavka/controller'
 import { registerClusterVerdictMetrics } from '../metrics/cluster-verdict-metrics.ts'
 import { registerControllerMetrics } from '../metrics/controller-metrics.ts'
 import { registerSpace, registerSyncTimes } from '../metrics/disk-metrics.ts'
@@ -180,6 +181,7 @@ function registerLag(
     groups: () => broker.groups.groups(),
     memory: () => broker.groups.memory,
     endOffset: (topicPartition) => localEndOffset(broker, topicPartition) ?? remote.get(topicPartition),
+    offsetGaps: (topicPartition) => offsetGapsOf(image(), topicPartition),
   })
   let reports: readonly GroupReport[] = []
   registerLagDiagnosisMetrics(deps.metrics, () => reports)

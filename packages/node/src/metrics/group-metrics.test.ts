@@ -38,6 +38,7 @@ test('lag is never negative, and partitions without a known end offset are omitt
     groups: () => [group],
     memory: () => memory,
     endOffset: ({ partition }: { partition: number }) => ends.get(partition) ?? null,
+    offsetGaps: () => [],
   }
   registerGroupMetrics(metrics, { monotonicMs: () => 0 }, source)
   const text = await metrics.text()

@@ -1,10 +1,11 @@
 /**
  * `kafka_consumergroup_*` (as in kafka_exporter) and `kafka_coordinator_group_*`. Each group is reported only by its
- * coordinator. Lag is the end offset minus the committed offset, and is never negative.
+ * coordinator. Lag is the end offset minus the committed offset, without offset gaps, and is never negative.
  */
 import type { Clock, GaugeSample, Metrics } from '@kavka/kernel'
-import type { TopicPartition } from '@kavka/protocol'
+import type { OffsetGap, TopicPartition } from '@kavka/protocol'
 import type { GroupMemoryUse, GroupStateName, GroupView } from '@kavka/coordinator'
+import { offsetsBetween } from '@kavka/protocol'
 import { oncePerScrape } from './once-per-scrape.ts'
 
 export interface GroupMetricsSource {
@@ -15,6 +16,7 @@ export interface GroupMetricsSource {
    * leads.
    */
   endOffset(topicPartition: TopicPartition): number | null
+  offsetGaps(topicPartition: TopicPartition): readonly OffsetGap[]
 }
 
 interface PartitionLag {
@@ -173,7 +175,7 @@ function lagsOf(source: GroupMetricsSource): PartitionLag[] {
   for (const { groupId, offsets } of source.groups()) {
     for (const { topic, partition, committedOffset } of offsets) {
       const end = source.endOffset({ topic, partition })
-      const lag = end === null ? null : Math.max(0, end - committedOffset)
+      const lag = end === null ? null : offsetsBetween(committedOffset, end, source.offsetGaps({ topic, partition }))
       lags.push({ group: groupId, topic, partition: String(partition), committed: committedOffset, lag })
     }
   }

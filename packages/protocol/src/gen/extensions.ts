@@ -1003,6 +1003,8 @@ export interface BackupStepRequest {
   readonly topic: string | null
   readonly exceptTopic: string | null
   readonly logs: readonly BackupStepRequestLog[]
+  readonly allowsStale: boolean
+  readonly excludedTopicIds: readonly Uuid[]
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1049,6 +1051,8 @@ export const backupStepRequestCodec: MessageCodec<BackupStepRequest> = defineCod
         topic: null,
         exceptTopic: null,
         logs: [],
+        allowsStale: false,
+        excludedTopicIds: [],
       }
     }
 
@@ -1062,7 +1066,24 @@ export const backupStepRequestCodec: MessageCodec<BackupStepRequest> = defineCod
       const topic: string | null = r.compactNullableString()
       const exceptTopic: string | null = r.compactNullableString()
       const logs: readonly BackupStepRequestLog[] = readBackupStepRequestLogList(r, v, r.compactArrayCount(83))
-      const unknownTags = r.unknownTags()
+      let allowsStale: boolean = false
+      let excludedTopicIds: readonly Uuid[] = []
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            allowsStale = r.bool()
+            break
+          case 1:
+            excludedTopicIds = r.uuids(r.compactArrayCount(16))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
+      }
       if (unknownTags !== undefined) {
         return {
           runnerId,
@@ -1074,10 +1095,24 @@ export const backupStepRequestCodec: MessageCodec<BackupStepRequest> = defineCod
           topic,
           exceptTopic,
           logs,
+          allowsStale,
+          excludedTopicIds,
           unknownTags,
         }
       }
-      return { runnerId, sequence, attempt, metadataOffset, step, holdMs, topic, exceptTopic, logs }
+      return {
+        runnerId,
+        sequence,
+        attempt,
+        metadataOffset,
+        step,
+        holdMs,
+        topic,
+        exceptTopic,
+        logs,
+        allowsStale,
+        excludedTopicIds,
+      }
     }
 
     function writeBackupStepRequest(w: Writer, x: Encodable<BackupStepRequest>, v: number): void {
@@ -1100,7 +1135,28 @@ export const backupStepRequestCodec: MessageCodec<BackupStepRequest> = defineCod
       const logs = x.logs ?? []
       w.unsignedVarint(logs.length + 1)
       writeBackupStepRequestLogList(w, logs, v)
-      w.unknownTagsOnly(x.unknownTags)
+      const allowsStale = x.allowsStale ?? false
+      const excludedTopicIds = x.excludedTopicIds ?? []
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (allowsStale) tags++
+      if (excludedTopicIds.length !== 0) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (allowsStale) {
+        const start = w.beginTag(0)
+        w.bool(allowsStale)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 1)
+      if (excludedTopicIds.length !== 0) {
+        const start = w.beginTag(1)
+        w.unsignedVarint(excludedTopicIds.length + 1)
+        w.uuids(excludedTopicIds)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     function readBackupStepRequestLog(r: Reader, v: number): BackupStepRequestLog {
@@ -1240,6 +1296,7 @@ export interface BackupStepResponse {
   readonly isPending: boolean
   readonly isComplete: boolean
   readonly logs: readonly BackupStepResponseLog[]
+  readonly unavailable: readonly BackupStepResponseUnavailable[]
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1269,6 +1326,13 @@ export interface BackupStepResponseTier {
   readonly unknownTags?: readonly UnknownTag[]
 }
 
+export interface BackupStepResponseUnavailable {
+  readonly topic: string
+  readonly partition: number
+  readonly cause: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
 export const backupStepResponseCodec: MessageCodec<BackupStepResponse> = defineCodec({
   name: 'BackupStepResponse',
   apiKey: 10022,
@@ -1282,6 +1346,7 @@ export const backupStepResponseCodec: MessageCodec<BackupStepResponse> = defineC
         isPending: false,
         isComplete: false,
         logs: [],
+        unavailable: [],
       }
     }
 
@@ -1291,11 +1356,24 @@ export const backupStepResponseCodec: MessageCodec<BackupStepResponse> = defineC
       const isPending: boolean = r.bool()
       const isComplete: boolean = r.bool()
       const logs: readonly BackupStepResponseLog[] = readBackupStepResponseLogList(r, v, r.compactArrayCount(83))
-      const unknownTags = r.unknownTags()
-      if (unknownTags !== undefined) {
-        return { errorCode, errorMessage, isPending, isComplete, logs, unknownTags }
+      let unavailable: readonly BackupStepResponseUnavailable[] = []
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            unavailable = readBackupStepResponseUnavailableList(r, v, r.compactArrayCount(7))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
       }
-      return { errorCode, errorMessage, isPending, isComplete, logs }
+      if (unknownTags !== undefined) {
+        return { errorCode, errorMessage, isPending, isComplete, logs, unavailable, unknownTags }
+      }
+      return { errorCode, errorMessage, isPending, isComplete, logs, unavailable }
     }
 
     function writeBackupStepResponse(w: Writer, x: Encodable<BackupStepResponse>, v: number): void {
@@ -1310,7 +1388,20 @@ export const backupStepResponseCodec: MessageCodec<BackupStepResponse> = defineC
       const logs = x.logs ?? []
       w.unsignedVarint(logs.length + 1)
       writeBackupStepResponseLogList(w, logs, v)
-      w.unknownTagsOnly(x.unknownTags)
+      const unavailable = x.unavailable ?? []
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (unavailable.length !== 0) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (unavailable.length !== 0) {
+        const start = w.beginTag(0)
+        w.unsignedVarint(unavailable.length + 1)
+        writeBackupStepResponseUnavailableList(w, unavailable, v)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     function readBackupStepResponseLog(r: Reader, v: number): BackupStepResponseLog {
@@ -1438,6 +1529,37 @@ export const backupStepResponseCodec: MessageCodec<BackupStepResponse> = defineC
       const manifestAttempt = x.manifestAttempt ?? ''
       w.compactString(manifestAttempt)
       w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readBackupStepResponseUnavailable(r: Reader, _v: number): BackupStepResponseUnavailable {
+      const topic: string = r.compactString()
+      const partition: number = r.int32()
+      const cause: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topic, partition, cause, unknownTags }
+      }
+      return { topic, partition, cause }
+    }
+
+    function readBackupStepResponseUnavailableList(r: Reader, v: number, count: number): BackupStepResponseUnavailable[] {
+      const list: BackupStepResponseUnavailable[] = []
+      for (let i = 0; i < count; i++) list.push(readBackupStepResponseUnavailable(r, v))
+      return list
+    }
+
+    function writeBackupStepResponseUnavailable(w: Writer, x: Encodable<BackupStepResponseUnavailable>, _v: number): void {
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const cause = x.cause ?? ''
+      w.compactString(cause)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeBackupStepResponseUnavailableList(w: Writer, list: readonly Encodable<BackupStepResponseUnavailable>[], v: number): void {
+      for (const item of list) writeBackupStepResponseUnavailable(w, item, v)
     }
 
     return { read: readBackupStepResponse, write: writeBackupStepResponse, defaults: defaultBackupStepResponse }
@@ -2406,6 +2528,21 @@ export interface CreateRestorePointResponsePoint {
   readonly timeMs: number
   readonly topics: number
   readonly sizeBytes: number
+  readonly stale: CreateRestorePointResponseStale | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface CreateRestorePointResponseStale {
+  readonly count: number
+  readonly partitions: readonly CreateRestorePointResponseStalePartition[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface CreateRestorePointResponseStalePartition {
+  readonly topic: string
+  readonly partition: number
+  readonly cause: string
+  readonly timeMs: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -2473,19 +2610,32 @@ export const createRestorePointResponseCodec: MessageCodec<CreateRestorePointRes
       w.unknownTagsOnly(x.unknownTags)
     }
 
-    function readCreateRestorePointResponsePoint(r: Reader, _v: number): CreateRestorePointResponsePoint {
+    function readCreateRestorePointResponsePoint(r: Reader, v: number): CreateRestorePointResponsePoint {
       const sequence: number = r.int64()
       const timeMs: number = r.int64()
       const topics: number = r.int32()
       const sizeBytes: number = r.int64()
-      const unknownTags = r.unknownTags()
-      if (unknownTags !== undefined) {
-        return { sequence, timeMs, topics, sizeBytes, unknownTags }
+      let stale: CreateRestorePointResponseStale | null = null
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            stale = (r.unsignedVarint() === 0 ? null : readCreateRestorePointResponseStale(r, v))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
       }
-      return { sequence, timeMs, topics, sizeBytes }
+      if (unknownTags !== undefined) {
+        return { sequence, timeMs, topics, sizeBytes, stale, unknownTags }
+      }
+      return { sequence, timeMs, topics, sizeBytes, stale }
     }
 
-    function writeCreateRestorePointResponsePoint(w: Writer, x: Encodable<CreateRestorePointResponsePoint>, _v: number): void {
+    function writeCreateRestorePointResponsePoint(w: Writer, x: Encodable<CreateRestorePointResponsePoint>, v: number): void {
       const sequence = x.sequence ?? 0
       w.int64(sequence)
       const timeMs = x.timeMs ?? 0
@@ -2494,7 +2644,76 @@ export const createRestorePointResponseCodec: MessageCodec<CreateRestorePointRes
       w.int32(topics)
       const sizeBytes = x.sizeBytes ?? 0
       w.int64(sizeBytes)
+      const stale = x.stale ?? null
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (stale !== null) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (stale !== null) {
+        const start = w.beginTag(0)
+        if (stale === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeCreateRestorePointResponseStale(w, stale, v)
+        }
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
+    }
+
+    function readCreateRestorePointResponseStale(r: Reader, v: number): CreateRestorePointResponseStale {
+      const count: number = r.int32()
+      const partitions: readonly CreateRestorePointResponseStalePartition[] = readCreateRestorePointResponseStalePartitionList(r, v, r.compactArrayCount(15))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { count, partitions, unknownTags }
+      }
+      return { count, partitions }
+    }
+
+    function writeCreateRestorePointResponseStale(w: Writer, x: Encodable<CreateRestorePointResponseStale>, v: number): void {
+      const count = x.count ?? 0
+      w.int32(count)
+      const partitions = x.partitions ?? []
+      w.unsignedVarint(partitions.length + 1)
+      writeCreateRestorePointResponseStalePartitionList(w, partitions, v)
       w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readCreateRestorePointResponseStalePartition(r: Reader, _v: number): CreateRestorePointResponseStalePartition {
+      const topic: string = r.compactString()
+      const partition: number = r.int32()
+      const cause: string = r.compactString()
+      const timeMs: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topic, partition, cause, timeMs, unknownTags }
+      }
+      return { topic, partition, cause, timeMs }
+    }
+
+    function readCreateRestorePointResponseStalePartitionList(r: Reader, v: number, count: number): CreateRestorePointResponseStalePartition[] {
+      const list: CreateRestorePointResponseStalePartition[] = []
+      for (let i = 0; i < count; i++) list.push(readCreateRestorePointResponseStalePartition(r, v))
+      return list
+    }
+
+    function writeCreateRestorePointResponseStalePartition(w: Writer, x: Encodable<CreateRestorePointResponseStalePartition>, _v: number): void {
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const cause = x.cause ?? ''
+      w.compactString(cause)
+      const timeMs = x.timeMs ?? 0
+      w.int64(timeMs)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeCreateRestorePointResponseStalePartitionList(w: Writer, list: readonly Encodable<CreateRestorePointResponseStalePartition>[], v: number): void {
+      for (const item of list) writeCreateRestorePointResponseStalePartition(w, item, v)
     }
 
     return { read: readCreateRestorePointResponse, write: writeCreateRestorePointResponse, defaults: defaultCreateRestorePointResponse }
@@ -2672,6 +2891,21 @@ export interface DescribeBackupResponsePoint {
   readonly timeMs: number
   readonly topics: number
   readonly sizeBytes: number
+  readonly stale: DescribeBackupResponseStale | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface DescribeBackupResponseStale {
+  readonly count: number
+  readonly partitions: readonly DescribeBackupResponseStalePartition[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface DescribeBackupResponseStalePartition {
+  readonly topic: string
+  readonly partition: number
+  readonly cause: string
+  readonly timeMs: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -2690,6 +2924,16 @@ export interface DescribeBackupResponseRestore {
   readonly sizeBytes: number
   readonly loadedBytes: number
   readonly brokerLoadingBytes: number
+  readonly losses: readonly DescribeBackupResponseLoss[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface DescribeBackupResponseLoss {
+  readonly topic: string
+  readonly partition: number
+  readonly key: string
+  readonly startOffset: number
+  readonly endOffset: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -2869,16 +3113,29 @@ export const describeBackupResponseCodec: MessageCodec<DescribeBackupResponse> =
       for (const item of list) writeDescribeBackupResponseBackup(w, item, v)
     }
 
-    function readDescribeBackupResponsePoint(r: Reader, _v: number): DescribeBackupResponsePoint {
+    function readDescribeBackupResponsePoint(r: Reader, v: number): DescribeBackupResponsePoint {
       const sequence: number = r.int64()
       const timeMs: number = r.int64()
       const topics: number = r.int32()
       const sizeBytes: number = r.int64()
-      const unknownTags = r.unknownTags()
-      if (unknownTags !== undefined) {
-        return { sequence, timeMs, topics, sizeBytes, unknownTags }
+      let stale: DescribeBackupResponseStale | null = null
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            stale = (r.unsignedVarint() === 0 ? null : readDescribeBackupResponseStale(r, v))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
       }
-      return { sequence, timeMs, topics, sizeBytes }
+      if (unknownTags !== undefined) {
+        return { sequence, timeMs, topics, sizeBytes, stale, unknownTags }
+      }
+      return { sequence, timeMs, topics, sizeBytes, stale }
     }
 
     function readDescribeBackupResponsePointList(r: Reader, v: number, count: number): DescribeBackupResponsePoint[] {
@@ -2887,7 +3144,7 @@ export const describeBackupResponseCodec: MessageCodec<DescribeBackupResponse> =
       return list
     }
 
-    function writeDescribeBackupResponsePoint(w: Writer, x: Encodable<DescribeBackupResponsePoint>, _v: number): void {
+    function writeDescribeBackupResponsePoint(w: Writer, x: Encodable<DescribeBackupResponsePoint>, v: number): void {
       const sequence = x.sequence ?? 0
       w.int64(sequence)
       const timeMs = x.timeMs ?? 0
@@ -2896,14 +3153,83 @@ export const describeBackupResponseCodec: MessageCodec<DescribeBackupResponse> =
       w.int32(topics)
       const sizeBytes = x.sizeBytes ?? 0
       w.int64(sizeBytes)
-      w.unknownTagsOnly(x.unknownTags)
+      const stale = x.stale ?? null
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (stale !== null) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (stale !== null) {
+        const start = w.beginTag(0)
+        if (stale === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeDescribeBackupResponseStale(w, stale, v)
+        }
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     function writeDescribeBackupResponsePointList(w: Writer, list: readonly Encodable<DescribeBackupResponsePoint>[], v: number): void {
       for (const item of list) writeDescribeBackupResponsePoint(w, item, v)
     }
 
-    function readDescribeBackupResponseRestore(r: Reader, _v: number): DescribeBackupResponseRestore {
+    function readDescribeBackupResponseStale(r: Reader, v: number): DescribeBackupResponseStale {
+      const count: number = r.int32()
+      const partitions: readonly DescribeBackupResponseStalePartition[] = readDescribeBackupResponseStalePartitionList(r, v, r.compactArrayCount(15))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { count, partitions, unknownTags }
+      }
+      return { count, partitions }
+    }
+
+    function writeDescribeBackupResponseStale(w: Writer, x: Encodable<DescribeBackupResponseStale>, v: number): void {
+      const count = x.count ?? 0
+      w.int32(count)
+      const partitions = x.partitions ?? []
+      w.unsignedVarint(partitions.length + 1)
+      writeDescribeBackupResponseStalePartitionList(w, partitions, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readDescribeBackupResponseStalePartition(r: Reader, _v: number): DescribeBackupResponseStalePartition {
+      const topic: string = r.compactString()
+      const partition: number = r.int32()
+      const cause: string = r.compactString()
+      const timeMs: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topic, partition, cause, timeMs, unknownTags }
+      }
+      return { topic, partition, cause, timeMs }
+    }
+
+    function readDescribeBackupResponseStalePartitionList(r: Reader, v: number, count: number): DescribeBackupResponseStalePartition[] {
+      const list: DescribeBackupResponseStalePartition[] = []
+      for (let i = 0; i < count; i++) list.push(readDescribeBackupResponseStalePartition(r, v))
+      return list
+    }
+
+    function writeDescribeBackupResponseStalePartition(w: Writer, x: Encodable<DescribeBackupResponseStalePartition>, _v: number): void {
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const cause = x.cause ?? ''
+      w.compactString(cause)
+      const timeMs = x.timeMs ?? 0
+      w.int64(timeMs)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeDescribeBackupResponseStalePartitionList(w: Writer, list: readonly Encodable<DescribeBackupResponseStalePartition>[], v: number): void {
+      for (const item of list) writeDescribeBackupResponseStalePartition(w, item, v)
+    }
+
+    function readDescribeBackupResponseRestore(r: Reader, v: number): DescribeBackupResponseRestore {
       const restoreId: Uuid = r.uuid()
       const url: string = r.compactString()
       const backupId: Uuid = r.uuid()
@@ -2918,7 +3244,20 @@ export const describeBackupResponseCodec: MessageCodec<DescribeBackupResponse> =
       const sizeBytes: number = r.int64()
       const loadedBytes: number = r.int64()
       const brokerLoadingBytes: number = r.int64()
-      const unknownTags = r.unknownTags()
+      let losses: readonly DescribeBackupResponseLoss[] = []
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            losses = readDescribeBackupResponseLossList(r, v, r.compactArrayCount(23))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
+      }
       if (unknownTags !== undefined) {
         return {
           restoreId,
@@ -2935,6 +3274,7 @@ export const describeBackupResponseCodec: MessageCodec<DescribeBackupResponse> =
           sizeBytes,
           loadedBytes,
           brokerLoadingBytes,
+          losses,
           unknownTags,
         }
       }
@@ -2953,6 +3293,7 @@ export const describeBackupResponseCodec: MessageCodec<DescribeBackupResponse> =
         sizeBytes,
         loadedBytes,
         brokerLoadingBytes,
+        losses,
       }
     }
 
@@ -2962,7 +3303,7 @@ export const describeBackupResponseCodec: MessageCodec<DescribeBackupResponse> =
       return list
     }
 
-    function writeDescribeBackupResponseRestore(w: Writer, x: Encodable<DescribeBackupResponseRestore>, _v: number): void {
+    function writeDescribeBackupResponseRestore(w: Writer, x: Encodable<DescribeBackupResponseRestore>, v: number): void {
       const restoreId = x.restoreId ?? ZERO_UUID
       w.uuid(restoreId)
       const url = x.url ?? ''
@@ -2991,11 +3332,61 @@ export const describeBackupResponseCodec: MessageCodec<DescribeBackupResponse> =
       w.int64(loadedBytes)
       const brokerLoadingBytes = x.brokerLoadingBytes ?? 0
       w.int64(brokerLoadingBytes)
-      w.unknownTagsOnly(x.unknownTags)
+      const losses = x.losses ?? []
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (losses.length !== 0) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (losses.length !== 0) {
+        const start = w.beginTag(0)
+        w.unsignedVarint(losses.length + 1)
+        writeDescribeBackupResponseLossList(w, losses, v)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     function writeDescribeBackupResponseRestoreList(w: Writer, list: readonly Encodable<DescribeBackupResponseRestore>[], v: number): void {
       for (const item of list) writeDescribeBackupResponseRestore(w, item, v)
+    }
+
+    function readDescribeBackupResponseLoss(r: Reader, _v: number): DescribeBackupResponseLoss {
+      const topic: string = r.compactString()
+      const partition: number = r.int32()
+      const key: string = r.compactString()
+      const startOffset: number = r.int64()
+      const endOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topic, partition, key, startOffset, endOffset, unknownTags }
+      }
+      return { topic, partition, key, startOffset, endOffset }
+    }
+
+    function readDescribeBackupResponseLossList(r: Reader, v: number, count: number): DescribeBackupResponseLoss[] {
+      const list: DescribeBackupResponseLoss[] = []
+      for (let i = 0; i < count; i++) list.push(readDescribeBackupResponseLoss(r, v))
+      return list
+    }
+
+    function writeDescribeBackupResponseLoss(w: Writer, x: Encodable<DescribeBackupResponseLoss>, _v: number): void {
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const key = x.key ?? ''
+      w.compactString(key)
+      const startOffset = x.startOffset ?? 0
+      w.int64(startOffset)
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeDescribeBackupResponseLossList(w: Writer, list: readonly Encodable<DescribeBackupResponseLoss>[], v: number): void {
+      for (const item of list) writeDescribeBackupResponseLoss(w, item, v)
     }
 
     return { read: readDescribeBackupResponse, write: writeDescribeBackupResponse, defaults: defaultDescribeBackupResponse }
@@ -4199,6 +4590,7 @@ export interface RestoreBackupRequest {
   readonly readOnly: boolean
   readonly skipAcls: boolean
   readonly validateOnly: boolean
+  readonly allowDataLoss: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -4233,6 +4625,7 @@ export const restoreBackupRequestCodec: MessageCodec<RestoreBackupRequest> = def
         readOnly: false,
         skipAcls: false,
         validateOnly: false,
+        allowDataLoss: false,
       }
     }
 
@@ -4248,7 +4641,20 @@ export const restoreBackupRequestCodec: MessageCodec<RestoreBackupRequest> = def
       const readOnly: boolean = r.bool()
       const skipAcls: boolean = r.bool()
       const validateOnly: boolean = r.bool()
-      const unknownTags = r.unknownTags()
+      let allowDataLoss: boolean = false
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            allowDataLoss = r.bool()
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
+      }
       if (unknownTags !== undefined) {
         return {
           restoreId,
@@ -4262,6 +4668,7 @@ export const restoreBackupRequestCodec: MessageCodec<RestoreBackupRequest> = def
           readOnly,
           skipAcls,
           validateOnly,
+          allowDataLoss,
           unknownTags,
         }
       }
@@ -4277,6 +4684,7 @@ export const restoreBackupRequestCodec: MessageCodec<RestoreBackupRequest> = def
         readOnly,
         skipAcls,
         validateOnly,
+        allowDataLoss,
       }
     }
 
@@ -4305,7 +4713,19 @@ export const restoreBackupRequestCodec: MessageCodec<RestoreBackupRequest> = def
       w.bool(skipAcls)
       const validateOnly = x.validateOnly ?? false
       w.bool(validateOnly)
-      w.unknownTagsOnly(x.unknownTags)
+      const allowDataLoss = x.allowDataLoss ?? false
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (allowDataLoss) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (allowDataLoss) {
+        const start = w.beginTag(0)
+        w.bool(allowDataLoss)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     function readRestoreBackupRequestTopic(r: Reader, _v: number): RestoreBackupRequestTopic {
@@ -4378,6 +4798,10 @@ export interface RestoreBackupResponse {
   readonly sequence: number
   readonly timeMs: number
   readonly topics: readonly RestoreBackupResponseTopic[]
+  readonly stale: RestoreBackupResponseStale | null
+  readonly losses: readonly RestoreBackupResponseLoss[]
+  readonly excludedTopics: readonly string[]
+  readonly retentionGraceMs: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -4387,6 +4811,30 @@ export interface RestoreBackupResponseTopic {
   readonly replicas: number
   readonly sizeBytes: number
   readonly tieredBytes: number
+  readonly backupReplicas: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface RestoreBackupResponseStale {
+  readonly count: number
+  readonly partitions: readonly RestoreBackupResponseStalePartition[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface RestoreBackupResponseStalePartition {
+  readonly topic: string
+  readonly partition: number
+  readonly cause: string
+  readonly timeMs: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface RestoreBackupResponseLoss {
+  readonly topic: string
+  readonly partition: number
+  readonly key: string
+  readonly startOffset: number
+  readonly endOffset: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -4407,6 +4855,10 @@ export const restoreBackupResponseCodec: MessageCodec<RestoreBackupResponse> = d
         sequence: 0,
         timeMs: 0,
         topics: [],
+        stale: null,
+        losses: [],
+        excludedTopics: [],
+        retentionGraceMs: 0,
       }
     }
 
@@ -4420,7 +4872,32 @@ export const restoreBackupResponseCodec: MessageCodec<RestoreBackupResponse> = d
       const sequence: number = r.int64()
       const timeMs: number = r.int64()
       const topics: readonly RestoreBackupResponseTopic[] = readRestoreBackupResponseTopicList(r, v, r.compactArrayCount(24))
-      const unknownTags = r.unknownTags()
+      let stale: RestoreBackupResponseStale | null = null
+      let losses: readonly RestoreBackupResponseLoss[] = []
+      let excludedTopics: readonly string[] = []
+      let retentionGraceMs: number = 0
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            stale = (r.unsignedVarint() === 0 ? null : readRestoreBackupResponseStale(r, v))
+            break
+          case 1:
+            losses = readRestoreBackupResponseLossList(r, v, r.compactArrayCount(23))
+            break
+          case 2:
+            excludedTopics = r.compactStrings(r.compactArrayCount(1))
+            break
+          case 3:
+            retentionGraceMs = r.int64()
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
+      }
       if (unknownTags !== undefined) {
         return {
           throttleTimeMs,
@@ -4432,6 +4909,10 @@ export const restoreBackupResponseCodec: MessageCodec<RestoreBackupResponse> = d
           sequence,
           timeMs,
           topics,
+          stale,
+          losses,
+          excludedTopics,
+          retentionGraceMs,
           unknownTags,
         }
       }
@@ -4445,6 +4926,10 @@ export const restoreBackupResponseCodec: MessageCodec<RestoreBackupResponse> = d
         sequence,
         timeMs,
         topics,
+        stale,
+        losses,
+        excludedTopics,
+        retentionGraceMs,
       }
     }
 
@@ -4468,7 +4953,49 @@ export const restoreBackupResponseCodec: MessageCodec<RestoreBackupResponse> = d
       const topics = x.topics ?? []
       w.unsignedVarint(topics.length + 1)
       writeRestoreBackupResponseTopicList(w, topics, v)
-      w.unknownTagsOnly(x.unknownTags)
+      const stale = x.stale ?? null
+      const losses = x.losses ?? []
+      const excludedTopics = x.excludedTopics ?? []
+      const retentionGraceMs = x.retentionGraceMs ?? 0
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (stale !== null) tags++
+      if (losses.length !== 0) tags++
+      if (excludedTopics.length !== 0) tags++
+      if (retentionGraceMs !== 0) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (stale !== null) {
+        const start = w.beginTag(0)
+        if (stale === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeRestoreBackupResponseStale(w, stale, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 1)
+      if (losses.length !== 0) {
+        const start = w.beginTag(1)
+        w.unsignedVarint(losses.length + 1)
+        writeRestoreBackupResponseLossList(w, losses, v)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 2)
+      if (excludedTopics.length !== 0) {
+        const start = w.beginTag(2)
+        w.unsignedVarint(excludedTopics.length + 1)
+        w.compactStrings(excludedTopics)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 3)
+      if (retentionGraceMs !== 0) {
+        const start = w.beginTag(3)
+        w.int64(retentionGraceMs)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     function readRestoreBackupResponseTopic(r: Reader, _v: number): RestoreBackupResponseTopic {
@@ -4477,11 +5004,24 @@ export const restoreBackupResponseCodec: MessageCodec<RestoreBackupResponse> = d
       const replicas: number = r.int16()
       const sizeBytes: number = r.int64()
       const tieredBytes: number = r.int64()
-      const unknownTags = r.unknownTags()
-      if (unknownTags !== undefined) {
-        return { name, partitions, replicas, sizeBytes, tieredBytes, unknownTags }
+      let backupReplicas: number = -1
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            backupReplicas = r.int16()
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
       }
-      return { name, partitions, replicas, sizeBytes, tieredBytes }
+      if (unknownTags !== undefined) {
+        return { name, partitions, replicas, sizeBytes, tieredBytes, backupReplicas, unknownTags }
+      }
+      return { name, partitions, replicas, sizeBytes, tieredBytes, backupReplicas }
     }
 
     function readRestoreBackupResponseTopicList(r: Reader, v: number, count: number): RestoreBackupResponseTopic[] {
@@ -4501,11 +5041,113 @@ export const restoreBackupResponseCodec: MessageCodec<RestoreBackupResponse> = d
       w.int64(sizeBytes)
       const tieredBytes = x.tieredBytes ?? 0
       w.int64(tieredBytes)
-      w.unknownTagsOnly(x.unknownTags)
+      const backupReplicas = x.backupReplicas ?? -1
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (backupReplicas !== -1) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (backupReplicas !== -1) {
+        const start = w.beginTag(0)
+        w.int16(backupReplicas)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     function writeRestoreBackupResponseTopicList(w: Writer, list: readonly Encodable<RestoreBackupResponseTopic>[], v: number): void {
       for (const item of list) writeRestoreBackupResponseTopic(w, item, v)
+    }
+
+    function readRestoreBackupResponseStale(r: Reader, v: number): RestoreBackupResponseStale {
+      const count: number = r.int32()
+      const partitions: readonly RestoreBackupResponseStalePartition[] = readRestoreBackupResponseStalePartitionList(r, v, r.compactArrayCount(15))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { count, partitions, unknownTags }
+      }
+      return { count, partitions }
+    }
+
+    function writeRestoreBackupResponseStale(w: Writer, x: Encodable<RestoreBackupResponseStale>, v: number): void {
+      const count = x.count ?? 0
+      w.int32(count)
+      const partitions = x.partitions ?? []
+      w.unsignedVarint(partitions.length + 1)
+      writeRestoreBackupResponseStalePartitionList(w, partitions, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readRestoreBackupResponseStalePartition(r: Reader, _v: number): RestoreBackupResponseStalePartition {
+      const topic: string = r.compactString()
+      const partition: number = r.int32()
+      const cause: string = r.compactString()
+      const timeMs: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topic, partition, cause, timeMs, unknownTags }
+      }
+      return { topic, partition, cause, timeMs }
+    }
+
+    function readRestoreBackupResponseStalePartitionList(r: Reader, v: number, count: number): RestoreBackupResponseStalePartition[] {
+      const list: RestoreBackupResponseStalePartition[] = []
+      for (let i = 0; i < count; i++) list.push(readRestoreBackupResponseStalePartition(r, v))
+      return list
+    }
+
+    function writeRestoreBackupResponseStalePartition(w: Writer, x: Encodable<RestoreBackupResponseStalePartition>, _v: number): void {
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const cause = x.cause ?? ''
+      w.compactString(cause)
+      const timeMs = x.timeMs ?? 0
+      w.int64(timeMs)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeRestoreBackupResponseStalePartitionList(w: Writer, list: readonly Encodable<RestoreBackupResponseStalePartition>[], v: number): void {
+      for (const item of list) writeRestoreBackupResponseStalePartition(w, item, v)
+    }
+
+    function readRestoreBackupResponseLoss(r: Reader, _v: number): RestoreBackupResponseLoss {
+      const topic: string = r.compactString()
+      const partition: number = r.int32()
+      const key: string = r.compactString()
+      const startOffset: number = r.int64()
+      const endOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topic, partition, key, startOffset, endOffset, unknownTags }
+      }
+      return { topic, partition, key, startOffset, endOffset }
+    }
+
+    function readRestoreBackupResponseLossList(r: Reader, v: number, count: number): RestoreBackupResponseLoss[] {
+      const list: RestoreBackupResponseLoss[] = []
+      for (let i = 0; i < count; i++) list.push(readRestoreBackupResponseLoss(r, v))
+      return list
+    }
+
+    function writeRestoreBackupResponseLoss(w: Writer, x: Encodable<RestoreBackupResponseLoss>, _v: number): void {
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const key = x.key ?? ''
+      w.compactString(key)
+      const startOffset = x.startOffset ?? 0
+      w.int64(startOffset)
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeRestoreBackupResponseLossList(w: Writer, list: readonly Encodable<RestoreBackupResponseLoss>[], v: number): void {
+      for (const item of list) writeRestoreBackupResponseLoss(w, item, v)
     }
 
     return { read: readRestoreBackupResponse, write: writeRestoreBackupResponse, defaults: defaultRestoreBackupResponse }
@@ -4794,6 +5436,8 @@ export interface StartRestoreRequest {
   readonly records: readonly StartRestoreRequestRecord[]
   readonly settings: readonly StartRestoreRequestSetting[]
   readonly topics: readonly StartRestoreRequestTopic[]
+  readonly allowsDataLoss: boolean
+  readonly losses: readonly StartRestoreRequestLoss[]
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -4843,6 +5487,7 @@ export interface StartRestoreRequestPartition {
   readonly manifestVersion: number
   readonly manifestAttempt: string
   readonly tier: StartRestoreRequestTier | null
+  readonly gaps: readonly StartRestoreRequestGap[]
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -4852,6 +5497,21 @@ export interface StartRestoreRequestTier {
   readonly maxTimestampMs: number
   readonly manifestVersion: number
   readonly manifestAttempt: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface StartRestoreRequestGap {
+  readonly endOffset: number
+  readonly nextOffset: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface StartRestoreRequestLoss {
+  readonly topic: string
+  readonly partition: number
+  readonly key: string
+  readonly startOffset: number
+  readonly endOffset: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -4876,6 +5536,8 @@ export const startRestoreRequestCodec: MessageCodec<StartRestoreRequest> = defin
         records: [],
         settings: [],
         topics: [],
+        allowsDataLoss: false,
+        losses: [],
       }
     }
 
@@ -4893,7 +5555,24 @@ export const startRestoreRequestCodec: MessageCodec<StartRestoreRequest> = defin
       const records: readonly StartRestoreRequestRecord[] = readStartRestoreRequestRecordList(r, v, r.compactArrayCount(2))
       const settings: readonly StartRestoreRequestSetting[] = readStartRestoreRequestSettingList(r, v, r.compactArrayCount(5))
       const topics: readonly StartRestoreRequestTopic[] = readStartRestoreRequestTopicList(r, v, r.compactArrayCount(36))
-      const unknownTags = r.unknownTags()
+      let allowsDataLoss: boolean = false
+      let losses: readonly StartRestoreRequestLoss[] = []
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            allowsDataLoss = r.bool()
+            break
+          case 1:
+            losses = readStartRestoreRequestLossList(r, v, r.compactArrayCount(23))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
+      }
       if (unknownTags !== undefined) {
         return {
           restoreId,
@@ -4909,6 +5588,8 @@ export const startRestoreRequestCodec: MessageCodec<StartRestoreRequest> = defin
           records,
           settings,
           topics,
+          allowsDataLoss,
+          losses,
           unknownTags,
         }
       }
@@ -4926,6 +5607,8 @@ export const startRestoreRequestCodec: MessageCodec<StartRestoreRequest> = defin
         records,
         settings,
         topics,
+        allowsDataLoss,
+        losses,
       }
     }
 
@@ -4959,7 +5642,28 @@ export const startRestoreRequestCodec: MessageCodec<StartRestoreRequest> = defin
       const topics = x.topics ?? []
       w.unsignedVarint(topics.length + 1)
       writeStartRestoreRequestTopicList(w, topics, v)
-      w.unknownTagsOnly(x.unknownTags)
+      const allowsDataLoss = x.allowsDataLoss ?? false
+      const losses = x.losses ?? []
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (allowsDataLoss) tags++
+      if (losses.length !== 0) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (allowsDataLoss) {
+        const start = w.beginTag(0)
+        w.bool(allowsDataLoss)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 1)
+      if (losses.length !== 0) {
+        const start = w.beginTag(1)
+        w.unsignedVarint(losses.length + 1)
+        writeStartRestoreRequestLossList(w, losses, v)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     function readStartRestoreRequestRecord(r: Reader, _v: number): StartRestoreRequestRecord {
@@ -5161,11 +5865,33 @@ export const startRestoreRequestCodec: MessageCodec<StartRestoreRequest> = defin
       const manifestVersion: number = r.int64()
       const manifestAttempt: string = r.compactString()
       const tier: StartRestoreRequestTier | null = (r.int8() < 0 ? null : readStartRestoreRequestTier(r, v))
-      const unknownTags = r.unknownTags()
-      if (unknownTags !== undefined) {
-        return { startOffset, endOffset, sizeBytes, manifestVersion, manifestAttempt, tier, unknownTags }
+      let gaps: readonly StartRestoreRequestGap[] = []
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            gaps = readStartRestoreRequestGapList(r, v, r.compactArrayCount(17))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
       }
-      return { startOffset, endOffset, sizeBytes, manifestVersion, manifestAttempt, tier }
+      if (unknownTags !== undefined) {
+        return {
+          startOffset,
+          endOffset,
+          sizeBytes,
+          manifestVersion,
+          manifestAttempt,
+          tier,
+          gaps,
+          unknownTags,
+        }
+      }
+      return { startOffset, endOffset, sizeBytes, manifestVersion, manifestAttempt, tier, gaps }
     }
 
     function readStartRestoreRequestPartitionList(r: Reader, v: number, count: number): StartRestoreRequestPartition[] {
@@ -5191,7 +5917,20 @@ export const startRestoreRequestCodec: MessageCodec<StartRestoreRequest> = defin
         w.int8(1)
         writeStartRestoreRequestTier(w, tier, v)
       }
-      w.unknownTagsOnly(x.unknownTags)
+      const gaps = x.gaps ?? []
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (gaps.length !== 0) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (gaps.length !== 0) {
+        const start = w.beginTag(0)
+        w.unsignedVarint(gaps.length + 1)
+        writeStartRestoreRequestGapList(w, gaps, v)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     function writeStartRestoreRequestPartitionList(w: Writer, list: readonly Encodable<StartRestoreRequestPartition>[], v: number): void {
@@ -5223,6 +5962,71 @@ export const startRestoreRequestCodec: MessageCodec<StartRestoreRequest> = defin
       const manifestAttempt = x.manifestAttempt ?? ''
       w.compactString(manifestAttempt)
       w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readStartRestoreRequestGap(r: Reader, _v: number): StartRestoreRequestGap {
+      const endOffset: number = r.int64()
+      const nextOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { endOffset, nextOffset, unknownTags }
+      }
+      return { endOffset, nextOffset }
+    }
+
+    function readStartRestoreRequestGapList(r: Reader, v: number, count: number): StartRestoreRequestGap[] {
+      const list: StartRestoreRequestGap[] = []
+      for (let i = 0; i < count; i++) list.push(readStartRestoreRequestGap(r, v))
+      return list
+    }
+
+    function writeStartRestoreRequestGap(w: Writer, x: Encodable<StartRestoreRequestGap>, _v: number): void {
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
+      const nextOffset = x.nextOffset ?? 0
+      w.int64(nextOffset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeStartRestoreRequestGapList(w: Writer, list: readonly Encodable<StartRestoreRequestGap>[], v: number): void {
+      for (const item of list) writeStartRestoreRequestGap(w, item, v)
+    }
+
+    function readStartRestoreRequestLoss(r: Reader, _v: number): StartRestoreRequestLoss {
+      const topic: string = r.compactString()
+      const partition: number = r.int32()
+      const key: string = r.compactString()
+      const startOffset: number = r.int64()
+      const endOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topic, partition, key, startOffset, endOffset, unknownTags }
+      }
+      return { topic, partition, key, startOffset, endOffset }
+    }
+
+    function readStartRestoreRequestLossList(r: Reader, v: number, count: number): StartRestoreRequestLoss[] {
+      const list: StartRestoreRequestLoss[] = []
+      for (let i = 0; i < count; i++) list.push(readStartRestoreRequestLoss(r, v))
+      return list
+    }
+
+    function writeStartRestoreRequestLoss(w: Writer, x: Encodable<StartRestoreRequestLoss>, _v: number): void {
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const key = x.key ?? ''
+      w.compactString(key)
+      const startOffset = x.startOffset ?? 0
+      w.int64(startOffset)
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeStartRestoreRequestLossList(w: Writer, list: readonly Encodable<StartRestoreRequestLoss>[], v: number): void {
+      for (const item of list) writeStartRestoreRequestLoss(w, item, v)
     }
 
     return { read: readStartRestoreRequest, write: writeStartRestoreRequest, defaults: defaultStartRestoreRequest }
@@ -5285,6 +6089,21 @@ export interface UpdateBackupRequest {
   readonly isComplete: boolean
   readonly topics: number
   readonly sizeBytes: number
+  readonly stale: UpdateBackupRequestStale | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateBackupRequestStale {
+  readonly count: number
+  readonly partitions: readonly UpdateBackupRequestStalePartition[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateBackupRequestStalePartition {
+  readonly topic: string
+  readonly partition: number
+  readonly cause: string
+  readonly timeMs: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -5305,10 +6124,11 @@ export const updateBackupRequestCodec: MessageCodec<UpdateBackupRequest> = defin
         isComplete: false,
         topics: 0,
         sizeBytes: 0,
+        stale: null,
       }
     }
 
-    function readUpdateBackupRequest(r: Reader, _v: number): UpdateBackupRequest {
+    function readUpdateBackupRequest(r: Reader, v: number): UpdateBackupRequest {
       const brokerId: number = r.int32()
       const backupId: Uuid = r.uuid()
       const action: string = r.compactString()
@@ -5318,7 +6138,20 @@ export const updateBackupRequestCodec: MessageCodec<UpdateBackupRequest> = defin
       const isComplete: boolean = r.bool()
       const topics: number = r.int32()
       const sizeBytes: number = r.int64()
-      const unknownTags = r.unknownTags()
+      let stale: UpdateBackupRequestStale | null = null
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            stale = (r.unsignedVarint() === 0 ? null : readUpdateBackupRequestStale(r, v))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
+      }
       if (unknownTags !== undefined) {
         return {
           brokerId,
@@ -5330,13 +6163,25 @@ export const updateBackupRequestCodec: MessageCodec<UpdateBackupRequest> = defin
           isComplete,
           topics,
           sizeBytes,
+          stale,
           unknownTags,
         }
       }
-      return { brokerId, backupId, action, sequence, attempt, timeMs, isComplete, topics, sizeBytes }
+      return {
+        brokerId,
+        backupId,
+        action,
+        sequence,
+        attempt,
+        timeMs,
+        isComplete,
+        topics,
+        sizeBytes,
+        stale,
+      }
     }
 
-    function writeUpdateBackupRequest(w: Writer, x: Encodable<UpdateBackupRequest>, _v: number): void {
+    function writeUpdateBackupRequest(w: Writer, x: Encodable<UpdateBackupRequest>, v: number): void {
       const brokerId = x.brokerId ?? 0
       w.int32(brokerId)
       const backupId = x.backupId ?? ZERO_UUID
@@ -5355,7 +6200,76 @@ export const updateBackupRequestCodec: MessageCodec<UpdateBackupRequest> = defin
       w.int32(topics)
       const sizeBytes = x.sizeBytes ?? 0
       w.int64(sizeBytes)
+      const stale = x.stale ?? null
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (stale !== null) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (stale !== null) {
+        const start = w.beginTag(0)
+        if (stale === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateBackupRequestStale(w, stale, v)
+        }
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
+    }
+
+    function readUpdateBackupRequestStale(r: Reader, v: number): UpdateBackupRequestStale {
+      const count: number = r.int32()
+      const partitions: readonly UpdateBackupRequestStalePartition[] = readUpdateBackupRequestStalePartitionList(r, v, r.compactArrayCount(15))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { count, partitions, unknownTags }
+      }
+      return { count, partitions }
+    }
+
+    function writeUpdateBackupRequestStale(w: Writer, x: Encodable<UpdateBackupRequestStale>, v: number): void {
+      const count = x.count ?? 0
+      w.int32(count)
+      const partitions = x.partitions ?? []
+      w.unsignedVarint(partitions.length + 1)
+      writeUpdateBackupRequestStalePartitionList(w, partitions, v)
       w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateBackupRequestStalePartition(r: Reader, _v: number): UpdateBackupRequestStalePartition {
+      const topic: string = r.compactString()
+      const partition: number = r.int32()
+      const cause: string = r.compactString()
+      const timeMs: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topic, partition, cause, timeMs, unknownTags }
+      }
+      return { topic, partition, cause, timeMs }
+    }
+
+    function readUpdateBackupRequestStalePartitionList(r: Reader, v: number, count: number): UpdateBackupRequestStalePartition[] {
+      const list: UpdateBackupRequestStalePartition[] = []
+      for (let i = 0; i < count; i++) list.push(readUpdateBackupRequestStalePartition(r, v))
+      return list
+    }
+
+    function writeUpdateBackupRequestStalePartition(w: Writer, x: Encodable<UpdateBackupRequestStalePartition>, _v: number): void {
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const cause = x.cause ?? ''
+      w.compactString(cause)
+      const timeMs = x.timeMs ?? 0
+      w.int64(timeMs)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeUpdateBackupRequestStalePartitionList(w: Writer, list: readonly Encodable<UpdateBackupRequestStalePartition>[], v: number): void {
+      for (const item of list) writeUpdateBackupRequestStalePartition(w, item, v)
     }
 
     return { read: readUpdateBackupRequest, write: writeUpdateBackupRequest, defaults: defaultUpdateBackupRequest }
@@ -8311,6 +9225,17 @@ export interface UpdateRestoreRequest {
   readonly partition: number
   readonly leaderEpoch: number
   readonly nextOffset: number
+  readonly timeMs: number
+  readonly losses: readonly UpdateRestoreRequestLoss[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateRestoreRequestLoss {
+  readonly topic: string
+  readonly partition: number
+  readonly key: string
+  readonly startOffset: number
+  readonly endOffset: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -8328,24 +9253,53 @@ export const updateRestoreRequestCodec: MessageCodec<UpdateRestoreRequest> = def
         partition: 0,
         leaderEpoch: 0,
         nextOffset: 0,
+        timeMs: -1,
+        losses: [],
       }
     }
 
-    function readUpdateRestoreRequest(r: Reader, _v: number): UpdateRestoreRequest {
+    function readUpdateRestoreRequest(r: Reader, v: number): UpdateRestoreRequest {
       const restoreId: Uuid = r.uuid()
       const action: string = r.compactString()
       const topicId: Uuid = r.uuid()
       const partition: number = r.int32()
       const leaderEpoch: number = r.int32()
       const nextOffset: number = r.int64()
-      const unknownTags = r.unknownTags()
-      if (unknownTags !== undefined) {
-        return { restoreId, action, topicId, partition, leaderEpoch, nextOffset, unknownTags }
+      let timeMs: number = -1
+      let losses: readonly UpdateRestoreRequestLoss[] = []
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            timeMs = r.int64()
+            break
+          case 1:
+            losses = readUpdateRestoreRequestLossList(r, v, r.compactArrayCount(23))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
       }
-      return { restoreId, action, topicId, partition, leaderEpoch, nextOffset }
+      if (unknownTags !== undefined) {
+        return {
+          restoreId,
+          action,
+          topicId,
+          partition,
+          leaderEpoch,
+          nextOffset,
+          timeMs,
+          losses,
+          unknownTags,
+        }
+      }
+      return { restoreId, action, topicId, partition, leaderEpoch, nextOffset, timeMs, losses }
     }
 
-    function writeUpdateRestoreRequest(w: Writer, x: Encodable<UpdateRestoreRequest>, _v: number): void {
+    function writeUpdateRestoreRequest(w: Writer, x: Encodable<UpdateRestoreRequest>, v: number): void {
       const restoreId = x.restoreId ?? ZERO_UUID
       w.uuid(restoreId)
       const action = x.action ?? ''
@@ -8358,7 +9312,65 @@ export const updateRestoreRequestCodec: MessageCodec<UpdateRestoreRequest> = def
       w.int32(leaderEpoch)
       const nextOffset = x.nextOffset ?? 0
       w.int64(nextOffset)
+      const timeMs = x.timeMs ?? -1
+      const losses = x.losses ?? []
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (timeMs !== -1) tags++
+      if (losses.length !== 0) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (timeMs !== -1) {
+        const start = w.beginTag(0)
+        w.int64(timeMs)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 1)
+      if (losses.length !== 0) {
+        const start = w.beginTag(1)
+        w.unsignedVarint(losses.length + 1)
+        writeUpdateRestoreRequestLossList(w, losses, v)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
+    }
+
+    function readUpdateRestoreRequestLoss(r: Reader, _v: number): UpdateRestoreRequestLoss {
+      const topic: string = r.compactString()
+      const partition: number = r.int32()
+      const key: string = r.compactString()
+      const startOffset: number = r.int64()
+      const endOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topic, partition, key, startOffset, endOffset, unknownTags }
+      }
+      return { topic, partition, key, startOffset, endOffset }
+    }
+
+    function readUpdateRestoreRequestLossList(r: Reader, v: number, count: number): UpdateRestoreRequestLoss[] {
+      const list: UpdateRestoreRequestLoss[] = []
+      for (let i = 0; i < count; i++) list.push(readUpdateRestoreRequestLoss(r, v))
+      return list
+    }
+
+    function writeUpdateRestoreRequestLoss(w: Writer, x: Encodable<UpdateRestoreRequestLoss>, _v: number): void {
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const key = x.key ?? ''
+      w.compactString(key)
+      const startOffset = x.startOffset ?? 0
+      w.int64(startOffset)
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
       w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeUpdateRestoreRequestLossList(w: Writer, list: readonly Encodable<UpdateRestoreRequestLoss>[], v: number): void {
+      for (const item of list) writeUpdateRestoreRequestLoss(w, item, v)
     }
 
     return { read: readUpdateRestoreRequest, write: writeUpdateRestoreRequest, defaults: defaultUpdateRestoreRequest }

@@ -245,6 +245,21 @@ export interface BackupPointRecord {
   readonly isComplete: boolean
   readonly topics: number
   readonly sizeBytes: number
+  readonly stale: BackupPointRecordStale | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface BackupPointRecordStale {
+  readonly count: number
+  readonly partitions: readonly BackupPointRecordStalePartition[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface BackupPointRecordStalePartition {
+  readonly topic: string
+  readonly partition: number
+  readonly cause: string
+  readonly timeMs: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -262,24 +277,38 @@ export const backupPointRecordCodec: MessageCodec<BackupPointRecord> = defineCod
         isComplete: false,
         topics: 0,
         sizeBytes: 0,
+        stale: null,
       }
     }
 
-    function readBackupPointRecord(r: Reader, _v: number): BackupPointRecord {
+    function readBackupPointRecord(r: Reader, v: number): BackupPointRecord {
       const sequence: number = r.int64()
       const attempt: string = r.compactString()
       const timeMs: number = r.int64()
       const isComplete: boolean = r.bool()
       const topics: number = r.int32()
       const sizeBytes: number = r.int64()
-      const unknownTags = r.unknownTags()
-      if (unknownTags !== undefined) {
-        return { sequence, attempt, timeMs, isComplete, topics, sizeBytes, unknownTags }
+      let stale: BackupPointRecordStale | null = null
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            stale = (r.unsignedVarint() === 0 ? null : readBackupPointRecordStale(r, v))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
       }
-      return { sequence, attempt, timeMs, isComplete, topics, sizeBytes }
+      if (unknownTags !== undefined) {
+        return { sequence, attempt, timeMs, isComplete, topics, sizeBytes, stale, unknownTags }
+      }
+      return { sequence, attempt, timeMs, isComplete, topics, sizeBytes, stale }
     }
 
-    function writeBackupPointRecord(w: Writer, x: Encodable<BackupPointRecord>, _v: number): void {
+    function writeBackupPointRecord(w: Writer, x: Encodable<BackupPointRecord>, v: number): void {
       const sequence = x.sequence ?? 0
       w.int64(sequence)
       const attempt = x.attempt ?? ''
@@ -292,7 +321,76 @@ export const backupPointRecordCodec: MessageCodec<BackupPointRecord> = defineCod
       w.int32(topics)
       const sizeBytes = x.sizeBytes ?? 0
       w.int64(sizeBytes)
+      const stale = x.stale ?? null
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (stale !== null) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (stale !== null) {
+        const start = w.beginTag(0)
+        if (stale === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeBackupPointRecordStale(w, stale, v)
+        }
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
+    }
+
+    function readBackupPointRecordStale(r: Reader, v: number): BackupPointRecordStale {
+      const count: number = r.int32()
+      const partitions: readonly BackupPointRecordStalePartition[] = readBackupPointRecordStalePartitionList(r, v, r.compactArrayCount(15))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { count, partitions, unknownTags }
+      }
+      return { count, partitions }
+    }
+
+    function writeBackupPointRecordStale(w: Writer, x: Encodable<BackupPointRecordStale>, v: number): void {
+      const count = x.count ?? 0
+      w.int32(count)
+      const partitions = x.partitions ?? []
+      w.unsignedVarint(partitions.length + 1)
+      writeBackupPointRecordStalePartitionList(w, partitions, v)
       w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readBackupPointRecordStalePartition(r: Reader, _v: number): BackupPointRecordStalePartition {
+      const topic: string = r.compactString()
+      const partition: number = r.int32()
+      const cause: string = r.compactString()
+      const timeMs: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topic, partition, cause, timeMs, unknownTags }
+      }
+      return { topic, partition, cause, timeMs }
+    }
+
+    function readBackupPointRecordStalePartitionList(r: Reader, v: number, count: number): BackupPointRecordStalePartition[] {
+      const list: BackupPointRecordStalePartition[] = []
+      for (let i = 0; i < count; i++) list.push(readBackupPointRecordStalePartition(r, v))
+      return list
+    }
+
+    function writeBackupPointRecordStalePartition(w: Writer, x: Encodable<BackupPointRecordStalePartition>, _v: number): void {
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const cause = x.cause ?? ''
+      w.compactString(cause)
+      const timeMs = x.timeMs ?? 0
+      w.int64(timeMs)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeBackupPointRecordStalePartitionList(w: Writer, list: readonly Encodable<BackupPointRecordStalePartition>[], v: number): void {
+      for (const item of list) writeBackupPointRecordStalePartition(w, item, v)
     }
 
     return { read: readBackupPointRecord, write: writeBackupPointRecord, defaults: defaultBackupPointRecord }
@@ -4307,6 +4405,7 @@ export interface RestoreProgressRecord {
   readonly partition: number
   readonly nextOffset: number
   readonly isTierCopied: boolean
+  readonly loadedAtMs: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -4322,6 +4421,7 @@ export const restoreProgressRecordCodec: MessageCodec<RestoreProgressRecord> = d
         partition: 0,
         nextOffset: 0,
         isTierCopied: false,
+        loadedAtMs: -1,
       }
     }
 
@@ -4330,11 +4430,24 @@ export const restoreProgressRecordCodec: MessageCodec<RestoreProgressRecord> = d
       const partition: number = r.int32()
       const nextOffset: number = r.int64()
       const isTierCopied: boolean = r.bool()
-      const unknownTags = r.unknownTags()
-      if (unknownTags !== undefined) {
-        return { topicId, partition, nextOffset, isTierCopied, unknownTags }
+      let loadedAtMs: number = -1
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            loadedAtMs = r.int64()
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
       }
-      return { topicId, partition, nextOffset, isTierCopied }
+      if (unknownTags !== undefined) {
+        return { topicId, partition, nextOffset, isTierCopied, loadedAtMs, unknownTags }
+      }
+      return { topicId, partition, nextOffset, isTierCopied, loadedAtMs }
     }
 
     function writeRestoreProgressRecord(w: Writer, x: Encodable<RestoreProgressRecord>, _v: number): void {
@@ -4346,7 +4459,19 @@ export const restoreProgressRecordCodec: MessageCodec<RestoreProgressRecord> = d
       w.int64(nextOffset)
       const isTierCopied = x.isTierCopied ?? false
       w.bool(isTierCopied)
-      w.unknownTagsOnly(x.unknownTags)
+      const loadedAtMs = x.loadedAtMs ?? -1
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (loadedAtMs !== -1) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (loadedAtMs !== -1) {
+        const start = w.beginTag(0)
+        w.int64(loadedAtMs)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     return { read: readRestoreProgressRecord, write: writeRestoreProgressRecord, defaults: defaultRestoreProgressRecord }
@@ -4362,6 +4487,17 @@ export interface RestoreRecord {
   readonly isWholeCluster: boolean
   readonly isReadOnly: boolean
   readonly state: string
+  readonly allowsDataLoss: boolean
+  readonly losses: readonly RestoreRecordLoss[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface RestoreRecordLoss {
+  readonly topic: string
+  readonly partition: number
+  readonly key: string
+  readonly startOffset: number
+  readonly endOffset: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -4381,10 +4517,12 @@ export const restoreRecordCodec: MessageCodec<RestoreRecord> = defineCodec({
         isWholeCluster: false,
         isReadOnly: false,
         state: '',
+        allowsDataLoss: false,
+        losses: [],
       }
     }
 
-    function readRestoreRecord(r: Reader, _v: number): RestoreRecord {
+    function readRestoreRecord(r: Reader, v: number): RestoreRecord {
       const restoreId: Uuid = r.uuid()
       const url: string = r.compactString()
       const backupId: Uuid = r.uuid()
@@ -4393,7 +4531,24 @@ export const restoreRecordCodec: MessageCodec<RestoreRecord> = defineCodec({
       const isWholeCluster: boolean = r.bool()
       const isReadOnly: boolean = r.bool()
       const state: string = r.compactString()
-      const unknownTags = r.unknownTags()
+      let allowsDataLoss: boolean = false
+      let losses: readonly RestoreRecordLoss[] = []
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            allowsDataLoss = r.bool()
+            break
+          case 1:
+            losses = readRestoreRecordLossList(r, v, r.compactArrayCount(23))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
+      }
       if (unknownTags !== undefined) {
         return {
           restoreId,
@@ -4404,13 +4559,26 @@ export const restoreRecordCodec: MessageCodec<RestoreRecord> = defineCodec({
           isWholeCluster,
           isReadOnly,
           state,
+          allowsDataLoss,
+          losses,
           unknownTags,
         }
       }
-      return { restoreId, url, backupId, sequence, timeMs, isWholeCluster, isReadOnly, state }
+      return {
+        restoreId,
+        url,
+        backupId,
+        sequence,
+        timeMs,
+        isWholeCluster,
+        isReadOnly,
+        state,
+        allowsDataLoss,
+        losses,
+      }
     }
 
-    function writeRestoreRecord(w: Writer, x: Encodable<RestoreRecord>, _v: number): void {
+    function writeRestoreRecord(w: Writer, x: Encodable<RestoreRecord>, v: number): void {
       const restoreId = x.restoreId ?? ZERO_UUID
       w.uuid(restoreId)
       const url = x.url ?? ''
@@ -4427,7 +4595,65 @@ export const restoreRecordCodec: MessageCodec<RestoreRecord> = defineCodec({
       w.bool(isReadOnly)
       const state = x.state ?? ''
       w.compactString(state)
+      const allowsDataLoss = x.allowsDataLoss ?? false
+      const losses = x.losses ?? []
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (allowsDataLoss) tags++
+      if (losses.length !== 0) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (allowsDataLoss) {
+        const start = w.beginTag(0)
+        w.bool(allowsDataLoss)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 1)
+      if (losses.length !== 0) {
+        const start = w.beginTag(1)
+        w.unsignedVarint(losses.length + 1)
+        writeRestoreRecordLossList(w, losses, v)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
+    }
+
+    function readRestoreRecordLoss(r: Reader, _v: number): RestoreRecordLoss {
+      const topic: string = r.compactString()
+      const partition: number = r.int32()
+      const key: string = r.compactString()
+      const startOffset: number = r.int64()
+      const endOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topic, partition, key, startOffset, endOffset, unknownTags }
+      }
+      return { topic, partition, key, startOffset, endOffset }
+    }
+
+    function readRestoreRecordLossList(r: Reader, v: number, count: number): RestoreRecordLoss[] {
+      const list: RestoreRecordLoss[] = []
+      for (let i = 0; i < count; i++) list.push(readRestoreRecordLoss(r, v))
+      return list
+    }
+
+    function writeRestoreRecordLoss(w: Writer, x: Encodable<RestoreRecordLoss>, _v: number): void {
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const key = x.key ?? ''
+      w.compactString(key)
+      const startOffset = x.startOffset ?? 0
+      w.int64(startOffset)
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
       w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeRestoreRecordLossList(w: Writer, list: readonly Encodable<RestoreRecordLoss>[], v: number): void {
+      for (const item of list) writeRestoreRecordLoss(w, item, v)
     }
 
     return { read: readRestoreRecord, write: writeRestoreRecord, defaults: defaultRestoreRecord }
@@ -4890,6 +5116,7 @@ export interface TopicFromBackupRecordPartition {
   readonly manifestVersion: number
   readonly manifestAttempt: string
   readonly tier: TopicFromBackupRecordTier | null
+  readonly gaps: readonly TopicFromBackupRecordGap[]
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -4899,6 +5126,12 @@ export interface TopicFromBackupRecordTier {
   readonly maxTimestampMs: number
   readonly manifestVersion: number
   readonly manifestAttempt: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface TopicFromBackupRecordGap {
+  readonly endOffset: number
+  readonly nextOffset: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -5013,11 +5246,33 @@ export const topicFromBackupRecordCodec: MessageCodec<TopicFromBackupRecord> = d
       const manifestVersion: number = r.int64()
       const manifestAttempt: string = r.compactString()
       const tier: TopicFromBackupRecordTier | null = (r.int8() < 0 ? null : readTopicFromBackupRecordTier(r, v))
-      const unknownTags = r.unknownTags()
-      if (unknownTags !== undefined) {
-        return { startOffset, endOffset, sizeBytes, manifestVersion, manifestAttempt, tier, unknownTags }
+      let gaps: readonly TopicFromBackupRecordGap[] = []
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            gaps = readTopicFromBackupRecordGapList(r, v, r.compactArrayCount(17))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
       }
-      return { startOffset, endOffset, sizeBytes, manifestVersion, manifestAttempt, tier }
+      if (unknownTags !== undefined) {
+        return {
+          startOffset,
+          endOffset,
+          sizeBytes,
+          manifestVersion,
+          manifestAttempt,
+          tier,
+          gaps,
+          unknownTags,
+        }
+      }
+      return { startOffset, endOffset, sizeBytes, manifestVersion, manifestAttempt, tier, gaps }
     }
 
     function readTopicFromBackupRecordPartitionList(r: Reader, v: number, count: number): TopicFromBackupRecordPartition[] {
@@ -5043,7 +5298,20 @@ export const topicFromBackupRecordCodec: MessageCodec<TopicFromBackupRecord> = d
         w.int8(1)
         writeTopicFromBackupRecordTier(w, tier, v)
       }
-      w.unknownTagsOnly(x.unknownTags)
+      const gaps = x.gaps ?? []
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (gaps.length !== 0) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (gaps.length !== 0) {
+        const start = w.beginTag(0)
+        w.unsignedVarint(gaps.length + 1)
+        writeTopicFromBackupRecordGapList(w, gaps, v)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     function writeTopicFromBackupRecordPartitionList(w: Writer, list: readonly Encodable<TopicFromBackupRecordPartition>[], v: number): void {
@@ -5075,6 +5343,34 @@ export const topicFromBackupRecordCodec: MessageCodec<TopicFromBackupRecord> = d
       const manifestAttempt = x.manifestAttempt ?? ''
       w.compactString(manifestAttempt)
       w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readTopicFromBackupRecordGap(r: Reader, _v: number): TopicFromBackupRecordGap {
+      const endOffset: number = r.int64()
+      const nextOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { endOffset, nextOffset, unknownTags }
+      }
+      return { endOffset, nextOffset }
+    }
+
+    function readTopicFromBackupRecordGapList(r: Reader, v: number, count: number): TopicFromBackupRecordGap[] {
+      const list: TopicFromBackupRecordGap[] = []
+      for (let i = 0; i < count; i++) list.push(readTopicFromBackupRecordGap(r, v))
+      return list
+    }
+
+    function writeTopicFromBackupRecordGap(w: Writer, x: Encodable<TopicFromBackupRecordGap>, _v: number): void {
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
+      const nextOffset = x.nextOffset ?? 0
+      w.int64(nextOffset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeTopicFromBackupRecordGapList(w: Writer, list: readonly Encodable<TopicFromBackupRecordGap>[], v: number): void {
+      for (const item of list) writeTopicFromBackupRecordGap(w, item, v)
     }
 
     return { read: readTopicFromBackupRecord, write: writeTopicFromBackupRecord, defaults: defaultTopicFromBackupRecord }

@@ -1537,6 +1537,7 @@ export interface ListOffsetsRequest {
   readonly isolationLevel: number
   readonly topics: readonly ListOffsetsRequestListOffsetsTopic[]
   readonly timeoutMs: number
+  readonly includeGaps: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1565,6 +1566,7 @@ export const listOffsetsRequestCodec: MessageCodec<ListOffsetsRequest> = defineC
         isolationLevel: 0,
         topics: [],
         timeoutMs: 0,
+        includeGaps: false,
       }
     }
 
@@ -1573,11 +1575,26 @@ export const listOffsetsRequestCodec: MessageCodec<ListOffsetsRequest> = defineC
       const isolationLevel: number = v <= 1 ? 0 : r.int8()
       const topics: readonly ListOffsetsRequestListOffsetsTopic[] = readListOffsetsRequestListOffsetsTopicList(r, v, v <= 5 ? r.arrayCount(6) : r.compactArrayCount(3))
       const timeoutMs: number = v <= 9 ? 0 : r.int32()
-      const unknownTags = v >= 6 ? r.unknownTags() : undefined
-      if (unknownTags !== undefined) {
-        return { replicaId, isolationLevel, topics, timeoutMs, unknownTags }
+      let includeGaps: boolean = false
+      let unknownTags: UnknownTag[] | undefined
+      if (v >= 6) {
+        for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+          const tag = r.unsignedVarint()
+          const end = r.tagEnd()
+          switch (tag) {
+            case 10000:
+              includeGaps = r.bool()
+              break
+            default:
+              unknownTags = r.unknownTag(unknownTags, tag, end)
+          }
+          r.finishTag(end)
+        }
       }
-      return { replicaId, isolationLevel, topics, timeoutMs }
+      if (unknownTags !== undefined) {
+        return { replicaId, isolationLevel, topics, timeoutMs, includeGaps, unknownTags }
+      }
+      return { replicaId, isolationLevel, topics, timeoutMs, includeGaps }
     }
 
     function writeListOffsetsRequest(w: Writer, x: Encodable<ListOffsetsRequest>, v: number): void {
@@ -1601,8 +1618,20 @@ export const listOffsetsRequestCodec: MessageCodec<ListOffsetsRequest> = defineC
       if (v >= 10) {
         w.int32(timeoutMs)
       }
+      const includeGaps = x.includeGaps ?? false
       if (v >= 6) {
-        w.unknownTagsOnly(x.unknownTags)
+        const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+        let tags = unknown.length
+        if (includeGaps) tags++
+        w.unsignedVarint(tags)
+        let next = 0
+        next = w.unknownTags(unknown, next, 10000)
+        if (includeGaps) {
+          const start = w.beginTag(10000)
+          w.bool(includeGaps)
+          w.endTag(start)
+        }
+        w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
       }
     }
 
@@ -1703,6 +1732,13 @@ export interface ListOffsetsResponseListOffsetsPartitionResponse {
   readonly timestamp: number
   readonly offset: number
   readonly leaderEpoch: number
+  readonly gaps: readonly ListOffsetsResponseGap[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface ListOffsetsResponseGap {
+  readonly endOffset: number
+  readonly nextOffset: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1793,11 +1829,26 @@ export const listOffsetsResponseCodec: MessageCodec<ListOffsetsResponse> = defin
       const timestamp: number = r.roundedInt64()
       const offset: number = r.int64()
       const leaderEpoch: number = v <= 3 ? -1 : r.int32()
-      const unknownTags = v >= 6 ? r.unknownTags() : undefined
-      if (unknownTags !== undefined) {
-        return { partitionIndex, errorCode, timestamp, offset, leaderEpoch, unknownTags }
+      let gaps: readonly ListOffsetsResponseGap[] = []
+      let unknownTags: UnknownTag[] | undefined
+      if (v >= 6) {
+        for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+          const tag = r.unsignedVarint()
+          const end = r.tagEnd()
+          switch (tag) {
+            case 10000:
+              gaps = readListOffsetsResponseGapList(r, v, r.compactArrayCount(17))
+              break
+            default:
+              unknownTags = r.unknownTag(unknownTags, tag, end)
+          }
+          r.finishTag(end)
+        }
       }
-      return { partitionIndex, errorCode, timestamp, offset, leaderEpoch }
+      if (unknownTags !== undefined) {
+        return { partitionIndex, errorCode, timestamp, offset, leaderEpoch, gaps, unknownTags }
+      }
+      return { partitionIndex, errorCode, timestamp, offset, leaderEpoch, gaps }
     }
 
     function readListOffsetsResponseListOffsetsPartitionResponseList(r: Reader, v: number, count: number): ListOffsetsResponseListOffsetsPartitionResponse[] {
@@ -1821,13 +1872,54 @@ export const listOffsetsResponseCodec: MessageCodec<ListOffsetsResponse> = defin
       } else {
         w.int32(leaderEpoch)
       }
+      const gaps = x.gaps ?? []
       if (v >= 6) {
-        w.unknownTagsOnly(x.unknownTags)
+        const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+        let tags = unknown.length
+        if (gaps.length !== 0) tags++
+        w.unsignedVarint(tags)
+        let next = 0
+        next = w.unknownTags(unknown, next, 10000)
+        if (gaps.length !== 0) {
+          const start = w.beginTag(10000)
+          w.unsignedVarint(gaps.length + 1)
+          writeListOffsetsResponseGapList(w, gaps, v)
+          w.endTag(start)
+        }
+        w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
       }
     }
 
     function writeListOffsetsResponseListOffsetsPartitionResponseList(w: Writer, list: readonly Encodable<ListOffsetsResponseListOffsetsPartitionResponse>[], v: number): void {
       for (const item of list) writeListOffsetsResponseListOffsetsPartitionResponse(w, item, v)
+    }
+
+    function readListOffsetsResponseGap(r: Reader, _v: number): ListOffsetsResponseGap {
+      const endOffset: number = r.int64()
+      const nextOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { endOffset, nextOffset, unknownTags }
+      }
+      return { endOffset, nextOffset }
+    }
+
+    function readListOffsetsResponseGapList(r: Reader, v: number, count: number): ListOffsetsResponseGap[] {
+      const list: ListOffsetsResponseGap[] = []
+      for (let i = 0; i < count; i++) list.push(readListOffsetsResponseGap(r, v))
+      return list
+    }
+
+    function writeListOffsetsResponseGap(w: Writer, x: Encodable<ListOffsetsResponseGap>, _v: number): void {
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
+      const nextOffset = x.nextOffset ?? 0
+      w.int64(nextOffset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeListOffsetsResponseGapList(w: Writer, list: readonly Encodable<ListOffsetsResponseGap>[], v: number): void {
+      for (const item of list) writeListOffsetsResponseGap(w, item, v)
     }
 
     return { read: readListOffsetsResponse, write: writeListOffsetsResponse, defaults: defaultListOffsetsResponse }

@@ -4,13 +4,13 @@
  * not connect to controllers (KIP-590).
  * If auto-creation is allowed, unknown topics are created and the response waits up to one second for them. (Kafka
  * first returns UNKNOWN_TOPIC_OR_PARTITION, which a consumer that starts before its topic may treat as permanent.) A
- * topic that is still being created, or that may be missing because the metadata is stale, returns
+ * topic that is still being created, or that may be missing because the metadata is stale or not restored yet, returns
  * LEADER_NOT_AVAILABLE, which every client retries.
  * v0 selects all topics with an empty list, later versions with null. v4 can disable auto-creation. v6 adds
  * LISTENER_NOT_FOUND, v8 authorized operations (KIP-430) and v10 topic IDs (KIP-516). v11 removes the cluster's
  * authorized operations (KIP-700). v13 adds a top-level error.
  */
-import { degradationOf } from '@kavka/controller'
+import { degradationOf, isAwaitingRestore } from '@kavka/controller'
 import type { MetadataImage, PartitionRegistration, TopicImage } from '@kavka/controller'
 import { ApiKey, ErrorCode, isInternalTopic, isTopicName, ZERO_UUID } from '@kavka/protocol'
 import type { Encodable, MetadataRequest, MetadataResponse, NodeId } from '@kavka/protocol'
@@ -57,7 +57,9 @@ async function respondAfterCatchUp(
 ): Promise<HandlerResult<MetadataResponse>> {
   const { topicCreation, metadata } = services
   const [standing] = await Promise.all([metadata.catchUp(), topicCreation.create(missing, { askedBy: context })])
-  const mayExist = ({ name }: Topic): boolean => standing === 'behind' || topicCreation.isUnderWay(name ?? '')
+  const isIncomplete =
+    standing === 'behind' || isAwaitingRestore(services.image(), services.config.kavkaRestoreRequired)
+  const mayExist = ({ name }: Topic): boolean => isIncomplete || topicCreation.isUnderWay(name ?? '')
   return answerTo(request, context, services, may, mayExist).response
 }
 

@@ -11,6 +11,7 @@ import { ApiKey, DEBUGGING_REPLICA_ID, ErrorCode } from '@kavka/protocol'
 import type { Encodable, ListOffsetsRequest, ListOffsetsResponse } from '@kavka/protocol'
 import type { RequestContext } from '@kavka/network'
 import type { OffsetQuery } from '@kavka/replication'
+import { offsetGapsOf } from '@kavka/controller'
 import type { ApiHandler } from '../handler.ts'
 import type { May } from '../../security/permission.ts'
 import type { BrokerServices } from '../services.ts'
@@ -39,7 +40,7 @@ export const listOffsetsHandler: ApiHandler<ListOffsetsRequest, ListOffsetsRespo
     versions: [1, 11],
     async handle(request, context, services, may) {
       const duplicates = duplicatesIn(request)
-      const lookup = new OffsetLookup(isolationOf(request), context, services, may)
+      const lookup = new OffsetLookup(request, context, services, may)
       return { kind: 'response', body: { topics: await lookup.topics(request.topics, duplicates) } }
     },
   }
@@ -64,18 +65,20 @@ function duplicatesIn(request: ListOffsetsRequest): ReadonlySet<string> {
 
 class OffsetLookup {
   readonly #isolation: OffsetQuery['isolation']
+  readonly #includesGaps: boolean
   readonly #context: RequestContext
   readonly #services: BrokerServices
   readonly #may: May<'Describe Topic'>
   readonly #slicer: TimeSlicer
 
   constructor(
-    isolation: OffsetQuery['isolation'],
+    request: ListOffsetsRequest,
     context: RequestContext,
     services: BrokerServices,
     may: May<'Describe Topic'>,
   ) {
-    this.#isolation = isolation
+    this.#isolation = isolationOf(request)
+    this.#includesGaps = request.includeGaps
     this.#context = context
     this.#services = services
     this.#may = may
@@ -117,7 +120,8 @@ class OffsetLookup {
     const errorCode = this.#errorForVersion(answer.errorCode)
     if (errorCode !== ErrorCode.NONE) return { partitionIndex, errorCode }
     const leaderEpoch = this.#context.apiVersion < 4 ? -1 : answer.leaderEpoch
-    return { partitionIndex, timestamp: answer.timestampMs, offset: answer.offset, leaderEpoch }
+    const found = { partitionIndex, timestamp: answer.timestampMs, offset: answer.offset, leaderEpoch }
+    return this.#includesGaps ? { ...found, gaps: offsetGapsOf(this.#services.image(), topicPartition) } : found
   }
 
   #errorOfTimestamp(timestamp: number): number {

@@ -2,14 +2,16 @@
  * DescribeShareGroupOffsets 0–1: returns the start offsets of share groups and, from v1, their lag (KIP-1226). Null
  * topics select all of a group's topics. A partition that the group has not started consuming has offset -1.
  */
-import { ApiKey, ErrorCode, ZERO_UUID } from '@kavka/protocol'
+import { ApiKey, ErrorCode, offsetsBetween, ZERO_UUID } from '@kavka/protocol'
 import type {
   DescribeShareGroupOffsetsRequest,
   DescribeShareGroupOffsetsResponse,
   Encodable,
+  OffsetGap,
   Uuid,
 } from '@kavka/protocol'
 import type { PartitionResults, StateSummary } from '@kavka/coordinator'
+import { lineageOf } from '@kavka/controller'
 import type { EndOffset } from '../../inter-broker/end-offsets.ts'
 import type { May } from '../../security/permission.ts'
 import type { ApiHandler } from '../handler.ts'
@@ -102,7 +104,12 @@ async function known(
     topicId,
     topicName: services.image().topics.byId.get(topicId)?.name ?? '',
     partitions: Array.from(ofTopic, ([partitionIndex, summary]) =>
-      describePartition(partitionIndex, summary, ends.get(`${topicId}-${partitionIndex}`)),
+      describePartition(
+        partitionIndex,
+        summary,
+        ends.get(`${topicId}-${partitionIndex}`),
+        lineageOf(services.image(), topicId, partitionIndex).gaps,
+      ),
     ),
   }))
   return { errorCode, topics: topics.filter(({ topicName }) => topicName !== '') }
@@ -121,7 +128,12 @@ function begunPartitions(
   )
 }
 
-function describePartition(partitionIndex: number, summary: StateSummary, end: EndOffset | undefined): Partition {
+function describePartition(
+  partitionIndex: number,
+  summary: StateSummary,
+  end: EndOffset | undefined,
+  gaps: readonly OffsetGap[],
+): Partition {
   const { errorCode, startOffset, leaderEpoch, deliveryCompleteCount } = summary
   // An unknown partition is reported as not yet consumed.
   if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return { partitionIndex, startOffset: UNKNOWN }
@@ -135,6 +147,6 @@ function describePartition(partitionIndex: number, summary: StateSummary, end: E
     partitionIndex,
     startOffset,
     leaderEpoch,
-    lag: end.offset - startOffset - Math.max(0, deliveryCompleteCount),
+    lag: offsetsBetween(startOffset + Math.max(0, deliveryCompleteCount), end.offset, gaps),
   }
 }

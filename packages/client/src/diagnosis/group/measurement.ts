@@ -1,5 +1,6 @@
 /** One measurement of a group: what its coordinator and the leaders of its partitions know at one time. */
 import type { LeaderPosition, PartitionReader, TopicPartition } from '@kavka/protocol'
+import { offsetsBetween } from '@kavka/protocol'
 
 export interface PartitionMeasurement extends TopicPartition {
   /** Without a commit, the last stable offset (LSO) at the first measurement, or -1 until that is known. */
@@ -41,12 +42,16 @@ export interface GroupMeasurement {
 /** A waiting fetch returns within `fetch.max.wait.ms`, which is half a second by default. */
 const FETCH_AGE_MS_MAX = 15_000
 
-/** The offsets between the group and the end, without those that were deleted. Null if the leader has not reported. */
+/** The offsets between the group and the end, without deleted ones and gaps. Null if the leader has not reported. */
 export function offsetLagOf({ offset, completed, position }: PartitionMeasurement): number | null {
   if (position === null) return null
   // A negative timestamp means that no record is left.
   if ((position.timestampMs ?? 0) < 0) return 0
-  return Math.max(0, position.highWatermark - Math.max(offset + completed, position.logStartOffset ?? 0))
+  return offsetsBetween(
+    Math.max(offset + completed, position.logStartOffset ?? 0),
+    position.highWatermark,
+    position.gaps,
+  )
 }
 
 /** The records that the group has yet to consume, as far as the leader has counted them. */

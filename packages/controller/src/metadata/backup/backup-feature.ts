@@ -2,7 +2,7 @@ import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { ControllerFeature } from '../controller-feature.ts'
 import { apiError } from '../decision.ts'
 import type { ApiError, DecisionContext } from '../decision.ts'
-import { wholeClusterRestore } from '../restores-part.ts'
+import { isAwaitingRestore, wholeClusterRestore } from '../restores-part.ts'
 import { checkBackupSettings } from './backup-settings.ts'
 import { decideStartRestore } from './start-restore.ts'
 import { decideUpdateBackup } from './update-backup.ts'
@@ -25,15 +25,11 @@ export const backupFeature: ControllerFeature = {
 
 /** The error is retriable, so that clients of the old cluster wait for their topics. */
 function checkNoRestoreIsDue({ image, settings }: DecisionContext): ApiError | null {
-  const restore = wholeClusterRestore(image)
-  if (restore?.state === 'creating')
-    return apiError(
-      ErrorCode.LEADER_NOT_AVAILABLE,
-      'A restore is creating the topics of this cluster. If `kavka restore` has stopped, repeat it.',
-    )
-  if (restore !== null || !settings.config.kavkaRestoreRequired || image.topics.byId.size > 0) return null
+  if (!isAwaitingRestore(image, settings.config.kavkaRestoreRequired)) return null
   return apiError(
     ErrorCode.LEADER_NOT_AVAILABLE,
-    'This cluster creates no topics before `kavka restore` has run (kavka.restore.required).',
+    wholeClusterRestore(image) === null
+      ? 'This cluster creates no topics before `kavka restore` has run (kavka.restore.required).'
+      : 'A restore is creating the topics of this cluster. If `kavka restore` has stopped, repeat it.',
   )
 }

@@ -13,7 +13,15 @@ import { decideCreateTopics } from '../topics/create-topics.ts'
 
 const ID = 'AAAAAAAAAAAAAAAAAAAAZA' as Uuid
 const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAZQ' as Uuid
-const PARTITION = { startOffset: 0, endOffset: 5, sizeBytes: 9, manifestVersion: 1, manifestAttempt: 'a', tier: null }
+const PARTITION = {
+  startOffset: 0,
+  endOffset: 5,
+  sizeBytes: 9,
+  manifestVersion: 1,
+  manifestAttempt: 'a',
+  tier: null,
+  gaps: [],
+}
 const ORDERS: StartRestoreRequestTopic = {
   name: 'orders',
   sourceTopicId: TOPIC_ID,
@@ -39,7 +47,7 @@ class BackupCluster extends TestCluster {
   }
 
   update(action: string, sequence: number, change: Partial<UpdateBackupRequest> = {}): string {
-    const point = { attempt: 'a', timeMs: 1, isComplete: true, topics: 1, sizeBytes: 1 }
+    const point = { attempt: 'a', timeMs: 1, isComplete: true, topics: 1, sizeBytes: 1, stale: null }
     return this.send(ApiKey.UpdateBackup, { brokerId: 1, backupId: ID, action, sequence, ...point, ...change })
   }
 
@@ -49,6 +57,8 @@ class BackupCluster extends TestCluster {
     return this.send(ApiKey.StartRestore, {
       ...source,
       ...flags,
+      allowsDataLoss: false,
+      losses: [],
       records: [],
       settings: [],
       topics: [ORDERS],
@@ -64,6 +74,7 @@ class BackupCluster extends TestCluster {
       partition,
       leaderEpoch,
       nextOffset: 5,
+      timeMs: 1,
     })
   }
 }

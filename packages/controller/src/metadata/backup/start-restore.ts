@@ -19,12 +19,13 @@ import { topicConfigs } from '../topics/create-topics.ts'
 import { restoredSettings } from './cluster-settings.ts'
 import { rejected, updated } from '../runner-updates.ts'
 import type { Update } from '../runner-updates.ts'
+import { withLosses } from './restore-losses.ts'
 
 const NAMES_MAX = 5
 
 export function decideStartRestore(context: DecisionContext, request: StartRestoreRequest): Update {
   const { image } = context
-  const { restoreId, url, backupId, sequence, timeMs, isWholeCluster, isReadOnly } = request
+  const { restoreId, url, backupId, sequence, timeMs, isWholeCluster, isReadOnly, allowsDataLoss } = request
   const known = image.restores.byId.get(restoreId)
   if (known !== undefined && known.state !== 'creating') return updated([])
   const error =
@@ -34,9 +35,24 @@ export function decideStartRestore(context: DecisionContext, request: StartResto
   if (own?.backupId === backupId && sequence < own.firstSequence)
     return rejected(ErrorCode.INVALID_REQUEST, 'The restore point has expired. Repeat the command.')
   const state = request.isLast ? 'running' : 'creating'
+  const losses = withLosses(known?.losses ?? [], request.losses)
   const nextProducerId = request.nextProducerId + producerIdBaseOf(image)
   const parts: MetadataRecord[][] = [
-    [{ kind: 'restore', restoreId, url, backupId, sequence, timeMs, isWholeCluster, isReadOnly, state }],
+    [
+      {
+        kind: 'restore',
+        restoreId,
+        url,
+        backupId,
+        sequence,
+        timeMs,
+        isWholeCluster,
+        isReadOnly,
+        state,
+        allowsDataLoss,
+        losses,
+      },
+    ],
     request.nextProducerId >= 0 && nextProducerId > image.nextProducerId ? [producerIdsFrom(nextProducerId)] : [],
     restoredSettings(image, request),
   ]

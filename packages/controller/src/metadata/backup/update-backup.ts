@@ -23,7 +23,7 @@ export function decideUpdateBackup({ image }: DecisionContext, request: UpdateBa
 }
 
 function recordOf(backup: BackupState | null, request: UpdateBackupRequest): MetadataRecord | null {
-  const { backupId, action, sequence, attempt, timeMs, isComplete, topics, sizeBytes } = request
+  const { backupId, action, sequence, attempt, timeMs, isComplete, topics, sizeBytes, stale } = request
   const isNext = sequence === (backup?.nextSequence ?? 0)
   // Skipping a number makes a second start fail, and ends the wait of the tiers that only the former backup used.
   if (action === 'start' && isNext)
@@ -31,7 +31,7 @@ function recordOf(backup: BackupState | null, request: UpdateBackupRequest): Met
   if (backup?.backupId !== backupId) return null
   if (backup.state === 'deleting') return action === 'remove' ? backupRecord({ ...backup, state: 'removed' }) : null
   if (action === 'add-point' && isNext)
-    return { kind: 'backup-point', sequence, attempt, timeMs, isComplete, topics, sizeBytes }
+    return { kind: 'backup-point', sequence, attempt, timeMs, isComplete, topics, sizeBytes, stale }
   if (action === 'end' && isNext) return backupRecord({ ...backup, state: 'deleting' })
   const isRemovable = sequence === backup.firstSequence && backup.points.has(sequence + 1)
   return action === 'remove-point' && isRemovable ? backupRecord({ ...backup, firstSequence: sequence + 1 }) : null

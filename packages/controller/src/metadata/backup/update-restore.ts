@@ -9,6 +9,8 @@ import { isLoadingFromBackup } from '../restores-part.ts'
 import { isLiveOrRestorable } from '../trash/trashed-topics.ts'
 import { rejected, updated } from '../runner-updates.ts'
 import type { Update } from '../runner-updates.ts'
+import { withLosses } from './restore-losses.ts'
+import { FormatLevel, formatLevel } from '../features/format-level.ts'
 
 const RECORDS_PER_PASS_MAX = 1_000
 
@@ -17,6 +19,11 @@ export function decideUpdateRestore({ image }: DecisionContext, request: UpdateR
   const restore = image.restores.byId.get(restoreId)
   if (action === 'complete')
     return updated(restore?.state === 'running' ? [{ ...restore, kind: 'restore', state: 'complete' }] : [])
+  if (action === 'allow-data-loss' || action === 'lost') {
+    if (restore === undefined) return updated([])
+    const losses = withLosses(restore.losses, request.losses)
+    return updated([{ ...restore, kind: 'restore', allowsDataLoss: true, losses }])
+  }
   if (action === 'loaded') return decideLoaded(image, request)
   const progress = image.restores.topics.get(topicId)?.progress.get(partition)
   return updated(progress === undefined ? [] : [{ ...progress, kind: 'restore-progress', isTierCopied: true }])
@@ -31,8 +38,9 @@ function decideLoaded(image: MetadataImage, request: UpdateRestoreRequest): Upda
     return rejected(ErrorCode.FENCED_LEADER_EPOCH, 'The partition has another leader')
   const { progress, partitions } = image.restores.topics.get(topicId)!
   const isLast = !progress.has(partition) && progress.size + 1 === partitions.length
+  const loadedAtMs = formatLevel(image) >= FormatLevel.V0_5 ? request.timeMs : -1
   return updated([
-    { kind: 'restore-progress', topicId, partition, nextOffset, isTierCopied: false },
+    { kind: 'restore-progress', topicId, partition, nextOffset, isTierCopied: false, loadedAtMs },
     ...(isLast ? registrations : []).map((one) =>
       partitionChange(topicId, one.partition, { leader: one.leader ?? 'unchanged' }),
     ),

@@ -1,5 +1,5 @@
 /** Translates the records of backup restores, the trash and cluster links into a `PartitionLineage`. */
-import type { Uuid } from '@kavka/protocol'
+import type { OffsetGap, TopicPartition, Uuid } from '@kavka/protocol'
 import type { MetadataImage } from '../image.ts'
 import { readOnlyReason } from '../links-part.ts'
 import { cutEndOf, cutOf } from '../links/linked-partition.ts'
@@ -14,11 +14,22 @@ export function lineageOf(image: MetadataImage, topicId: Uuid, partition: number
   return restored.access === 'loading' ? restored : withLink(restored, image, topicId, partition)
 }
 
+export function offsetGapsOf(image: MetadataImage, { topic, partition }: TopicPartition): readonly OffsetGap[] {
+  const topicId = image.topics.byName.get(topic)?.id
+  return topicId === undefined ? [] : lineageOf(image, topicId, partition).gaps
+}
+
 /** The topics whose lineage can have changed without a change of their partition registrations. */
 export function* changedLineages(
-  { links }: MetadataImage,
+  image: MetadataImage,
   previous: MetadataImage,
 ): Iterable<{ readonly topicId: Uuid; readonly name: string; readonly changesRetention: boolean }> {
+  const { links, restores, topics } = image
+  for (const topicId of restores.topics === previous.restores.topics ? [] : restores.topics.keys()) {
+    const isLoaded = isLoadingFromBackup(previous, topicId) && !isLoadingFromBackup(image, topicId)
+    const name = isLoaded ? topics.byId.get(topicId)?.name : undefined
+    if (name !== undefined) yield { topicId, name, changesRetention: true }
+  }
   if (links.topics === previous.links.topics) return
   for (const [topicId, topic] of links.topics) {
     const before = previous.links.topics.get(topicId)
@@ -40,7 +51,7 @@ function fromBackup(image: MetadataImage, topicId: Uuid, partition: number): Par
       ? { access: 'loading', copyStartOffset: startOffset }
       : { startOffset, producerFloors: [nextOffset] }),
     fillerEndOffset: nextOffset,
-    gaps: [{ endOffset, nextOffset }],
+    gaps: [...(source?.gaps ?? []), { endOffset, nextOffset }],
     foreignEpochs: [{ ...epochs, cutoverEpoch: null, formerEpoch: -1, formerEnds: [], isShared: false }],
     loaded: { startOffset, endOffset, nextOffset },
   }

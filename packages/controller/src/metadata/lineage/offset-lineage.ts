@@ -2,7 +2,7 @@
 import type { Uuid } from '@kavka/protocol'
 import type { MetadataImage } from '../image.ts'
 import type { LinkedPartition } from '../links/linked-partition.ts'
-import { topicFromBackup } from '../restores-part.ts'
+import { backupLoadedAtMs, topicFromBackup } from '../restores-part.ts'
 import { tierOf } from '../tiers-part.ts'
 import { formerTopicIds } from '../trash/restored-topics-part.ts'
 
@@ -46,7 +46,8 @@ export function offsetLineageOf(
 /**
  * A group can be active in the source of a cluster link without changing its offset. The copy of that offset must last
  * until the group moves here, so its retention counts from the cutover, or from a later restore from the trash.
- * A restore point does not show which topics were linked, so it counts as the cutover of all.
+ * A restore point does not show which topics were linked, and its groups need time to return, so the restore counts as
+ * the cutover of all.
  */
 export function offsetRetentionStartMs(image: MetadataImage, topic: string): number {
   const topicId = image.topics.byName.get(topic)?.id
@@ -55,7 +56,7 @@ export function offsetRetentionStartMs(image: MetadataImage, topic: string): num
   if (linked?.topicId === topicId) return linked.state === 'linked' ? Infinity : linked.cutoverMs
   if (linked !== undefined) return image.restoredTopics.byId.get(topicId)!.restoredAtMs
   const origin = topicFromBackup(image, topicId)
-  return (origin && image.restores.byId.get(origin.restoreId))?.timeMs ?? -Infinity
+  return backupLoadedAtMs(image, topicId) ?? (origin && image.restores.byId.get(origin.restoreId))?.timeMs ?? -Infinity
 }
 
 function lastLinked(image: MetadataImage, topicId: Uuid) {

@@ -1,4 +1,5 @@
 /** How a partition continues another history: that of a restore point, a deleted topic, or the source of a link. */
+import type { OffsetGap } from '@kavka/protocol'
 import type { RestoredPartition } from '../trash/restored-topics-part.ts'
 
 export interface PartitionLineage {
@@ -27,12 +28,6 @@ export interface PartitionLineage {
   /** The batches with which each replica closes the history that is on its own disk. */
   readonly closing: (RestoredPartition & { readonly timestamp: number }) | null
   readonly rewind: Rewind | null
-}
-
-/** The offsets in [endOffset, nextOffset) separate two histories and have no records. */
-interface OffsetGap {
-  readonly endOffset: number
-  readonly nextOffset: number
 }
 
 /** Each entry applies to the epochs up to its own. The first match counts. */

@@ -4,10 +4,13 @@
  */
 import { Signal } from '@kavka/kernel'
 import type { Scheduler } from '@kavka/kernel'
+import type { TopicPartition } from '@kavka/protocol'
+import type { PartitionSet } from '../core/transaction.ts'
 
 export class CommitGate {
   readonly #scheduler: Scheduler
-  readonly #deliveries = new Set<Promise<void>>()
+  /** The partitions that still lack each delivery's marker. They are unknown before its first round. */
+  readonly #deliveries = new Set<{ missing: readonly TopicPartition[] | null }>()
   readonly #delivered = new Signal()
   #hold: { readonly ended: Promise<void>; end(): void } | null = null
 
@@ -15,14 +18,31 @@ export class CommitGate {
     this.#scheduler = scheduler
   }
 
-  /** Runs the delivery of one transaction's commit markers, after the current hold. */
-  pass(deliver: () => Promise<void>): Promise<void> {
-    const delivery = (this.#hold?.ended.then(deliver) ?? deliver()).finally(() => {
+  /** Resolves when the current hold ends. Null without a hold. */
+  get resumed(): Promise<void> | null {
+    return this.#hold?.ended ?? null
+  }
+
+  /** The partitions that lack a commit marker after the first round of its delivery. */
+  get undelivered(): TopicPartition[] {
+    return [...this.#deliveries].flatMap(({ missing }) => missing ?? [])
+  }
+
+  /** Runs the delivery of one transaction's commit markers, after the current hold. It reports what each round leaves. */
+  pass(deliver: (onRound: (missing: PartitionSet) => void) => Promise<void>): Promise<void> {
+    const delivery: { missing: readonly TopicPartition[] | null } = { missing: null }
+    const run = (): Promise<void> =>
+      deliver((missing) => {
+        delivery.missing = [...missing].flatMap(([topic, indexes]) =>
+          Array.from(indexes, (partition) => ({ topic, partition })),
+        )
+        this.#delivered.notify()
+      })
+    this.#deliveries.add(delivery)
+    return (this.#hold?.ended.then(run) ?? run()).finally(() => {
       this.#deliveries.delete(delivery)
       this.#delivered.notify()
     })
-    this.#deliveries.add(delivery)
-    return delivery
   }
 
   /**
@@ -33,10 +53,11 @@ export class CommitGate {
     return this.#hold?.ended.then(() => response) ?? response
   }
 
-  /** Waits for the deliveries that have been requested so far. Resolves with false after the timeout. */
-  drained(timeoutMs: number): Promise<boolean> {
+  /** Waits for the markers requested so far, except in skipped partitions. Resolves with false after the timeout. */
+  drained(timeoutMs: number, isSkipped: (partition: TopicPartition) => boolean = () => false): Promise<boolean> {
     const earlier = [...this.#deliveries]
-    const isDrained = (): boolean => !earlier.some((delivery) => this.#deliveries.has(delivery))
+    const isDrained = (): boolean =>
+      earlier.every((one) => !this.#deliveries.has(one) || one.missing?.every(isSkipped) === true)
     return this.#delivered.until(isDrained, this.#scheduler, timeoutMs)
   }
 

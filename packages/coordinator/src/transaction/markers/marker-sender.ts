@@ -93,8 +93,8 @@ export class MarkerSender {
     const key = `${ending.coordinatorPartition} ${ending.producerId} ${ending.producerEpoch}`
     if (this.#inFlight.has(key) || this.#stopped) return
     this.#inFlight.set(key, ending)
-    const deliver = (): Promise<void> =>
-      this.#deliver(ending, owner, () => this.#inFlight.get(key) === ending && !this.#stopped)
+    const deliver = (onRound?: (missing: PartitionSet) => void): Promise<void> =>
+      this.#deliver(ending, owner, () => this.#inFlight.get(key) === ending && !this.#stopped, onRound)
     void (ending.outcome === 'commit' ? this.commits.pass(deliver) : deliver()).finally(() => {
       if (this.#inFlight.get(key) === ending) this.#inFlight.delete(key)
       this.#leaderless.delete(ending)
@@ -118,7 +118,12 @@ export class MarkerSender {
     this.commits.open()
   }
 
-  async #deliver(ending: CoordinatedEnding, owner: MarkerOwner, isWanted: () => boolean): Promise<void> {
+  async #deliver(
+    ending: CoordinatedEnding,
+    owner: MarkerOwner,
+    isWanted: () => boolean,
+    onRound?: (missing: PartitionSet) => void,
+  ): Promise<void> {
     let missing = ending.partitions
     const targets = new MarkerTargets(ending.topicIds)
     // Defer, because the caller has not finished updating its state.
@@ -142,6 +147,7 @@ export class MarkerSender {
         owner.written(ending.coordinatorPartition, ending)
         return
       }
+      onRound?.(missing)
       await sleep(this.#deps.scheduler, RETRY_MS)
     }
   }

@@ -5,6 +5,7 @@ import { clientCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { pointJson, pointTable } from './texts.ts'
+import { staleNotes } from './stale-partitions.ts'
 
 export function addBackupNowCommand(backup: Command): void {
   clientCommand(
@@ -28,7 +29,9 @@ export function addBackupNowCommand(backup: Command): void {
           printed = line
         }
         const point = await createRestorePoint(client, { full: options.full === true, onWaiting })
-        return { json: pointJson(point), text: pointTable([point]) }
+        process.exitCode = point.stale === null ? 0 : 1
+        const notes = staleNotes(point.stale).map((line) => `${line}\n`)
+        return { json: pointJson(point), text: pointTable([point]) + notes.join('') }
       }),
     )
 }

@@ -24,7 +24,7 @@ export function adviceAfterRestore(request: RestoreBackupRequest, progress: Rest
 }
 
 function gapAdvice({ restoreId, offsetGap, topics }: RestoreBackupRequest, progress: RestoreProgress): string[] {
-  const lag = "Record counts include this gap, and so does a group's lag until the group commits past it."
+  const lag = 'Kavka omits this gap from lag and record counts, but other tools count it.'
   if (restoreId !== progress.restoreId)
     return [`New records start after the offset gap of the command that began this restore. ${lag}`]
   if (offsetGap <= 0 && topics.some(({ name, newName }) => name !== newName)) return []

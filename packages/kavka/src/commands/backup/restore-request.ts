@@ -18,6 +18,7 @@ export interface RestoreOptions extends ClientOptions {
   readonly replicationFactor?: number
   readonly offsetGap?: number
   readonly skipAcls?: true
+  readonly allowDataLoss?: true
   readonly readOnly?: true
   readonly dryRun?: true
   readonly wait: boolean
@@ -42,6 +43,7 @@ export function restoreRequestOf(options: RestoreOptions, nowMs: number): Restor
     offsetGap,
     readOnly: options.readOnly === true,
     skipAcls: options.skipAcls === true,
+    allowDataLoss: options.allowDataLoss === true,
     validateOnly: options.dryRun === true,
   }
 }
@@ -50,6 +52,6 @@ function parseTime(text: string, nowMs: number): number {
   const position = positionIn(text.startsWith('@') ? text : `@${text}`, nowMs)
   if (position?.kind === 'time') return position.value
   throw new UsageError(
-    `kavka: invalid time '${text}' for --at: expected a time as in \`kavka backup list\`, such as 2026-12-31T12:00:00Z, or -2h`,
+    `kavka: invalid time '${text}' for --at: expected an existing date and time as in \`kavka backup list\`, such as 2026-12-31T12:00:00Z, or -2h`,
   )
 }

@@ -16,6 +16,8 @@ import { restoreRequestOf } from './restore-request.ts'
 import type { RestoreOptions } from './restore-request.ts'
 import { parseSourceUrl } from './source-url.ts'
 import { progressText, timeText } from './texts.ts'
+import { restoreWarnings, retentionNote } from './restore-warnings.ts'
+import { staleJson } from './stale-partitions.ts'
 
 /** As for a cancelled placement operation. */
 const EXIT_CANCELLED = 3
@@ -52,8 +54,9 @@ export function addRestoreCommand(program: Command): void {
       wholeNumber('--offset-gap'),
     )
     .option('--skip-acls', 'do not restore the ACLs')
+    .option('--allow-data-loss', 'skip missing and corrupt objects, restore all that is intact, and list the rest')
     .option('--read-only', 'rehearse the restore without any write to a bucket')
-    .option('--dry-run', 'only validate the restore and list the topics')
+    .option('--dry-run', 'only validate the restore, check that its objects exist, and list the topics')
     .option('--no-wait', 'start the restore and return')
     .action((options: RestoreOptions) => runAndPrint(options, (client) => restore(client, options)))
 }
@@ -62,22 +65,36 @@ async function restore(client: KafkaClient, options: RestoreOptions): Promise<Co
   const request = restoreRequestOf(options, client.scheduler.wallMs())
   const begun = await start(client, request)
   const what = `${counted(begun.topics.length, 'topic')} from the point ${timeText(begun.timeMs)} of backup ${begun.backupId}`
-  if (request.validateOnly) return resultOf(begun, 'dry-run', [`Would restore ${what}. Nothing was changed.`])
+  const warnings = restoreWarnings(request, begun)
+  if (request.validateOnly)
+    return resultOf(begun, 'dry-run', [
+      `Would restore ${what}. Nothing was changed.`,
+      retentionNote(begun),
+      ...warnings,
+    ])
   if (begun.restoreId !== request.restoreId)
     note('this restore has already begun; its existing topics keep the options of the first command')
   if (!options.wait)
     return resultOf(begun, 'started', [
       `Started to restore ${what}. \`kavka backup status --watch\` shows the progress.`,
+      retentionNote(begun),
+      ...warnings,
     ])
   note(`restoring ${what}; the restore continues if you stop this command`)
+  for (const line of warnings.filter((one) => one.startsWith('Warning: ')))
+    note(line.replace(/:$/, '; the result has the list'))
   const progress = await waitForRestore(client, begun, progressPrinter(client))
   const deleted = begun.topics.length - (progress?.topics ?? 0)
   if (deleted > 0) process.exitCode = EXIT_CANCELLED
   if (progress === null)
     return resultOf(begun, 'cancelled', ['The restore was cancelled, because its topics were deleted.'])
-  const advice = adviceAfterRestore(request, progress).map((line) => `- ${line}`)
-  if (deleted <= 0) return resultOf(begun, progress.state, [`Restored ${what}.`, ...advice])
-  return resultOf(begun, 'partly-cancelled', [
+  // The leaders find corrupt objects only when they read them.
+  const losses = new Map([...begun.losses, ...progress.losses].map((one) => [one.key, one]))
+  const ended = { ...begun, losses: [...losses.values()] }
+  const steps = [retentionNote(begun), ...adviceAfterRestore(request, progress)]
+  const advice = [...steps.map((line) => `- ${line}`), ...restoreWarnings(request, ended)]
+  if (deleted <= 0) return resultOf(ended, progress.state, [`Restored ${what}.`, ...advice])
+  return resultOf(ended, 'partly-cancelled', [
     `The restore was cancelled for ${counted(deleted, 'deleted topic')}. The other topics are restored; see \`kavka topic list\`.`,
     ...advice,
   ])
@@ -143,6 +160,10 @@ function resultOf(begun: RestoreBackupResponse, state: string, lines: readonly s
       sequence,
       time: timeText(timeMs),
       topics,
+      ...staleJson(begun.stale),
+      excludedTopics: begun.excludedTopics,
+      losses: begun.losses,
+      retentionGraceMs: begun.retentionGraceMs,
     },
     text: `${table(['TOPIC', 'PARTITIONS', 'REPLICAS', 'LOCAL', 'REMOTE'], rows)}\n${lines.join('\n')}\n`,
   }

@@ -8,9 +8,11 @@ import { errorMessageOf } from '../../session/failures.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { formatSize } from '../../units.ts'
 import { ENABLE_COMMAND, pointJson, progressText, timeText } from './texts.ts'
+import { staleNotes } from './stale-partitions.ts'
+import { lossesText } from './restore-warnings.ts'
 
 /** A `pending` backup has no restore point yet. An `idle` one is not meant to create any. */
-type State = 'ok' | 'disabled' | 'idle' | 'pending' | 'stale' | 'failing'
+type State = 'ok' | 'partial' | 'disabled' | 'idle' | 'pending' | 'stale' | 'failing'
 type Summary = ReturnType<typeof summaryOf>
 
 const PROBLEMS_SHOWN_MAX = 10
@@ -25,7 +27,11 @@ export function addBackupStatusCommand(backup: Command): void {
       const status = await backupStatus(client)
       const summary = summaryOf(status)
       process.exitCode = summary.healthy ? 0 : 1
-      const notes = notesOf(summary)
+      const notes = [
+        ...notesOf(summary),
+        ...staleNotes(status.backup?.points.at(-1)?.stale ?? null),
+        ...status.restores.flatMap(({ losses }) => lossesText(losses)),
+      ]
         .map((note) => `${note}\n`)
         .join('')
       return { json: summary, text: [overviewText(summary), restoresText(status), notes].filter(Boolean).join('\n') }
@@ -41,7 +47,7 @@ function summaryOf(status: BackupStatus) {
   const state = stateOf(status, newestPoint?.ageMs ?? null)
   return {
     state,
-    healthy: problems.length === 0 && state !== 'stale' && state !== 'pending',
+    healthy: problems.length === 0 && state !== 'stale' && state !== 'pending' && state !== 'partial',
     idleReason,
     bucket,
     backupId: backup?.backupId ?? null,
@@ -64,12 +70,13 @@ function summaryOf(status: BackupStatus) {
   }
 }
 
-function stateOf({ problems, enabledOn, idleReason, intervalMs }: BackupStatus, ageMs: number | null): State {
+function stateOf({ problems, enabledOn, idleReason, intervalMs, backup }: BackupStatus, ageMs: number | null): State {
   if (problems.some(({ task }) => task !== 'restore')) return 'failing'
   if (enabledOn.length === 0) return 'disabled'
   if (idleReason !== null) return 'idle'
   if (ageMs === null) return 'pending'
-  return isBackupStale(ageMs, intervalMs) ? 'stale' : 'ok'
+  if (isBackupStale(ageMs, intervalMs)) return 'stale'
+  return backup?.points.at(-1)?.stale == null ? 'ok' : 'partial'
 }
 
 function overviewText({ newestPoint: newest, ...summary }: Summary): string {

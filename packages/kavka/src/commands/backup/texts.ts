@@ -3,6 +3,7 @@ import { counted } from '@kavka/client'
 import type { RestorePoint, RestoreProgress } from '@kavka/client'
 import { table } from '../../output/table.ts'
 import { formatSize } from '../../units.ts'
+import { staleJson } from './stale-partitions.ts'
 
 export const ENABLE_COMMAND = '`kavka config set broker all kavka.backup.enable=true`'
 
@@ -11,12 +12,13 @@ export function timeText(timeMs: number): string {
   return new Date(timeMs).toISOString()
 }
 
-export function pointJson({ sequence, timeMs, topics, sizeBytes }: RestorePoint) {
+export function pointJson({ sequence, timeMs, topics, sizeBytes, stale }: RestorePoint) {
   return {
     sequence,
     time: timeText(timeMs),
     topics: topics < 0 ? null : topics,
     sizeBytes: sizeBytes < 0 ? null : sizeBytes,
+    ...staleJson(stale),
   }
 }
 
@@ -25,7 +27,12 @@ export function pointTable(points: readonly RestorePoint[]): string {
     ['POINT', 'TIME', 'TOPICS', 'SIZE'],
     points
       .map((point) => pointJson(point))
-      .map(({ sequence, time, topics, sizeBytes }) => [sequence, time, topics, formatSize(sizeBytes)]),
+      .map(({ sequence, time, topics, sizeBytes, stalePartitionCount }) => [
+        stalePartitionCount > 0 ? `${sequence} (partial)` : sequence,
+        time,
+        topics,
+        formatSize(sizeBytes),
+      ]),
   )
 }
 

@@ -1,6 +1,7 @@
 import { brokerReport, ClientError, groupBy, listOffsets, OffsetTime } from '@kavka/client'
 import type { DescribedGroup, KafkaClient } from '@kavka/client'
 import type { GroupDetailReport, TopicPartition } from '@kavka/protocol'
+import { offsetsBetween } from '@kavka/protocol'
 import { groupDetails } from './group-types.ts'
 import type { GroupDetails } from './group-types.ts'
 
@@ -49,7 +50,7 @@ export async function describeGroup(client: KafkaClient, groupId: string): Promi
   const ends = await listOffsets(
     client,
     sorted.map((one) => ({ ...one, time: OffsetTime.LATEST })),
-    { timeoutMs: 5_000 },
+    { timeoutMs: 5_000, withGaps: true },
   )
   const report = await brokerReport(client, coordinatorId, 'group', groupId).catch((error: unknown) => {
     if (error instanceof ClientError) return null
@@ -69,7 +70,7 @@ export async function describeGroup(client: KafkaClient, groupId: string): Promi
         ...one,
         committed: offset,
         end,
-        lag: lag ?? (offset === null || end === null ? null : Math.max(0, end - offset)),
+        lag: lag ?? (offset === null || end === null ? null : offsetsBetween(offset, end, ends[index]!.value?.gaps)),
         lagSeconds: offset === null ? null : (ages.get(keyOf(one)) ?? null),
         member: members?.map(({ memberId }) => memberId).join() ?? null,
         host: members?.map(({ host }) => host).join() ?? null,

@@ -1,6 +1,6 @@
 import { ClientError, describeShareGroupOffsets, fetchCommitted, listOffsets, OffsetTime } from '@kavka/client'
 import type { KafkaClient, ListedGroup } from '@kavka/client'
-import { topicPartitionName } from '@kavka/protocol'
+import { offsetsBetween, topicPartitionName } from '@kavka/protocol'
 
 /** Lag is a detail of the group list, which must not wait for an offline partition. */
 const TIMEOUT = { timeoutMs: 3_000 } as const
@@ -42,12 +42,14 @@ async function consumerLags(client: KafkaClient, groups: readonly ListedGroup[])
       ]),
   )
   const listed =
-    queries.size === 0 ? [] : await listOffsets(client, [...queries.values()], TIMEOUT).catch(emptyIfFailed)
-  const ends = new Map(listed.map(({ item, value }) => [topicPartitionName(item), value?.offset]))
+    queries.size === 0
+      ? []
+      : await listOffsets(client, [...queries.values()], { ...TIMEOUT, withGaps: true }).catch(emptyIfFailed)
+  const ends = new Map(listed.map(({ item, value }) => [topicPartitionName(item), value]))
   return groups.map(({ groupId }, index) => {
     const lags = committed[index]!.map((one) => {
       const end = ends.get(topicPartitionName(one))
-      return end === undefined ? null : Math.max(0, end - one.offset)
+      return end == null ? null : offsetsBetween(one.offset, end.offset, end.gaps)
     })
     return [groupId, totalOf(lags)] as const
   })

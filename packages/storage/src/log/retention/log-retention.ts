@@ -1,5 +1,5 @@
 /** Removes expired segments from a log. The log manager deletes their files later. */
-import { expiryTimeMs } from '@kavka/kernel'
+import { expiryTimeMs, withRetentionGrace } from '@kavka/kernel'
 import type { LogState } from '../log-state.ts'
 import { ProducerState } from '../producers/producer-state.ts'
 import { replayProducers } from '../recovery/replay-producers.ts'
@@ -80,10 +80,12 @@ export function deleteOldSegments(log: LogState): readonly string[] {
   return gone.flatMap((segment) => gate.markSegmentDeleted(segment, why, () => fs.syncDirectory(log.directory)))
 }
 
-function limitsOf({ config, replica }: LogState): RetentionLimits {
+function limitsOf({ config, replica, ports }: LogState): RetentionLimits {
   if (config.remoteStorageEnable === true) return UNLIMITED
   const { retentionBytes, cleanupPolicy } = config
-  return replica?.isLeader() === false ? { retentionMs: -1, retentionBytes, cleanupPolicy } : config
+  return replica?.isLeader() === false
+    ? { retentionMs: -1, retentionBytes, cleanupPolicy }
+    : withRetentionGrace(config, expiryTimeMs(ports.scheduler))
 }
 
 /**

@@ -1,7 +1,8 @@
 /** `--describe --offsets`: prints the committed offset, lag and owner of each partition. */
 import { describeConsumerGroup, fetchCommitted, listOffsets, OffsetTime } from '@kavka/client'
-import type { CommittedOffset, DescribedGroup } from '@kavka/client'
+import type { CommittedOffset, DescribedGroup, ListedOffset } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
+import { offsetsBetween } from '@kavka/protocol'
 import { column, widthOf } from '../../text/columns.ts'
 import { announceState, inNameOrder } from './group-state.ts'
 import type { Context } from './context.ts'
@@ -80,9 +81,9 @@ async function describePartitions(
   const answers = await listOffsets(
     client,
     led.map((one) => ({ topic: one.topic, partition: one.partition, time: OffsetTime.LATEST })),
-    { timeoutMs },
+    { timeoutMs, withGaps: true },
   )
-  const ends = new Map(answers.map(({ item, value }) => [keyOf(item), value?.offset ?? null]))
+  const ends = new Map(answers.map(({ item, value }) => [keyOf(item), value]))
   return partitions
     .toSorted((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
     .map((one) => {
@@ -95,10 +96,15 @@ async function describePartitions(
         partition: String(one.partition),
         leaderEpoch: found === undefined || found.leaderEpoch < 0 ? MISSING : String(found.leaderEpoch),
         offset: String(found?.offset ?? MISSING),
-        end: String(end ?? MISSING),
-        lag: found === undefined || end === null ? MISSING : String(end - found.offset),
+        end: String(end?.offset ?? MISSING),
+        lag: found === undefined || end === null ? MISSING : String(toolLagOf(found.offset, end)),
       }
     })
+}
+
+/** As in Kafka's tools, the lag is negative for a committed offset beyond the end. */
+export function toolLagOf(committed: number, end: ListedOffset): number {
+  return committed > end.offset ? end.offset - committed : offsetsBetween(committed, end.offset, end.gaps)
 }
 
 function print(rows: readonly Row[], isVerbose: boolean, { terminal }: Context): void {

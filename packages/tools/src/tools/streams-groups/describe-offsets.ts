@@ -1,12 +1,14 @@
 /** `--describe --offsets`: prints the committed offset and lag of each partition. */
 import { fetchCommitted, listOffsets, OffsetTime } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
+import type { ListedOffset } from '@kavka/client'
 import { column, widthOf } from '../../text/columns.ts'
 import { inHashOrder, topicPartitionHash } from '../../text/java-hash-order.ts'
 import { describeGroup, partitionsRead } from './described-group.ts'
 import type { DescribedGroup } from './described-group.ts'
 import { groupIdsOf } from './list-groups.ts'
 import type { Context } from './context.ts'
+import { toolLagOf } from '../consumer-groups/describe-offsets.ts'
 
 interface Row extends TopicPartition {
   readonly offset: number | null
@@ -42,8 +44,8 @@ async function rowsOf(context: Context, group: DescribedGroup): Promise<readonly
       ...one,
       offset: found?.offset ?? null,
       leaderEpoch,
-      end: ends[index]!,
-      lag: ends[index]! - (found?.offset ?? starts[index]!),
+      end: ends[index]!.offset,
+      lag: toolLagOf(found?.offset ?? starts[index]!.offset, ends[index]!),
     }
   })
 }
@@ -52,15 +54,15 @@ async function offsetsAt(
   { client, timeoutMs }: Context,
   partitions: readonly TopicPartition[],
   time: number,
-): Promise<readonly number[]> {
+): Promise<readonly ListedOffset[]> {
   const answers = await listOffsets(
     client,
     partitions.map(({ topic, partition }) => ({ topic, partition, time })),
-    { timeoutMs },
+    { timeoutMs, withGaps: true },
   )
   return answers.map(({ value, error }) => {
     if (error !== null) throw error
-    return value!.offset
+    return value!
   })
 }
 

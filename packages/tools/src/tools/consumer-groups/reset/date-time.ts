@@ -1,3 +1,5 @@
+import { parseDate } from '@kavka/kernel'
+
 const DATE_TIME = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(\.\d{1,3})?(Z|[-+]\d\d(?::?\d\d)?)?$/
 
 /**
@@ -12,7 +14,7 @@ export function parseDateTime(text: string): number {
   const match = DATE_TIME.exec(text)
   const [, time, fraction = '', zone = 'Z'] = match ?? []
   const parsed =
-    match === null ? Number.NaN : Date.parse(`${time}${fraction}${/^[-+]\d\d$/.test(zone) ? `${zone}:00` : zone}`)
+    match === null ? Number.NaN : parseDate(`${time}${fraction}${/^[-+]\d\d$/.test(zone) ? `${zone}:00` : zone}`)
   if (Number.isNaN(parsed)) throw new Error(`java.text.ParseException: Unparseable date: "${text}"`)
   return parsed
 }
