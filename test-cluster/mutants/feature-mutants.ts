@@ -27,6 +27,22 @@ export const featureMutants: readonly Mutant[] = [
     title: 'upload each record once',
   },
   {
+    name: 'local retention deletes the records of a missing object',
+    file: 'packages/tiering/src/check/tier-audit.ts',
+    find: 'if (found.value.length > 0) this.request()\n    return success(found.value.length === 0)',
+    replace: 'return success(true)',
+    test: 'test-cluster/simulation/backup/lost-objects.test.ts',
+    title: 'again before local retention deletes',
+  },
+  {
+    name: 'a restore point continues a partition whose object is missing',
+    file: 'packages/backup/src/create/point-runner.ts',
+    find: '!this.#isDamaged(log)',
+    replace: 'true',
+    test: 'test-cluster/simulation/backup/lost-objects.test.ts',
+    title: 'replaces a lost .log in the background',
+  },
+  {
     name: 'a manifest is committed although an upload failed',
     file: 'packages/tiering/src/upload/tier-writer.ts',
     find: 'results.find(({ ok }) => !ok) ??',

@@ -137,7 +137,7 @@ function explained({ topic, isInTrash, partition, key, problem, content, startOf
   const fromDisk =
     problem === 'missing'
       ? 'If the leader still has all these records on its disk, it uploads them again now; repeat this check. Otherwise, put the object back, from an earlier version in the bucket or from a copy.'
-      : putBack
+      : `${putBack} If the leader still has all these records on its disk, you can delete the object and repeat this check, and the leader uploads them again.`
   const isList = content === 'page' || content === 'manifest'
   const keepLocal = isList
     ? ' If the earliest local offset is lower, use that offset, and the leader uploads the rest again.'
