@@ -1,5 +1,5 @@
 /** Tests what an operator sees of tiered storage, on one node with a directory as the bucket. */
-import { mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -104,12 +104,16 @@ test('the bucket check finds a missing object and deletes an orphan', async () =
     next: null,
   })
   const [first] = objects('.log')
+  const content = readFileSync(first!)
   renameSync(first!, first!.replace(/0\.log$/, '9.log'))
   expect(await check({ topic: 'orders', deleteOrphans: true })).toMatchObject({
     faults: [{ topic: 'orders', problem: 'missing', content: 'records', startOffset: 0, endOffset: 1 }],
     orphans: [{ key: expect.stringMatching(/9\.log$/) as string }],
   })
   expect(objects('.log')).toHaveLength(3)
+  await reaches('kavka_remote_missing_objects', 1)
+  writeFileSync(first!, content)
+  await until(async () => (await verdicts()).length === 0)
   await expect(check({ topic: 'other' })).rejects.toThrow('Topic other does not exist or is not tiered')
 })
 
