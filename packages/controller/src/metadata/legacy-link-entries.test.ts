@@ -29,6 +29,7 @@ const STORED = [
   'hidden-name "hr.*"',
   'failed-subject "acls"',
   'followed-group "workers"',
+  'used-group "shop"',
 ]
 
 function replayed(records: Iterable<PartRecord>): Links {
@@ -69,7 +70,7 @@ test('a typed record removes the entry that a text has added', () => {
 })
 
 test('replay drops obsolete, unknown and malformed entries', () => {
-  const texts = ['used-group "shop"', 'group-topic ["workers","orders"]', 'other {}', 'acl {', 'acl {"host":7}', '']
+  const texts = ['group-topic ["workers","orders"]', 'other {}', 'acl {', 'acl {"host":7}', '']
   expect(replayed(legacyRecords(texts)).ledgers.size).toBe(0)
 })
 

@@ -7,8 +7,8 @@ import type { Uuid } from '@kavka/protocol'
 import { declaredForm, LEDGER_KINDS } from './link-ledger.ts'
 import type { LedgerEntry } from './link-ledger.ts'
 
-/** These entries only allowed or prevented a deletion that the link no longer makes. */
-const OBSOLETE = new Set(['used-group', 'group-topic'])
+/** These entries served deletions and warnings that the link no longer makes. */
+const OBSOLETE = new Set(['group-topic'])
 
 export function legacyEntryText(given: LedgerEntry): string {
   const entry = declaredForm(given)

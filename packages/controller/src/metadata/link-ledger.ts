@@ -56,6 +56,8 @@ export type LedgerMark =
   | 'hidden-name'
   /** The last copy of this subject, such as `acls`, was incomplete. */
   | 'failed-subject'
+  /** This consumer group had its own commits here before a `recopy`. */
+  | 'used-group'
   /** The link follows the settings of this share group. */
   | 'followed-group'
 

@@ -21,6 +21,7 @@ export async function noteReplacedOffsets(command: Command, partitions: readonly
   const moved = request.choice === 'recopy' ? await withLocalCommits(groups, unused) : []
   const truncated = withOffsets(groups, isPastTruncation)
   if (!request.validateOnly) {
+    await unused.markUsed(moved.map(({ group }) => group))
     await new TruncatedOffsets(ports, link).note(
       truncated.map(({ group, offsets }) => ({ ...group, offsets: offsets.map(({ committed }) => committed) })),
     )

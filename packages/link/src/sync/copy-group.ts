@@ -70,7 +70,7 @@ export async function copyGroup(round: ConfirmedRound, group: SourceGroup): Prom
   for (const { topic } of commits.slice(written.length)) behind.add(topic)
   await former.release(group.groupId, written)
   const absent = absentOffsets(round, group, [...locals.values()])
-  const isDeletable = own !== undefined && followsDeletions(round, own, stored)
+  const isDeletable = own !== undefined && absent.length > 0 && (await followsDeletions(round, own, stored))
   const deleted = isDeletable ? await deleteOffsets(round, own, absent) : []
   const kept = absent.filter((one) => !deleted.includes(one)).map(({ topic }) => topic)
   const leftovers = isDeletable ? [] : [...new Set(kept)]

@@ -5,17 +5,21 @@
 import type { CommittedOffset, ListedGroup } from '@kavka/client'
 import { copyEpochOf } from '@kavka/controller'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
-import { byPartition, offsetsOf } from '../source/group-offsets.ts'
+import { byPartition, isShareGroup, offsetsOf } from '../source/group-offsets.ts'
 import { isRecreated } from '../source/topic-identity.ts'
 import { recordOf } from './group-round.ts'
 import type { ConfirmedRound } from './group-round.ts'
 import { LocalOffsets } from './local-offsets.ts'
 
 /**
- * Only a consumer group that has never run here follows a deletion. Its first member gives it a protocol type, and a
- * consumer that assigns its own partitions leaves a commit. The coordinator deletes nothing under the empty ID.
+ * Only a consumer group that has never run here follows a deletion. A consumer that assigns its own partitions
+ * leaves only a commit. The coordinator deletes nothing under the empty ID.
  */
-export function followsDeletions({ ports }: ConfirmedRound, own: ListedGroup, { offsets }: LocalOffsets): boolean {
+export async function followsDeletions(
+  { ports, unused }: ConfirmedRound,
+  own: ListedGroup,
+  { offsets }: LocalOffsets,
+): Promise<boolean> {
   const { links, topics } = ports.image()
   // Another link can copy the group's other topics.
   const isCopy = ({ topic, partition, leaderEpoch }: CommittedOffset): boolean => {
@@ -23,7 +27,7 @@ export function followsDeletions({ ports }: ConfirmedRound, own: ListedGroup, { 
     const record = topicId === undefined ? undefined : links.topics.get(topicId)?.partitions.get(partition)
     return record !== undefined && copyEpochOf(record) === leaderEpoch
   }
-  return own.protocolType === '' && own.groupId !== '' && offsets.every(isCopy)
+  return !isShareGroup(own) && own.groupId !== '' && offsets.every(isCopy) && (await unused.check(own))
 }
 
 /** Like a copied offset, a deletion waits across rounds for the fetch that confirms it. Returns the deleted offsets. */
@@ -40,7 +44,7 @@ export async function deleteOffsets(
   const gone = due.length === 0 ? [] : await stillAbsent(round, own, due)
   // The group can have run here since the round began, and a failover can have come.
   const stored = gone.length === 0 ? null : await LocalOffsets.read(ports, own)
-  if (stored === null || !followsDeletions(round, own, stored)) return []
+  if (stored === null || !(await followsDeletions(round, own, stored))) return []
   const current = byPartition(stored.offsets)
   const unchanged = gone.filter(
     (one) => recordOf(round, one) !== undefined && current.get(topicPartitionName(one))?.offset === one.offset,
