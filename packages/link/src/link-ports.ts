@@ -1,7 +1,7 @@
 import type { Dial, KafkaClient } from '@kavka/client'
 import type { ControllerChannel, MetadataImage } from '@kavka/controller'
 import type { BrokerConfig, Logger, Random, Scheduler, Signal, TopicConfig } from '@kavka/kernel'
-import type { LinkProgressRequest, LinkProgressResponse, NodeId, Uuid } from '@kavka/protocol'
+import type { LinkProgress, NodeId, Uuid } from '@kavka/protocol'
 import type { PartitionView, ReplicaManager } from '@kavka/replication'
 
 /** The parts of a broker that cluster links use. */
@@ -29,7 +29,7 @@ export interface LinkPorts {
   /** A client of this cluster, with the permissions of a node. */
   readonly local: KafkaClient
   /** Resolves with null if no response arrives. */
-  readonly askProgress: (brokerId: NodeId, request: LinkProgressRequest) => Promise<LinkProgressResponse | null>
+  readonly askProgress: (brokerId: NodeId, linkId: Uuid) => Promise<LinkProgress | null>
   /** The doubts of this node's schema registry about its topic. Empty if the registry is disabled. */
   readonly schemaProblems: () => Promise<readonly string[]>
   readonly tierOf: (

@@ -2,7 +2,7 @@
 import { groupBy } from '@kavka/client'
 import { isReadOnlyCopy, runnerOf } from '@kavka/controller'
 import type { TimerHandle } from '@kavka/kernel'
-import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
+import { ZERO_UUID } from '@kavka/protocol'
 import type {
   LinkLateWrite,
   LinkOrigin,
@@ -40,10 +40,8 @@ export class Links {
   constructor(ports: LinkPorts) {
     this.#ports = {
       ...ports,
-      askProgress: async (brokerId, request) =>
-        brokerId === ports.nodeId
-          ? { errorCode: ErrorCode.NONE, result: Buffer.from(JSON.stringify(this.progress(request.linkId))) }
-          : ports.askProgress(brokerId, request),
+      askProgress: async (brokerId, linkId) =>
+        brokerId === ports.nodeId ? this.progress(linkId) : ports.askProgress(brokerId, linkId),
     }
     this.commands = new LinkCommands(this.#ports, (linkId) => {
       this.#tick()

@@ -1,4 +1,4 @@
-/** The JSON documents in the responses to AlterLink, DescribeLinks and LinkProgress. Null stands for unknown. */
+/** The reports of cluster links. AlterLink and DescribeLinks return them as JSON. Null stands for unknown. */
 import type { TopicPartition, Uuid } from './ids.ts'
 import type { LinkFinding } from './link-findings.ts'
 
@@ -126,7 +126,7 @@ export interface LinkProblem {
   readonly message: string
 }
 
-/** The results of the runner's periodic work. */
+/** The results of the runner's periodic work. Declare a new field in `link-progress-response.kschema` too. */
 export interface LinkSync {
   readonly groups: readonly LinkGroupStatus[]
   /** The time since the offsets of `groups` were read. */

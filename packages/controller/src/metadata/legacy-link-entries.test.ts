@@ -16,7 +16,6 @@ const STORED = [
   'group-setting ["workers","share.isolation.level","read_committed"]',
   'former-offset {"groupId":"shop","isActive":true,"topic":"orders","partition":0,"offset":3,"leaderEpoch":0}',
   'truncated-offset {"groupId":"shop","topic":"orders","partition":0,"offset":9}',
-  'deleted-offsets {"groupId":"shop","topic":"orders","partitions":[0,2],"timeMs":1700000000000}',
   'failure {"subject":"groups","name":null,"message":"Failed to copy the groups"}',
   'upstream {"subject":"acls","clusterIds":["east"]}',
   `warning {"commandId":"${ID}","action":"promote","timeMs":5,"warning":0,"start":0,"text":"Group shop"}`,
@@ -25,7 +24,6 @@ const STORED = [
   `replaced-topic "${ID}"`,
   `emptied-topic "${ID}"`,
   'uncopied-topic "jobs"',
-  'chained-topic "orders"',
   'hidden-name "hr.*"',
   'failed-subject "acls"',
   'followed-group "workers"',
@@ -70,7 +68,15 @@ test('a typed record removes the entry that a text has added', () => {
 })
 
 test('replay drops obsolete, unknown and malformed entries', () => {
-  const texts = ['group-topic ["workers","orders"]', 'other {}', 'acl {', 'acl {"host":7}', '']
+  const texts = [
+    'chained-topic "orders"',
+    'deleted-offsets {"groupId":"shop","topic":"orders","timeMs":5}',
+    'group-topic ["workers","orders"]',
+    'other {}',
+    'acl {',
+    'acl {"host":7}',
+    '',
+  ]
   expect(replayed(legacyRecords(texts)).ledgers.size).toBe(0)
 })
 

@@ -8,7 +8,7 @@ import { declaredForm, LEDGER_KINDS } from './link-ledger.ts'
 import type { LedgerEntry } from './link-ledger.ts'
 
 /** These entries served deletions and warnings that the link no longer makes. */
-const OBSOLETE = new Set(['group-topic'])
+const OBSOLETE = new Set(['group-topic', 'deleted-offsets', 'chained-topic'])
 
 export function legacyEntryText(given: LedgerEntry): string {
   const entry = declaredForm(given)
@@ -24,8 +24,6 @@ export function legacyEntryText(given: LedgerEntry): string {
       const { groupId, topic, partition, offset } = former
       return textOf(`${reason}-offset`, reason === 'former' ? former : { groupId, topic, partition, offset })
     }
-    case 'deletion':
-      return textOf('deleted-offsets', entry.value)
     case 'problem':
       return textOf('failure', entry.value)
     case 'warning':
@@ -63,8 +61,6 @@ function parsed(name: string, content: string): { kind: string; value: unknown }
       return { kind: 'offset', value: { ...(json as object), reason: 'former' } }
     case 'truncated-offset':
       return { kind: 'offset', value: { ...(json as object), reason: 'truncated', leaderEpoch: -1 } }
-    case 'deleted-offsets':
-      return { kind: 'deletion', value: json }
     case 'failure':
       return { kind: 'problem', value: json }
     default:

@@ -19,8 +19,6 @@ export interface LedgerValues {
   readonly setting: Declared<'setting'>
   /** A committed offset that was here at a reversal (`former`), or that refers to lost records (`truncated`). */
   readonly offset: Declared<'offset'> & { readonly reason: 'former' | 'truncated' }
-  /** The link has deleted offsets of this group and topic, because the source no longer had them. */
-  readonly deletion: Declared<'deletion'>
   readonly mark: Declared<'mark'> & { readonly mark: LedgerMark }
   /** A problem of the last round that reached the source. */
   readonly problem: LinkProblem
@@ -50,8 +48,6 @@ export type LedgerMark =
   | 'replaced-topic'
   /** The topic with this ID was missing when the source may have lost all its data. */
   | 'emptied-topic'
-  /** The source's topic is itself a read-only copy. */
-  | 'chained-topic'
   /** The source can hide topics under this name. */
   | 'hidden-name'
   /** The last copy of this subject, such as `acls`, was incomplete. */

@@ -28,8 +28,8 @@ export async function clusterProgress(ports: LinkPorts, linkId: Uuid): Promise<C
   const reports: LinkProgress[] = []
   const responded = new Signal()
   for (const { id } of brokers)
-    void ports.askProgress(id, { linkId }).then((response) => {
-      if (response?.result != null) reports.push(JSON.parse(response.result.toString()) as LinkProgress)
+    void ports.askProgress(id, linkId).then((report) => {
+      if (report !== null) reports.push(report)
       responded.notify()
     })
   await responded.until(() => responded.count === brokers.length, scheduler, RESPONSE_TIMEOUT_MS)

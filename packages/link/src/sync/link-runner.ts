@@ -3,7 +3,7 @@ import { BrokerError, ClientClosedError } from '@kavka/client'
 import { isCurrentTerm, newTerm } from '@kavka/controller'
 import { ErrorCode, uuidFromBytes, ZERO_UUID } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord, LinkSync } from '@kavka/protocol'
-import { attempt, attemptEach } from '../attempts.ts'
+import { attempt } from '../attempts.ts'
 import { changeLink } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { PartialSourceError } from '../source/broker-poll.ts'
@@ -13,7 +13,6 @@ import { Source } from '../source/source.ts'
 import { StallDetector } from '../source/stalled-metadata.ts'
 import { SourceWatch } from '../status/source-watch.ts'
 import { AbsentTopics } from './absent-topics.ts'
-import { storeChainedTopics } from './chained-topics.ts'
 import { MarkedNames } from './ledger.ts'
 import { PROBLEMS_MAX, StoredFailures } from './stored-failures.ts'
 import { syncAcls, syncQuotas } from './sync-access.ts'
@@ -194,7 +193,7 @@ export class LinkRunner {
       await refuseLoop(this.#ports, link, source.client, subject)
       return syncQuotas(this.#ports, link, source)
     }
-    await attemptEach([storeUpstreams, storeChainedTopics], (store) => store(this.#ports, link, source.client))
+    await attempt(() => storeUpstreams(this.#ports, link, source.client))
     const result = await attempt(async () => {
       await refuseLoop(this.#ports, link, source.client, subject)
       return syncAcls(this.#ports, link, source, [...topics])

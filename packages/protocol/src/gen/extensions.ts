@@ -3785,7 +3785,7 @@ export interface LinkProgressRequest {
 export const linkProgressRequestCodec: MessageCodec<LinkProgressRequest> = defineCodec({
   name: 'LinkProgressRequest',
   apiKey: 10026,
-  versions: [0, 0],
+  versions: [0, 1],
   flexibleFrom: 0,
   functions: () => {
     function defaultLinkProgressRequest(): LinkProgressRequest {
@@ -3815,39 +3815,818 @@ export const linkProgressRequestCodec: MessageCodec<LinkProgressRequest> = defin
 
 export interface LinkProgressResponse {
   readonly errorCode: number
-  readonly result: Buffer | null
+  readonly legacyJson: Buffer | null
+  readonly partitions: readonly LinkProgressResponsePartitionProgress[]
+  readonly bytesPerSecond: number
+  readonly copiedBytes: number
+  readonly compactionGaps: readonly LinkProgressResponseCompactionGap[]
+  readonly sync: LinkProgressResponseSync | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkProgressResponsePartitionProgress {
+  readonly topic: string
+  readonly partition: number
+  readonly topicId: Uuid
+  readonly leaderEpoch: number
+  readonly endOffset: number
+  readonly sourceEndOffset: number
+  readonly lagRecords: number
+  readonly lagMs: number
+  readonly confirmedLagMs: number
+  readonly lastFetchAgeMs: number
+  readonly catchUpPerSecond: number
+  readonly openTransactions: number
+  readonly problem: string | null
+  readonly isThrottledBySource: boolean
+  readonly awaitsReplication: boolean
+  readonly isOverSizeLimit: boolean
+  readonly difference: string | null
+  readonly corruption: string | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkProgressResponseCompactionGap {
+  readonly topic: string
+  readonly partition: number
+  readonly endOffset: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkProgressResponseSync {
+  readonly groups: readonly LinkProgressResponseGroupStatus[]
+  readonly groupsAgeMs: number
+  readonly uncommittedGroups: readonly LinkProgressResponseUncommittedGroup[]
+  readonly unselectedGroups: readonly LinkProgressResponseUnselectedGroup[]
+  readonly differentSettings: readonly LinkProgressResponseGroupSettings[]
+  readonly mayHideGroups: boolean
+  readonly hiddenTopicNames: readonly string[]
+  readonly lockedTopics: readonly string[]
+  readonly missingUsers: readonly string[] | null
+  readonly problems: readonly LinkProgressResponseProblem[]
+  readonly findings: readonly LinkProgressResponseFinding[]
+  readonly lateWrites: readonly LinkProgressResponseLateWrite[]
+  readonly verification: readonly LinkProgressResponseVerification[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkProgressResponseGroupStatus {
+  readonly groupId: string
+  readonly state: string
+  readonly hasSourceMembers: boolean
+  readonly topics: readonly string[]
+  readonly unlinkedTopics: readonly string[]
+  readonly withheldTopics: readonly string[]
+  readonly aheadTopics: readonly string[]
+  readonly skippedTopics: readonly string[]
+  readonly omittedTopics: readonly string[]
+  readonly keptTopics: readonly string[]
+  readonly truncatedPartitions: readonly LinkProgressResponsePartition[]
+  readonly expiredPartitions: readonly LinkProgressResponsePartition[]
+  readonly unsetPartitions: readonly LinkProgressResponsePartition[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkProgressResponsePartition {
+  readonly topic: string
+  readonly partition: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkProgressResponseUncommittedGroup {
+  readonly groupId: string
+  readonly topics: readonly string[] | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkProgressResponseUnselectedGroup {
+  readonly groupId: string
+  readonly topics: readonly string[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkProgressResponseGroupSettings {
+  readonly groupId: string
+  readonly names: readonly string[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkProgressResponseProblem {
+  readonly subject: string
+  readonly name: string | null
+  readonly message: Buffer
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkProgressResponseFinding {
+  readonly code: string
+  readonly level: string
+  readonly blocks: string
+  readonly subject: string
+  readonly message: Buffer
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkProgressResponseLateWrite {
+  readonly topic: string
+  readonly partition: number
+  readonly offset: number
+  readonly records: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkProgressResponseVerification {
+  readonly topic: string
+  readonly verifiedOffsets: number
+  readonly pendingOffsets: number
+  readonly problem: string | null
   readonly unknownTags?: readonly UnknownTag[]
 }
 
 export const linkProgressResponseCodec: MessageCodec<LinkProgressResponse> = defineCodec({
   name: 'LinkProgressResponse',
   apiKey: 10026,
-  versions: [0, 0],
+  versions: [0, 1],
   flexibleFrom: 0,
   functions: () => {
     function defaultLinkProgressResponse(): LinkProgressResponse {
       return {
         errorCode: 0,
-        result: null,
+        legacyJson: null,
+        partitions: [],
+        bytesPerSecond: 0,
+        copiedBytes: 0,
+        compactionGaps: [],
+        sync: null,
       }
     }
 
-    function readLinkProgressResponse(r: Reader, _v: number): LinkProgressResponse {
+    function readLinkProgressResponse(r: Reader, v: number): LinkProgressResponse {
       const errorCode: number = r.int16()
-      const result: Buffer | null = r.compactNullableBytes()
+      const legacyJson: Buffer | null = v <= 0 ? r.compactNullableBytes() : null
+      const partitions: readonly LinkProgressResponsePartitionProgress[] = v <= 0 ? [] : readLinkProgressResponsePartitionProgressList(r, v, r.compactArrayCount(92))
+      const bytesPerSecond: number = v <= 0 ? 0 : r.float64()
+      const copiedBytes: number = v <= 0 ? 0 : r.int64()
+      const compactionGaps: readonly LinkProgressResponseCompactionGap[] = v <= 0 ? [] : readLinkProgressResponseCompactionGapList(r, v, r.compactArrayCount(14))
+      const sync: LinkProgressResponseSync | null = v <= 0 ? null : (r.int8() < 0 ? null : readLinkProgressResponseSync(r, v))
       const unknownTags = r.unknownTags()
       if (unknownTags !== undefined) {
-        return { errorCode, result, unknownTags }
+        return {
+          errorCode,
+          legacyJson,
+          partitions,
+          bytesPerSecond,
+          copiedBytes,
+          compactionGaps,
+          sync,
+          unknownTags,
+        }
       }
-      return { errorCode, result }
+      return { errorCode, legacyJson, partitions, bytesPerSecond, copiedBytes, compactionGaps, sync }
     }
 
-    function writeLinkProgressResponse(w: Writer, x: Encodable<LinkProgressResponse>, _v: number): void {
+    function writeLinkProgressResponse(w: Writer, x: Encodable<LinkProgressResponse>, v: number): void {
       const errorCode = x.errorCode ?? 0
       w.int16(errorCode)
-      const result = x.result ?? null
-      w.compactNullableBytes(result)
+      const legacyJson = x.legacyJson ?? null
+      if (v <= 0) {
+        w.compactNullableBytes(legacyJson)
+      } else {
+        if (legacyJson !== null) w.lacks('legacyJson', v)
+      }
+      const partitions = x.partitions ?? []
+      if (v <= 0) {
+        if (partitions.length !== 0) w.lacks('partitions', v)
+      } else {
+        w.unsignedVarint(partitions.length + 1)
+        writeLinkProgressResponsePartitionProgressList(w, partitions, v)
+      }
+      const bytesPerSecond = x.bytesPerSecond ?? 0
+      if (v <= 0) {
+        if (bytesPerSecond !== 0) w.lacks('bytesPerSecond', v)
+      } else {
+        w.float64(bytesPerSecond)
+      }
+      const copiedBytes = x.copiedBytes ?? 0
+      if (v <= 0) {
+        if (copiedBytes !== 0) w.lacks('copiedBytes', v)
+      } else {
+        w.int64(copiedBytes)
+      }
+      const compactionGaps = x.compactionGaps ?? []
+      if (v <= 0) {
+        if (compactionGaps.length !== 0) w.lacks('compactionGaps', v)
+      } else {
+        w.unsignedVarint(compactionGaps.length + 1)
+        writeLinkProgressResponseCompactionGapList(w, compactionGaps, v)
+      }
+      const sync = x.sync ?? null
+      if (v <= 0) {
+        if (sync !== null) w.lacks('sync', v)
+      } else {
+        if (sync === null) w.int8(-1)
+        else {
+          w.int8(1)
+          writeLinkProgressResponseSync(w, sync, v)
+        }
+      }
       w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readLinkProgressResponsePartitionProgress(r: Reader, _v: number): LinkProgressResponsePartitionProgress {
+      const topic: string = r.compactString()
+      const partition: number = r.int32()
+      const topicId: Uuid = r.uuid()
+      const leaderEpoch: number = r.int32()
+      const endOffset: number = r.int64()
+      const sourceEndOffset: number = r.int64()
+      const lagRecords: number = r.int64()
+      const lagMs: number = r.float64()
+      const confirmedLagMs: number = r.float64()
+      const lastFetchAgeMs: number = r.float64()
+      const catchUpPerSecond: number = r.float64()
+      const openTransactions: number = r.int32()
+      const problem: string | null = r.compactNullableString()
+      const isThrottledBySource: boolean = r.bool()
+      const awaitsReplication: boolean = r.bool()
+      const isOverSizeLimit: boolean = r.bool()
+      const difference: string | null = r.compactNullableString()
+      const corruption: string | null = r.compactNullableString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          topic,
+          partition,
+          topicId,
+          leaderEpoch,
+          endOffset,
+          sourceEndOffset,
+          lagRecords,
+          lagMs,
+          confirmedLagMs,
+          lastFetchAgeMs,
+          catchUpPerSecond,
+          openTransactions,
+          problem,
+          isThrottledBySource,
+          awaitsReplication,
+          isOverSizeLimit,
+          difference,
+          corruption,
+          unknownTags,
+        }
+      }
+      return {
+        topic,
+        partition,
+        topicId,
+        leaderEpoch,
+        endOffset,
+        sourceEndOffset,
+        lagRecords,
+        lagMs,
+        confirmedLagMs,
+        lastFetchAgeMs,
+        catchUpPerSecond,
+        openTransactions,
+        problem,
+        isThrottledBySource,
+        awaitsReplication,
+        isOverSizeLimit,
+        difference,
+        corruption,
+      }
+    }
+
+    function readLinkProgressResponsePartitionProgressList(r: Reader, v: number, count: number): LinkProgressResponsePartitionProgress[] {
+      const list: LinkProgressResponsePartitionProgress[] = []
+      for (let i = 0; i < count; i++) list.push(readLinkProgressResponsePartitionProgress(r, v))
+      return list
+    }
+
+    function writeLinkProgressResponsePartitionProgress(w: Writer, x: Encodable<LinkProgressResponsePartitionProgress>, _v: number): void {
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const topicId = x.topicId ?? ZERO_UUID
+      w.uuid(topicId)
+      const leaderEpoch = x.leaderEpoch ?? 0
+      w.int32(leaderEpoch)
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
+      const sourceEndOffset = x.sourceEndOffset ?? 0
+      w.int64(sourceEndOffset)
+      const lagRecords = x.lagRecords ?? 0
+      w.int64(lagRecords)
+      const lagMs = x.lagMs ?? 0
+      w.float64(lagMs)
+      const confirmedLagMs = x.confirmedLagMs ?? 0
+      w.float64(confirmedLagMs)
+      const lastFetchAgeMs = x.lastFetchAgeMs ?? 0
+      w.float64(lastFetchAgeMs)
+      const catchUpPerSecond = x.catchUpPerSecond ?? 0
+      w.float64(catchUpPerSecond)
+      const openTransactions = x.openTransactions ?? 0
+      w.int32(openTransactions)
+      const problem = x.problem === undefined ? '' : x.problem
+      w.compactNullableString(problem)
+      const isThrottledBySource = x.isThrottledBySource ?? false
+      w.bool(isThrottledBySource)
+      const awaitsReplication = x.awaitsReplication ?? false
+      w.bool(awaitsReplication)
+      const isOverSizeLimit = x.isOverSizeLimit ?? false
+      w.bool(isOverSizeLimit)
+      const difference = x.difference === undefined ? '' : x.difference
+      w.compactNullableString(difference)
+      const corruption = x.corruption === undefined ? '' : x.corruption
+      w.compactNullableString(corruption)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeLinkProgressResponsePartitionProgressList(w: Writer, list: readonly Encodable<LinkProgressResponsePartitionProgress>[], v: number): void {
+      for (const item of list) writeLinkProgressResponsePartitionProgress(w, item, v)
+    }
+
+    function readLinkProgressResponseCompactionGap(r: Reader, _v: number): LinkProgressResponseCompactionGap {
+      const topic: string = r.compactString()
+      const partition: number = r.int32()
+      const endOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topic, partition, endOffset, unknownTags }
+      }
+      return { topic, partition, endOffset }
+    }
+
+    function readLinkProgressResponseCompactionGapList(r: Reader, v: number, count: number): LinkProgressResponseCompactionGap[] {
+      const list: LinkProgressResponseCompactionGap[] = []
+      for (let i = 0; i < count; i++) list.push(readLinkProgressResponseCompactionGap(r, v))
+      return list
+    }
+
+    function writeLinkProgressResponseCompactionGap(w: Writer, x: Encodable<LinkProgressResponseCompactionGap>, _v: number): void {
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeLinkProgressResponseCompactionGapList(w: Writer, list: readonly Encodable<LinkProgressResponseCompactionGap>[], v: number): void {
+      for (const item of list) writeLinkProgressResponseCompactionGap(w, item, v)
+    }
+
+    function readLinkProgressResponseSync(r: Reader, v: number): LinkProgressResponseSync {
+      let n = 0
+      const groups: readonly LinkProgressResponseGroupStatus[] = readLinkProgressResponseGroupStatusList(r, v, r.compactArrayCount(14))
+      const groupsAgeMs: number = r.int64()
+      const uncommittedGroups: readonly LinkProgressResponseUncommittedGroup[] = readLinkProgressResponseUncommittedGroupList(r, v, r.compactArrayCount(3))
+      const unselectedGroups: readonly LinkProgressResponseUnselectedGroup[] = readLinkProgressResponseUnselectedGroupList(r, v, r.compactArrayCount(3))
+      const differentSettings: readonly LinkProgressResponseGroupSettings[] = readLinkProgressResponseGroupSettingsList(r, v, r.compactArrayCount(3))
+      const mayHideGroups: boolean = r.bool()
+      const hiddenTopicNames: readonly string[] = r.compactStrings(r.compactArrayCount(1))
+      const lockedTopics: readonly string[] = r.compactStrings(r.compactArrayCount(1))
+      const missingUsers: readonly string[] | null = ((n = r.compactNullableArrayCount(1)) < 0 ? null : r.compactStrings(n))
+      const problems: readonly LinkProgressResponseProblem[] = readLinkProgressResponseProblemList(r, v, r.compactArrayCount(4))
+      const findings: readonly LinkProgressResponseFinding[] = readLinkProgressResponseFindingList(r, v, r.compactArrayCount(6))
+      const lateWrites: readonly LinkProgressResponseLateWrite[] = readLinkProgressResponseLateWriteList(r, v, r.compactArrayCount(22))
+      const verification: readonly LinkProgressResponseVerification[] = readLinkProgressResponseVerificationList(r, v, r.compactArrayCount(19))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          groups,
+          groupsAgeMs,
+          uncommittedGroups,
+          unselectedGroups,
+          differentSettings,
+          mayHideGroups,
+          hiddenTopicNames,
+          lockedTopics,
+          missingUsers,
+          problems,
+          findings,
+          lateWrites,
+          verification,
+          unknownTags,
+        }
+      }
+      return {
+        groups,
+        groupsAgeMs,
+        uncommittedGroups,
+        unselectedGroups,
+        differentSettings,
+        mayHideGroups,
+        hiddenTopicNames,
+        lockedTopics,
+        missingUsers,
+        problems,
+        findings,
+        lateWrites,
+        verification,
+      }
+    }
+
+    function writeLinkProgressResponseSync(w: Writer, x: Encodable<LinkProgressResponseSync>, v: number): void {
+      const groups = x.groups ?? []
+      w.unsignedVarint(groups.length + 1)
+      writeLinkProgressResponseGroupStatusList(w, groups, v)
+      const groupsAgeMs = x.groupsAgeMs ?? 0
+      w.int64(groupsAgeMs)
+      const uncommittedGroups = x.uncommittedGroups ?? []
+      w.unsignedVarint(uncommittedGroups.length + 1)
+      writeLinkProgressResponseUncommittedGroupList(w, uncommittedGroups, v)
+      const unselectedGroups = x.unselectedGroups ?? []
+      w.unsignedVarint(unselectedGroups.length + 1)
+      writeLinkProgressResponseUnselectedGroupList(w, unselectedGroups, v)
+      const differentSettings = x.differentSettings ?? []
+      w.unsignedVarint(differentSettings.length + 1)
+      writeLinkProgressResponseGroupSettingsList(w, differentSettings, v)
+      const mayHideGroups = x.mayHideGroups ?? false
+      w.bool(mayHideGroups)
+      const hiddenTopicNames = x.hiddenTopicNames ?? []
+      w.unsignedVarint(hiddenTopicNames.length + 1)
+      w.compactStrings(hiddenTopicNames)
+      const lockedTopics = x.lockedTopics ?? []
+      w.unsignedVarint(lockedTopics.length + 1)
+      w.compactStrings(lockedTopics)
+      const missingUsers = x.missingUsers === undefined ? [] : x.missingUsers
+      if (missingUsers === null) w.unsignedVarint(0)
+      else {
+        w.unsignedVarint(missingUsers.length + 1)
+        w.compactStrings(missingUsers)
+      }
+      const problems = x.problems ?? []
+      w.unsignedVarint(problems.length + 1)
+      writeLinkProgressResponseProblemList(w, problems, v)
+      const findings = x.findings ?? []
+      w.unsignedVarint(findings.length + 1)
+      writeLinkProgressResponseFindingList(w, findings, v)
+      const lateWrites = x.lateWrites ?? []
+      w.unsignedVarint(lateWrites.length + 1)
+      writeLinkProgressResponseLateWriteList(w, lateWrites, v)
+      const verification = x.verification ?? []
+      w.unsignedVarint(verification.length + 1)
+      writeLinkProgressResponseVerificationList(w, verification, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readLinkProgressResponseGroupStatus(r: Reader, v: number): LinkProgressResponseGroupStatus {
+      const groupId: string = r.compactString()
+      const state: string = r.compactString()
+      const hasSourceMembers: boolean = r.bool()
+      const topics: readonly string[] = r.compactStrings(r.compactArrayCount(1))
+      const unlinkedTopics: readonly string[] = r.compactStrings(r.compactArrayCount(1))
+      const withheldTopics: readonly string[] = r.compactStrings(r.compactArrayCount(1))
+      const aheadTopics: readonly string[] = r.compactStrings(r.compactArrayCount(1))
+      const skippedTopics: readonly string[] = r.compactStrings(r.compactArrayCount(1))
+      const omittedTopics: readonly string[] = r.compactStrings(r.compactArrayCount(1))
+      const keptTopics: readonly string[] = r.compactStrings(r.compactArrayCount(1))
+      const truncatedPartitions: readonly LinkProgressResponsePartition[] = readLinkProgressResponsePartitionList(r, v, r.compactArrayCount(6))
+      const expiredPartitions: readonly LinkProgressResponsePartition[] = readLinkProgressResponsePartitionList(r, v, r.compactArrayCount(6))
+      const unsetPartitions: readonly LinkProgressResponsePartition[] = readLinkProgressResponsePartitionList(r, v, r.compactArrayCount(6))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          groupId,
+          state,
+          hasSourceMembers,
+          topics,
+          unlinkedTopics,
+          withheldTopics,
+          aheadTopics,
+          skippedTopics,
+          omittedTopics,
+          keptTopics,
+          truncatedPartitions,
+          expiredPartitions,
+          unsetPartitions,
+          unknownTags,
+        }
+      }
+      return {
+        groupId,
+        state,
+        hasSourceMembers,
+        topics,
+        unlinkedTopics,
+        withheldTopics,
+        aheadTopics,
+        skippedTopics,
+        omittedTopics,
+        keptTopics,
+        truncatedPartitions,
+        expiredPartitions,
+        unsetPartitions,
+      }
+    }
+
+    function readLinkProgressResponseGroupStatusList(r: Reader, v: number, count: number): LinkProgressResponseGroupStatus[] {
+      const list: LinkProgressResponseGroupStatus[] = []
+      for (let i = 0; i < count; i++) list.push(readLinkProgressResponseGroupStatus(r, v))
+      return list
+    }
+
+    function writeLinkProgressResponseGroupStatus(w: Writer, x: Encodable<LinkProgressResponseGroupStatus>, v: number): void {
+      const groupId = x.groupId ?? ''
+      w.compactString(groupId)
+      const state = x.state ?? ''
+      w.compactString(state)
+      const hasSourceMembers = x.hasSourceMembers ?? false
+      w.bool(hasSourceMembers)
+      const topics = x.topics ?? []
+      w.unsignedVarint(topics.length + 1)
+      w.compactStrings(topics)
+      const unlinkedTopics = x.unlinkedTopics ?? []
+      w.unsignedVarint(unlinkedTopics.length + 1)
+      w.compactStrings(unlinkedTopics)
+      const withheldTopics = x.withheldTopics ?? []
+      w.unsignedVarint(withheldTopics.length + 1)
+      w.compactStrings(withheldTopics)
+      const aheadTopics = x.aheadTopics ?? []
+      w.unsignedVarint(aheadTopics.length + 1)
+      w.compactStrings(aheadTopics)
+      const skippedTopics = x.skippedTopics ?? []
+      w.unsignedVarint(skippedTopics.length + 1)
+      w.compactStrings(skippedTopics)
+      const omittedTopics = x.omittedTopics ?? []
+      w.unsignedVarint(omittedTopics.length + 1)
+      w.compactStrings(omittedTopics)
+      const keptTopics = x.keptTopics ?? []
+      w.unsignedVarint(keptTopics.length + 1)
+      w.compactStrings(keptTopics)
+      const truncatedPartitions = x.truncatedPartitions ?? []
+      w.unsignedVarint(truncatedPartitions.length + 1)
+      writeLinkProgressResponsePartitionList(w, truncatedPartitions, v)
+      const expiredPartitions = x.expiredPartitions ?? []
+      w.unsignedVarint(expiredPartitions.length + 1)
+      writeLinkProgressResponsePartitionList(w, expiredPartitions, v)
+      const unsetPartitions = x.unsetPartitions ?? []
+      w.unsignedVarint(unsetPartitions.length + 1)
+      writeLinkProgressResponsePartitionList(w, unsetPartitions, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeLinkProgressResponseGroupStatusList(w: Writer, list: readonly Encodable<LinkProgressResponseGroupStatus>[], v: number): void {
+      for (const item of list) writeLinkProgressResponseGroupStatus(w, item, v)
+    }
+
+    function readLinkProgressResponsePartition(r: Reader, _v: number): LinkProgressResponsePartition {
+      const topic: string = r.compactString()
+      const partition: number = r.int32()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topic, partition, unknownTags }
+      }
+      return { topic, partition }
+    }
+
+    function readLinkProgressResponsePartitionList(r: Reader, v: number, count: number): LinkProgressResponsePartition[] {
+      const list: LinkProgressResponsePartition[] = []
+      for (let i = 0; i < count; i++) list.push(readLinkProgressResponsePartition(r, v))
+      return list
+    }
+
+    function writeLinkProgressResponsePartition(w: Writer, x: Encodable<LinkProgressResponsePartition>, _v: number): void {
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeLinkProgressResponsePartitionList(w: Writer, list: readonly Encodable<LinkProgressResponsePartition>[], v: number): void {
+      for (const item of list) writeLinkProgressResponsePartition(w, item, v)
+    }
+
+    function readLinkProgressResponseUncommittedGroup(r: Reader, _v: number): LinkProgressResponseUncommittedGroup {
+      let n = 0
+      const groupId: string = r.compactString()
+      const topics: readonly string[] | null = ((n = r.compactNullableArrayCount(1)) < 0 ? null : r.compactStrings(n))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { groupId, topics, unknownTags }
+      }
+      return { groupId, topics }
+    }
+
+    function readLinkProgressResponseUncommittedGroupList(r: Reader, v: number, count: number): LinkProgressResponseUncommittedGroup[] {
+      const list: LinkProgressResponseUncommittedGroup[] = []
+      for (let i = 0; i < count; i++) list.push(readLinkProgressResponseUncommittedGroup(r, v))
+      return list
+    }
+
+    function writeLinkProgressResponseUncommittedGroup(w: Writer, x: Encodable<LinkProgressResponseUncommittedGroup>, _v: number): void {
+      const groupId = x.groupId ?? ''
+      w.compactString(groupId)
+      const topics = x.topics === undefined ? [] : x.topics
+      if (topics === null) w.unsignedVarint(0)
+      else {
+        w.unsignedVarint(topics.length + 1)
+        w.compactStrings(topics)
+      }
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeLinkProgressResponseUncommittedGroupList(w: Writer, list: readonly Encodable<LinkProgressResponseUncommittedGroup>[], v: number): void {
+      for (const item of list) writeLinkProgressResponseUncommittedGroup(w, item, v)
+    }
+
+    function readLinkProgressResponseUnselectedGroup(r: Reader, _v: number): LinkProgressResponseUnselectedGroup {
+      const groupId: string = r.compactString()
+      const topics: readonly string[] = r.compactStrings(r.compactArrayCount(1))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { groupId, topics, unknownTags }
+      }
+      return { groupId, topics }
+    }
+
+    function readLinkProgressResponseUnselectedGroupList(r: Reader, v: number, count: number): LinkProgressResponseUnselectedGroup[] {
+      const list: LinkProgressResponseUnselectedGroup[] = []
+      for (let i = 0; i < count; i++) list.push(readLinkProgressResponseUnselectedGroup(r, v))
+      return list
+    }
+
+    function writeLinkProgressResponseUnselectedGroup(w: Writer, x: Encodable<LinkProgressResponseUnselectedGroup>, _v: number): void {
+      const groupId = x.groupId ?? ''
+      w.compactString(groupId)
+      const topics = x.topics ?? []
+      w.unsignedVarint(topics.length + 1)
+      w.compactStrings(topics)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeLinkProgressResponseUnselectedGroupList(w: Writer, list: readonly Encodable<LinkProgressResponseUnselectedGroup>[], v: number): void {
+      for (const item of list) writeLinkProgressResponseUnselectedGroup(w, item, v)
+    }
+
+    function readLinkProgressResponseGroupSettings(r: Reader, _v: number): LinkProgressResponseGroupSettings {
+      const groupId: string = r.compactString()
+      const names: readonly string[] = r.compactStrings(r.compactArrayCount(1))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { groupId, names, unknownTags }
+      }
+      return { groupId, names }
+    }
+
+    function readLinkProgressResponseGroupSettingsList(r: Reader, v: number, count: number): LinkProgressResponseGroupSettings[] {
+      const list: LinkProgressResponseGroupSettings[] = []
+      for (let i = 0; i < count; i++) list.push(readLinkProgressResponseGroupSettings(r, v))
+      return list
+    }
+
+    function writeLinkProgressResponseGroupSettings(w: Writer, x: Encodable<LinkProgressResponseGroupSettings>, _v: number): void {
+      const groupId = x.groupId ?? ''
+      w.compactString(groupId)
+      const names = x.names ?? []
+      w.unsignedVarint(names.length + 1)
+      w.compactStrings(names)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeLinkProgressResponseGroupSettingsList(w: Writer, list: readonly Encodable<LinkProgressResponseGroupSettings>[], v: number): void {
+      for (const item of list) writeLinkProgressResponseGroupSettings(w, item, v)
+    }
+
+    function readLinkProgressResponseProblem(r: Reader, _v: number): LinkProgressResponseProblem {
+      const subject: string = r.compactString()
+      const name: string | null = r.compactNullableString()
+      const message: Buffer = r.compactBytes()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { subject, name, message, unknownTags }
+      }
+      return { subject, name, message }
+    }
+
+    function readLinkProgressResponseProblemList(r: Reader, v: number, count: number): LinkProgressResponseProblem[] {
+      const list: LinkProgressResponseProblem[] = []
+      for (let i = 0; i < count; i++) list.push(readLinkProgressResponseProblem(r, v))
+      return list
+    }
+
+    function writeLinkProgressResponseProblem(w: Writer, x: Encodable<LinkProgressResponseProblem>, _v: number): void {
+      const subject = x.subject ?? ''
+      w.compactString(subject)
+      const name = x.name === undefined ? '' : x.name
+      w.compactNullableString(name)
+      const message = x.message ?? NO_BYTES
+      w.compactBytes(message)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeLinkProgressResponseProblemList(w: Writer, list: readonly Encodable<LinkProgressResponseProblem>[], v: number): void {
+      for (const item of list) writeLinkProgressResponseProblem(w, item, v)
+    }
+
+    function readLinkProgressResponseFinding(r: Reader, _v: number): LinkProgressResponseFinding {
+      const code: string = r.compactString()
+      const level: string = r.compactString()
+      const blocks: string = r.compactString()
+      const subject: string = r.compactString()
+      const message: Buffer = r.compactBytes()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { code, level, blocks, subject, message, unknownTags }
+      }
+      return { code, level, blocks, subject, message }
+    }
+
+    function readLinkProgressResponseFindingList(r: Reader, v: number, count: number): LinkProgressResponseFinding[] {
+      const list: LinkProgressResponseFinding[] = []
+      for (let i = 0; i < count; i++) list.push(readLinkProgressResponseFinding(r, v))
+      return list
+    }
+
+    function writeLinkProgressResponseFinding(w: Writer, x: Encodable<LinkProgressResponseFinding>, _v: number): void {
+      const code = x.code ?? ''
+      w.compactString(code)
+      const level = x.level ?? ''
+      w.compactString(level)
+      const blocks = x.blocks ?? ''
+      w.compactString(blocks)
+      const subject = x.subject ?? ''
+      w.compactString(subject)
+      const message = x.message ?? NO_BYTES
+      w.compactBytes(message)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeLinkProgressResponseFindingList(w: Writer, list: readonly Encodable<LinkProgressResponseFinding>[], v: number): void {
+      for (const item of list) writeLinkProgressResponseFinding(w, item, v)
+    }
+
+    function readLinkProgressResponseLateWrite(r: Reader, _v: number): LinkProgressResponseLateWrite {
+      const topic: string = r.compactString()
+      const partition: number = r.int32()
+      const offset: number = r.int64()
+      const records: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topic, partition, offset, records, unknownTags }
+      }
+      return { topic, partition, offset, records }
+    }
+
+    function readLinkProgressResponseLateWriteList(r: Reader, v: number, count: number): LinkProgressResponseLateWrite[] {
+      const list: LinkProgressResponseLateWrite[] = []
+      for (let i = 0; i < count; i++) list.push(readLinkProgressResponseLateWrite(r, v))
+      return list
+    }
+
+    function writeLinkProgressResponseLateWrite(w: Writer, x: Encodable<LinkProgressResponseLateWrite>, _v: number): void {
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const offset = x.offset ?? 0
+      w.int64(offset)
+      const records = x.records ?? 0
+      w.int64(records)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeLinkProgressResponseLateWriteList(w: Writer, list: readonly Encodable<LinkProgressResponseLateWrite>[], v: number): void {
+      for (const item of list) writeLinkProgressResponseLateWrite(w, item, v)
+    }
+
+    function readLinkProgressResponseVerification(r: Reader, _v: number): LinkProgressResponseVerification {
+      const topic: string = r.compactString()
+      const verifiedOffsets: number = r.int64()
+      const pendingOffsets: number = r.int64()
+      const problem: string | null = r.compactNullableString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topic, verifiedOffsets, pendingOffsets, problem, unknownTags }
+      }
+      return { topic, verifiedOffsets, pendingOffsets, problem }
+    }
+
+    function readLinkProgressResponseVerificationList(r: Reader, v: number, count: number): LinkProgressResponseVerification[] {
+      const list: LinkProgressResponseVerification[] = []
+      for (let i = 0; i < count; i++) list.push(readLinkProgressResponseVerification(r, v))
+      return list
+    }
+
+    function writeLinkProgressResponseVerification(w: Writer, x: Encodable<LinkProgressResponseVerification>, _v: number): void {
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const verifiedOffsets = x.verifiedOffsets ?? 0
+      w.int64(verifiedOffsets)
+      const pendingOffsets = x.pendingOffsets ?? 0
+      w.int64(pendingOffsets)
+      const problem = x.problem === undefined ? '' : x.problem
+      w.compactNullableString(problem)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeLinkProgressResponseVerificationList(w: Writer, list: readonly Encodable<LinkProgressResponseVerification>[], v: number): void {
+      for (const item of list) writeLinkProgressResponseVerification(w, item, v)
     }
 
     return { read: readLinkProgressResponse, write: writeLinkProgressResponse, defaults: defaultLinkProgressResponse }
@@ -6405,7 +7184,6 @@ export interface UpdateLinkRequestLedgerEntry {
   readonly group: UpdateLinkRequestCopiedGroup | null
   readonly setting: UpdateLinkRequestCopiedSetting | null
   readonly offset: UpdateLinkRequestNotedOffset | null
-  readonly deletion: UpdateLinkRequestDeletion | null
   readonly mark: UpdateLinkRequestMark | null
   readonly problem: UpdateLinkRequestProblem | null
   readonly upstream: UpdateLinkRequestUpstream | null
@@ -6463,14 +7241,6 @@ export interface UpdateLinkRequestNotedOffset {
   readonly partition: number
   readonly offset: number
   readonly leaderEpoch: number
-  readonly unknownTags?: readonly UnknownTag[]
-}
-
-export interface UpdateLinkRequestDeletion {
-  readonly groupId: string
-  readonly topic: string
-  readonly partitions: readonly number[]
-  readonly timeMs: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -7383,7 +8153,6 @@ export const updateLinkRequestCodec: MessageCodec<UpdateLinkRequest> = defineCod
       let group: UpdateLinkRequestCopiedGroup | null = null
       let setting: UpdateLinkRequestCopiedSetting | null = null
       let offset: UpdateLinkRequestNotedOffset | null = null
-      let deletion: UpdateLinkRequestDeletion | null = null
       let mark: UpdateLinkRequestMark | null = null
       let problem: UpdateLinkRequestProblem | null = null
       let upstream: UpdateLinkRequestUpstream | null = null
@@ -7412,9 +8181,6 @@ export const updateLinkRequestCodec: MessageCodec<UpdateLinkRequest> = defineCod
             break
           case 4:
             offset = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestNotedOffset(r, v))
-            break
-          case 5:
-            deletion = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestDeletion(r, v))
             break
           case 6:
             mark = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestMark(r, v))
@@ -7455,7 +8221,6 @@ export const updateLinkRequestCodec: MessageCodec<UpdateLinkRequest> = defineCod
           group,
           setting,
           offset,
-          deletion,
           mark,
           problem,
           upstream,
@@ -7474,7 +8239,6 @@ export const updateLinkRequestCodec: MessageCodec<UpdateLinkRequest> = defineCod
         group,
         setting,
         offset,
-        deletion,
         mark,
         problem,
         upstream,
@@ -7499,7 +8263,6 @@ export const updateLinkRequestCodec: MessageCodec<UpdateLinkRequest> = defineCod
       const group = x.group ?? null
       const setting = x.setting ?? null
       const offset = x.offset ?? null
-      const deletion = x.deletion ?? null
       const mark = x.mark ?? null
       const problem = x.problem ?? null
       const upstream = x.upstream ?? null
@@ -7516,7 +8279,6 @@ export const updateLinkRequestCodec: MessageCodec<UpdateLinkRequest> = defineCod
       if (group !== null) tags++
       if (setting !== null) tags++
       if (offset !== null) tags++
-      if (deletion !== null) tags++
       if (mark !== null) tags++
       if (problem !== null) tags++
       if (upstream !== null) tags++
@@ -7575,16 +8337,6 @@ export const updateLinkRequestCodec: MessageCodec<UpdateLinkRequest> = defineCod
         else {
           w.unsignedVarint(1)
           writeUpdateLinkRequestNotedOffset(w, offset, v)
-        }
-        w.endTag(start)
-      }
-      next = w.unknownTags(unknown, next, 5)
-      if (deletion !== null) {
-        const start = w.beginTag(5)
-        if (deletion === null) w.unsignedVarint(0)
-        else {
-          w.unsignedVarint(1)
-          writeUpdateLinkRequestDeletion(w, deletion, v)
         }
         w.endTag(start)
       }
@@ -7846,31 +8598,6 @@ export const updateLinkRequestCodec: MessageCodec<UpdateLinkRequest> = defineCod
       w.int64(offset)
       const leaderEpoch = x.leaderEpoch ?? 0
       w.int32(leaderEpoch)
-      w.unknownTagsOnly(x.unknownTags)
-    }
-
-    function readUpdateLinkRequestDeletion(r: Reader, _v: number): UpdateLinkRequestDeletion {
-      const groupId: string = r.compactString()
-      const topic: string = r.compactString()
-      const partitions: readonly number[] = r.int32s(r.compactArrayCount(4))
-      const timeMs: number = r.int64()
-      const unknownTags = r.unknownTags()
-      if (unknownTags !== undefined) {
-        return { groupId, topic, partitions, timeMs, unknownTags }
-      }
-      return { groupId, topic, partitions, timeMs }
-    }
-
-    function writeUpdateLinkRequestDeletion(w: Writer, x: Encodable<UpdateLinkRequestDeletion>, _v: number): void {
-      const groupId = x.groupId ?? ''
-      w.compactString(groupId)
-      const topic = x.topic ?? ''
-      w.compactString(topic)
-      const partitions = x.partitions ?? []
-      w.unsignedVarint(partitions.length + 1)
-      w.int32s(partitions)
-      const timeMs = x.timeMs ?? 0
-      w.int64(timeMs)
       w.unknownTagsOnly(x.unknownTags)
     }
 

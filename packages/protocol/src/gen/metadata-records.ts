@@ -1184,7 +1184,6 @@ export interface LinkLedgerRecordLedgerEntry {
   readonly group: LinkLedgerRecordCopiedGroup | null
   readonly setting: LinkLedgerRecordCopiedSetting | null
   readonly offset: LinkLedgerRecordNotedOffset | null
-  readonly deletion: LinkLedgerRecordDeletion | null
   readonly mark: LinkLedgerRecordMark | null
   readonly problem: LinkLedgerRecordProblem | null
   readonly upstream: LinkLedgerRecordUpstream | null
@@ -1242,14 +1241,6 @@ export interface LinkLedgerRecordNotedOffset {
   readonly partition: number
   readonly offset: number
   readonly leaderEpoch: number
-  readonly unknownTags?: readonly UnknownTag[]
-}
-
-export interface LinkLedgerRecordDeletion {
-  readonly groupId: string
-  readonly topic: string
-  readonly partitions: readonly number[]
-  readonly timeMs: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1362,7 +1353,6 @@ export const linkLedgerRecordCodec: MessageCodec<LinkLedgerRecord> = defineCodec
         group: null,
         setting: null,
         offset: null,
-        deletion: null,
         mark: null,
         problem: null,
         upstream: null,
@@ -1381,7 +1371,6 @@ export const linkLedgerRecordCodec: MessageCodec<LinkLedgerRecord> = defineCodec
       let group: LinkLedgerRecordCopiedGroup | null = null
       let setting: LinkLedgerRecordCopiedSetting | null = null
       let offset: LinkLedgerRecordNotedOffset | null = null
-      let deletion: LinkLedgerRecordDeletion | null = null
       let mark: LinkLedgerRecordMark | null = null
       let problem: LinkLedgerRecordProblem | null = null
       let upstream: LinkLedgerRecordUpstream | null = null
@@ -1410,9 +1399,6 @@ export const linkLedgerRecordCodec: MessageCodec<LinkLedgerRecord> = defineCodec
             break
           case 4:
             offset = (r.unsignedVarint() === 0 ? null : readLinkLedgerRecordNotedOffset(r, v))
-            break
-          case 5:
-            deletion = (r.unsignedVarint() === 0 ? null : readLinkLedgerRecordDeletion(r, v))
             break
           case 6:
             mark = (r.unsignedVarint() === 0 ? null : readLinkLedgerRecordMark(r, v))
@@ -1453,7 +1439,6 @@ export const linkLedgerRecordCodec: MessageCodec<LinkLedgerRecord> = defineCodec
           group,
           setting,
           offset,
-          deletion,
           mark,
           problem,
           upstream,
@@ -1472,7 +1457,6 @@ export const linkLedgerRecordCodec: MessageCodec<LinkLedgerRecord> = defineCodec
         group,
         setting,
         offset,
-        deletion,
         mark,
         problem,
         upstream,
@@ -1491,7 +1475,6 @@ export const linkLedgerRecordCodec: MessageCodec<LinkLedgerRecord> = defineCodec
       const group = x.group ?? null
       const setting = x.setting ?? null
       const offset = x.offset ?? null
-      const deletion = x.deletion ?? null
       const mark = x.mark ?? null
       const problem = x.problem ?? null
       const upstream = x.upstream ?? null
@@ -1508,7 +1491,6 @@ export const linkLedgerRecordCodec: MessageCodec<LinkLedgerRecord> = defineCodec
       if (group !== null) tags++
       if (setting !== null) tags++
       if (offset !== null) tags++
-      if (deletion !== null) tags++
       if (mark !== null) tags++
       if (problem !== null) tags++
       if (upstream !== null) tags++
@@ -1567,16 +1549,6 @@ export const linkLedgerRecordCodec: MessageCodec<LinkLedgerRecord> = defineCodec
         else {
           w.unsignedVarint(1)
           writeLinkLedgerRecordNotedOffset(w, offset, v)
-        }
-        w.endTag(start)
-      }
-      next = w.unknownTags(unknown, next, 5)
-      if (deletion !== null) {
-        const start = w.beginTag(5)
-        if (deletion === null) w.unsignedVarint(0)
-        else {
-          w.unsignedVarint(1)
-          writeLinkLedgerRecordDeletion(w, deletion, v)
         }
         w.endTag(start)
       }
@@ -1834,31 +1806,6 @@ export const linkLedgerRecordCodec: MessageCodec<LinkLedgerRecord> = defineCodec
       w.int64(offset)
       const leaderEpoch = x.leaderEpoch ?? 0
       w.int32(leaderEpoch)
-      w.unknownTagsOnly(x.unknownTags)
-    }
-
-    function readLinkLedgerRecordDeletion(r: Reader, _v: number): LinkLedgerRecordDeletion {
-      const groupId: string = r.compactString()
-      const topic: string = r.compactString()
-      const partitions: readonly number[] = r.int32s(r.compactArrayCount(4))
-      const timeMs: number = r.int64()
-      const unknownTags = r.unknownTags()
-      if (unknownTags !== undefined) {
-        return { groupId, topic, partitions, timeMs, unknownTags }
-      }
-      return { groupId, topic, partitions, timeMs }
-    }
-
-    function writeLinkLedgerRecordDeletion(w: Writer, x: Encodable<LinkLedgerRecordDeletion>, _v: number): void {
-      const groupId = x.groupId ?? ''
-      w.compactString(groupId)
-      const topic = x.topic ?? ''
-      w.compactString(topic)
-      const partitions = x.partitions ?? []
-      w.unsignedVarint(partitions.length + 1)
-      w.int32s(partitions)
-      const timeMs = x.timeMs ?? 0
-      w.int64(timeMs)
       w.unknownTagsOnly(x.unknownTags)
     }
 

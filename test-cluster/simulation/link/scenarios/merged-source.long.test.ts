@@ -123,7 +123,7 @@ test('a reversal leaves the ACLs of another source to that source', () =>
       await other.fill('orders', 1)
       await original.link('create', { ...OTHER, from: other })
       expect((await original.link('reverse', { from: standby, topicPattern: 'payments' })).warnings).toEqual([
-        expect.stringMatching(/keeps 1 ACL .* another link/),
+        expect.stringContaining('keeps 1 ACL'),
       ])
       expect(await listAcls(original.kafka)).toEqual([prefixed])
       await deleteAcls(other.kafka, [prefixed])

@@ -62,6 +62,12 @@ const RULES: readonly Rule[] = [
   },
   {
     code: 'group-review',
+    places: (group) => group.keptTopics ?? [],
+    fact: 'These groups keep their offsets here, although the source has none',
+    advice: 'Delete them here too if they should read their topics again',
+  },
+  {
+    code: 'group-review',
     places: (group) => (hasMoved(group) ? [] : group.expiredPartitions),
     fact: 'These groups have offsets below the log start offset',
     advice: 'They continue at the log start offset here',

@@ -13,6 +13,7 @@ import type { BrokerConnectorDeps } from '../../http/broker-connector.ts'
 import type { Feature, FeatureHost } from '../feature.ts'
 import { linkHandlers } from './link-handlers.ts'
 import { registerLinkMetrics } from './link-metrics.ts'
+import { progressIn } from './progress-messages.ts'
 import { linkStopsOf } from './link-stops.ts'
 
 export interface LinkDependencies extends Pick<BrokerConnectorDeps, 'net' | 'trust'> {
@@ -33,7 +34,10 @@ export function linkFeature(host: FeatureHost, tiering: Tiering, layout: NodeLay
     stopped,
     dial: (address) => deps.net.connect(address),
     local: ownClient(layout, assertPresent(connector, 'the listeners exist before any link')),
-    askProgress: (brokerId, request) => channels.channel('links').request(brokerId, 'LinkProgress', request),
+    async askProgress(brokerId, linkId) {
+      const response = await channels.channel('links').request(brokerId, 'LinkProgress', { linkId })
+      return response && progressIn(response)
+    },
     schemaProblems: async () => (await deps.schemaRegistry.current?.problems()) ?? [],
     tierOf: (view) => tiering.storeOf(view)?.tier ?? null,
     isDiskFull: ({ log }) => {

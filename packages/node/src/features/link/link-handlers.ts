@@ -4,6 +4,7 @@ import type { ExtensionHandler } from '@kavka/broker'
 import type { Links } from '@kavka/link'
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import { copyOffsetsHandler } from './copy-offsets.ts'
+import { progressResponse } from './progress-messages.ts'
 import { exportUsersHandler } from './export-users.ts'
 
 type LoadLinks = () => Promise<Links>
@@ -57,8 +58,10 @@ const describeLinks = (load: LoadLinks): ExtensionHandler<'DescribeLinks'> => ({
 
 const linkProgress = (load: LoadLinks): ExtensionHandler<'LinkProgress'> => ({
   apiKey: ApiKey.LinkProgress,
-  versions: [0, 0],
-  handle: async ({ linkId }) => resultOf((await load()).progress(linkId)),
+  versions: [0, 1],
+  async handle({ linkId }, { apiVersion }) {
+    return { kind: 'response', body: progressResponse((await load()).progress(linkId), apiVersion) }
+  },
 })
 
 export const linkHandlers = (load: LoadLinks) => [
