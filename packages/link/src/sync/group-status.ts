@@ -50,12 +50,13 @@ export function groupStatus(
   const names = [...new Set([...read, ...localTopics, ...omittedTopics])].toSorted()
   const topics = names.filter((name) => isLinked(name))
   const { aheadTopics = [], withheldTopics = [], skippedTopics = [] } = comparison ?? previous ?? {}
+  const isMoved = comparison?.isMoved ?? previous?.state === 'moved'
+  const keptTopics = isMoved ? localTopics.filter((name) => !omittedTopics.includes(name)) : aheadTopics
   // Offsets expire in the source after a group has moved or ended, so those that stay here skip nothing.
   const higher =
     read.length === 0
-      ? { aheadTopics: [], skippedTopics: [], keptTopics: [...new Set([...aheadTopics, ...skippedTopics])] }
+      ? { aheadTopics: [], skippedTopics: [], keptTopics }
       : { aheadTopics, skippedTopics, keptTopics: [] }
-  const isMoved = comparison?.isMoved ?? previous?.state === 'moved'
   const behind = hasFailed || comparison === undefined ? topics : comparison.behind
   const known = new Set(previous?.truncatedPartitions.map(topicPartitionName))
   const truncatedPartitions = offsets

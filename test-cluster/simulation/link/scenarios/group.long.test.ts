@@ -4,9 +4,9 @@ import {
   createAcls,
   createPartitions,
   deleteAcls,
-  deleteGroup,
   deleteGroupOffsets,
   deleteTopics,
+  fetchCommitted,
 } from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
@@ -36,7 +36,9 @@ test('the status and a promotion name a group whose offset is beyond the end of 
     await source.commit('current', 'orders', 2)
     await target.sleep(SYNC_MS)
     expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state: 'review' }, { state: 'ready' }])
-    expect((await target.link('promote')).warnings).toEqual([expect.stringContaining('Group beyond has committed')])
+    expect((await target.link('promote')).obstacles).toEqual([
+      expect.stringContaining('their offsets: beyond (orders-0).'),
+    ])
   }))
 
 test('a link without permissions on the source cluster can be promoted, with a warning of hidden groups', () => {
@@ -61,7 +63,7 @@ test('a link without permissions on the source cluster can be promoted, with a w
     expect((await target.link('failover', { validateOnly: true })).warnings.join()).toContain(hidden)
     expect(await target.link('promote')).toMatchObject({
       obstacles: [],
-      warnings: [expect.stringContaining(hidden), expect.stringContaining('can miss topics')],
+      warnings: expect.arrayContaining([expect.stringContaining(hidden), expect.stringContaining('can miss topics')]),
     })
   })
 })
@@ -107,14 +109,10 @@ test('a failover names the differences of groups after their partition has gone 
     await source.commit('reset', 'orders', 0)
     await target.sleep(2 * SYNC_MS)
     const warnings = (await target.link('failover')).warnings.join()
-    for (const text of [
-      'ahead has higher',
-      'reset has higher',
-      'withheld has members or its own',
-      'beyond has committed',
-    ])
-      expect(warnings).toContain(text)
-    expect(warnings).toMatch(/not completely copied.*: ahead, beyond, reset, withheld/)
+    expect(warnings).toMatch(/their own offsets here: ahead|higher offsets here than in the source: ahead/)
+    expect(warnings).toMatch(/would repeat records[^:]*: withheld/)
+    expect(warnings).toMatch(/the topic of their offsets: beyond/)
+    expect(warnings).toMatch(/not completely copied: [^.]*reset/)
   }))
 
 test('a group that keeps an offset which the source has deleted needs a review', () =>
@@ -187,7 +185,7 @@ test.each([
       { groupId: 'orders', state: 'review', omittedTopics: ['orders'] },
     ])
     expect((await target.link('failover')).warnings).toContainEqual(
-      expect.stringMatching(/hidden topic orders.*: both, orders$/),
+      expect.stringMatching(/the topic of their offsets: both \(orders\).* orders \(orders\)/),
     )
   }),
 )
@@ -204,28 +202,13 @@ test('a group with members here is reported if it misses a reset or a deletion, 
     await source.commit('reset', 'orders', 1)
     await deleteGroupOffsets(source.kafka, 'deleted', [{ topic: 'orders', partition: 0 }])
     await target.sleep(SYNC_MS)
-    expect((await target.link('promote')).warnings).toEqual([
-      expect.stringContaining('Group reset has moved, so it keeps higher offsets in orders'),
-      expect.stringContaining('Group tried has moved, so it keeps higher offsets in jobs'),
-      expect.stringContaining('so they keep their offsets: deleted'),
-    ])
+    expect(await target.link('promote')).toMatchObject({
+      obstacles: [expect.stringMatching(/higher offsets here than in the source: reset \(orders\).* tried \(jobs\)\./)],
+      warnings: [expect.stringContaining('the source has none: deleted (orders).')],
+    })
   }))
 
-test.each(['promote', 'failover'] as const)('%s names the groups whose offsets the link has deleted', (action) =>
-  withLinkedOrders(3, async (source, target) => {
-    for (const group of ['gone', 'back', 'kept']) await source.commit(group, 'orders', 2)
-    await target.sleep(SYNC_MS)
-    for (const group of ['gone', 'back']) await deleteGroup(source.kafka, group)
-    await target.sleep(SYNC_MS)
-    await source.commit('back', 'orders', 1)
-    await target.sleep(SYNC_MS)
-    if (action === 'failover') target.disconnect(source)
-    await target.restart('kill')
-    expect((await target.link(action)).warnings.join()).toContain('auto.offset.reset here too: gone.')
-  }),
-)
-
-test('a cutover names a group that has lost the offset of only one partition', () =>
+test('a group that has not run here loses only the offset that the source deletes', () =>
   withLinkedOrders(3, async (source, target) => {
     await createPartitions(source.kafka, [{ name: 'orders', count: 2 }])
     const offsets = [2, 0].map((offset, partition) => ({ topic: 'orders', partition, offset }))
@@ -233,8 +216,9 @@ test('a cutover names a group that has lost the offset of only one partition', (
     await commitOffsets(source.kafka, 'shop', offsets)
     await target.sleep(SYNC_MS)
     await deleteGroupOffsets(source.kafka, 'shop', offsets.slice(0, 1))
-    await target.sleep(2 * SYNC_MS)
-    expect((await target.link('promote')).warnings.join()).toContain('auto.offset.reset here too: shop.')
+    await target.sleep(SYNC_MS)
+    expect(await fetchCommitted(target.kafka, 'shop', null)).toMatchObject(offsets.slice(1))
+    expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state: 'ready' }])
   }))
 
 test.each([

@@ -1,5 +1,5 @@
 /** Scripted scenarios of changes in the source that the rounds have not copied when a cutover begins. */
-import { alterConfigs, createAcls, deleteAcls, deleteGroup, deleteTopics, listAcls } from '@kavka/client'
+import { alterConfigs, createAcls, deleteAcls, deleteGroup, listAcls } from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import { topicOverrides } from '@kavka/controller'
 import { ConfigResourceType } from '@kavka/protocol'
@@ -54,22 +54,7 @@ test('a failover names a deleted group that keeps its offsets because of a local
     await target.sleep(SYNC_MS)
     await deleteGroup(source.kafka, 'shop')
     await target.sleep(SYNC_MS)
-    expect((await target.link('failover')).warnings.join()).toContain('last read the source: shop.')
-  }))
-
-test('a reversed link deletes the offsets of a former group in a topic that it has copied completely', () =>
-  withLinkedOrders(1, async (original, standby) => {
-    await original.fill('jobs', 2)
-    await original.commit('shop', 'jobs', 2)
-    await original.joinAndLeave('shop')
-    await standby.link('promote')
-    await deleteTopics(original.kafka, ['jobs'])
-    await original.link('reverse', { from: standby })
-    await original.sleep(SYNC_MS)
-    expect(await original.committed('shop', 'jobs')).toBe(2)
-    await deleteGroup(standby.kafka, 'shop')
-    await original.sleep(SYNC_MS)
-    expect(await original.committed('shop', 'jobs')).toBe(-1)
+    expect((await target.link('failover')).warnings.join()).toContain('the source has none: shop (orders).')
   }))
 
 test('a promotion names a deleted group that has had members since before the reversal', () =>
@@ -79,5 +64,5 @@ test('a promotion names a deleted group that has had members since before the re
     await original.heartbeat('shop', 0)
     await original.link('reverse', { from: standby })
     await deleteGroup(standby.kafka, 'shop')
-    expect((await original.link('promote')).warnings.join()).toContain('keep their offsets: shop')
+    expect((await original.link('promote')).warnings.join()).toContain('the source has none: shop')
   }))

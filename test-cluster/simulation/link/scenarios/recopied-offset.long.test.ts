@@ -51,7 +51,7 @@ test('a group that has committed here before a recopy keeps its offsets when the
     await deleteGroup(source.kafka, 'readers')
     await target.sleep(SYNC_MS)
     expect(await target.committed('readers', 'orders')).toBe(4)
-    expect((await target.link('promote')).warnings.join()).toContain('keep their offsets: readers')
+    expect((await target.link('promote')).warnings.join()).toContain('the source has none: readers')
   }))
 
 test('a recopy names a selected topic that has not stopped', () =>

@@ -16,7 +16,7 @@ import type { LinkedCluster } from '../linked-cluster.ts'
 
 const GROUP = { type: ConfigResourceType.GROUP, name: 'workers' }
 const ISOLATION = 'share.isolation.level'
-const DIFFERENT = expect.stringContaining(`workers has other values for ${ISOLATION}`) as unknown
+const DIFFERENT = expect.stringContaining(`in the source: workers (${ISOLATION})`) as unknown
 
 async function isolationOf({ kafka }: LinkedCluster) {
   return (await describeConfigs(kafka, GROUP)).find(({ name }) => name === ISOLATION)?.value
@@ -138,8 +138,8 @@ test('a start offset that a recreated group lacks needs a review, and a deleted 
     await seek(source, 1, 0)
     await alterConfigs(source.kafka, GROUP, [[ISOLATION, 'read_committed']])
     await target.link('resume')
-    const { warnings } = await target.link('promote', { validateOnly: true })
-    expect(warnings).toEqual([expect.stringContaining('workers has higher offsets here')])
+    const { obstacles } = await target.link('promote', { validateOnly: true })
+    expect(obstacles).toEqual([expect.stringContaining('higher offsets here than in the source: workers')])
     expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state: 'review', aheadTopics: ['orders'] }])
     await deleteShareGroupOffsets(target.kafka, GROUP.name, ['orders'])
     await target.sleep(SYNC_MS)
@@ -159,7 +159,8 @@ test('a partition without a start offset needs a review, and does not count as a
     await target.sleep(2 * SYNC_MS)
     const unsetPartitions = [{ topic: 'orders', partition: 1 }]
     expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state: 'review', unsetPartitions }])
-    expect((await target.link('promote')).warnings).toEqual([expect.stringContaining('workers in orders-1')])
+    expect((await target.link('promote')).obstacles).toEqual([expect.stringContaining('workers (orders-1)')])
+    await target.link('promote', { accepted: ['group-offsets'] })
     await joinAndLeave(target)
     const offsets = await describeShareGroupOffsets(target.kafka, GROUP.name)
     expect(offsets).toMatchObject([{ startOffset: 1 }, { startOffset: null }])
@@ -172,7 +173,7 @@ test('the link keeps a start offset that is set here while the source has none',
     await seek(target, 0, 1)
     await target.sleep(2 * SYNC_MS)
     expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state: 'review', aheadTopics: [] }])
-    expect((await target.link('promote')).warnings).toEqual([expect.stringContaining('workers in orders-0')])
+    expect((await target.link('promote')).obstacles).toEqual([expect.stringContaining('workers (orders-0)')])
     expect(await describeShareGroupOffsets(target.kafka, GROUP.name)).toMatchObject([{ startOffset: 1 }])
   }))
 
@@ -182,7 +183,7 @@ test('a group keeps the start offsets that the source deletes, and needs a revie
     await target.sleep(SYNC_MS)
     await deleteShareGroupOffsets(source.kafka, GROUP.name, ['orders'])
     await target.sleep(SYNC_MS)
-    expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state: 'review', aheadTopics: ['orders'] }])
+    expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state: 'review', keptTopics: ['orders'] }])
     expect(await describeShareGroupOffsets(target.kafka, GROUP.name)).toMatchObject([{ startOffset: 1 }])
   }))
 
@@ -193,7 +194,7 @@ test('a promotion does not advise a seek to the start for a group that has moved
     await seek(target, 0, 1)
     await joinAndLeave(target)
     const warnings = (await target.link('promote')).warnings.join()
-    expect(warnings).toContain('The group has already moved')
+    expect(warnings).toContain('their own offsets here: workers')
     expect(warnings).not.toContain('--to start')
   }))
 
@@ -203,7 +204,7 @@ test('a promotion names a partition that the source does not list for the group'
     await seek(source, 0, 1)
     await createPartitions(source.kafka, [{ name: 'orders', count: 3 }])
     await target.sleep(SYNC_MS)
-    expect((await target.link('promote')).warnings).toEqual([expect.stringContaining('in orders-1, orders-2.')])
+    expect((await target.link('promote')).obstacles).toEqual([expect.stringMatching(/workers \(orders-1.* orders-2\)/)])
   }))
 
 async function addFilledPartition(source: LinkedCluster): Promise<void> {
@@ -246,5 +247,5 @@ test('a promotion names a group that has run here and keeps offsets that the sou
     await seek(source, 0, 1)
     await target.sleep(SYNC_MS)
     await deleteGroup(source.kafka, GROUP.name)
-    expect((await target.link('promote')).warnings).toEqual([expect.stringContaining('keep their offsets: workers')])
+    expect((await target.link('promote')).warnings).toEqual([expect.stringContaining('the source has none: workers')])
   }))
