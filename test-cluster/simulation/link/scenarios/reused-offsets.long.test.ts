@@ -4,16 +4,16 @@ import type { NodeId } from '@kavka/protocol'
 import { SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
 import type { LinkedCluster } from '../linked-cluster.ts'
 
-/** The paused copy is empty at offset 6, and its follower is down. The source has gone back to offset 1. */
+/** The paused copy is empty at offset 6, and its follower is down. The source has gone back to offset 0. */
 function withSkippedOffsets(scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>): Promise<void> {
   const cluster = { nodeCount: 3, properties: { 'min.insync.replicas': '1' } }
   return withTwoClusters({ source: cluster, target: cluster }, async (source, target) => {
-    await source.fill('orders', 1, {}, [2, 3])
+    await source.createTopic('orders', {}, [2, 3])
     await target.follow(source, 'orders', { replicationFactor: 2 })
     await alterReassignments(target.kafka, [{ topic: 'orders', partition: 0, replicas: [2, 3] }])
     await target.link('pause')
     await source.hosts.stop(3 as NodeId, 'clean')
-    await source.produce('orders', 5)
+    await source.produce('orders', 6)
     await deleteRecords(source.kafka, [{ topic: 'orders', partition: 0, beforeOffset: 6 }])
     await target.link('resume')
     await target.untilStopped('orders')
