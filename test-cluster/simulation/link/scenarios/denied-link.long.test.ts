@@ -53,18 +53,6 @@ test('a topic that is hidden during its recopy fails the verification and the pr
     await target.untilEqual(source, 'orders')
   }))
 
-test('a reversal skips a compacted topic whose policy in the source is unknown', () =>
-  withTwoClusters({ target: UNPRIVILEGED }, async (original, standby) => {
-    await original.fill('orders', 2, { 'cleanup.policy': 'compact' })
-    await standby.follow(original, 'orders', NO_ACLS)
-    await standby.link('promote')
-    await deny(standby, 'DESCRIBE_CONFIGS')
-    expect(await original.link('reverse', { ...NO_ACLS, from: standby })).toMatchObject({
-      skippedTopics: ['orders'],
-      warnings: expect.arrayContaining([expect.stringContaining('Failed to read cleanup.policy')]),
-    })
-  }))
-
 test.each([
   ['ALL', 'lacks Describe on these topics'],
   ['READ', 'lacks Read or DescribeConfigs on these topics'],

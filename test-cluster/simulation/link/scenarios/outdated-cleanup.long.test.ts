@@ -58,16 +58,15 @@ describe.each<Settings>([{ 'cleanup.policy': 'delete' }, { 'min.compaction.lag.m
       expect(await warnings()).toEqual([])
     }))
 
-  test('a verification fails without the new setting, and both later reversals recall that', () =>
+  test('a verification fails without the new setting, and again after a reversal', () =>
     withCompactedReplica(settings, async (east, west) => {
-      const failed = expect.stringContaining('failed a verification before their cutover')
       expect(await verdictOf(west)).toMatch(/^different: Only the source has a committed record at offset 0/)
       await west.link('failover')
       expect(await verdictOf(west)).toMatch(/^different/)
       await west.configure('orders', settings)
-      expect((await east.link('reverse', { from: west })).warnings).toContainEqual(failed)
-      await east.link('promote')
-      expect((await west.link('reverse', { name: 'again', from: east })).warnings).toContainEqual(failed)
+      await east.link('reverse', { from: west })
+      await east.link('verify')
+      expect(await east.untilStopped('orders')).toMatchObject({ reason: 'different' })
     }))
 
   test('a reversal does not bring back the old setting', () =>

@@ -1,0 +1,54 @@
+import { alterShareGroupOffsets, commitOffsets, createTopics, describeStreamsGroup, KafkaClient } from '@kavka/client'
+import { startCluster } from '@kavka/kavka/testing'
+import { eventually } from '../../support/process/eventually.ts'
+import { runKavka } from '../../support/process/run-kavka.ts'
+
+test('group describe shows the members and offsets of share and streams groups', async () => {
+  const cluster = await startCluster({ properties: { 'group.streams.initial.rebalance.delay.ms': 0 } })
+  const client = new KafkaClient({ 'bootstrap.servers': cluster.bootstrap.join() })
+  const described = async (group: string) =>
+    JSON.parse((await runKavka(cluster.bootstrap.join(), `group describe ${group} --json`)).stdout) as unknown[]
+  try {
+    await createTopics(client, [{ name: 'orders', partitions: 2 }])
+    await alterShareGroupOffsets(client, 'workers', [{ topic: 'orders', partition: 0, offset: 0 }])
+    const worker = { groupId: 'workers', memberId: 'worker', memberEpoch: 0, subscribedTopicNames: ['orders'] }
+    await client.toCoordinator({ type: 'group', key: 'workers' }, 'ShareGroupHeartbeat', worker)
+    expect((await described('workers'))[0]).toMatchObject({
+      type: 'share',
+      members: [{ member: 'worker' }],
+      partitions: [{ topic: 'orders', partition: 0, committed: 0, lag: 0 }, { partition: 1 }],
+    })
+
+    await commitOffsets(client, 'totals', [{ topic: 'orders', partition: 1, offset: 0 }])
+    const topology = { epoch: 0, subtopologies: [{ subtopologyId: '0', sourceTopics: ['orders'] }] }
+    const member = { groupId: 'totals', memberId: 'app' }
+    const joining = {
+      topology,
+      processId: 'process',
+      rebalanceTimeoutMs: 10_000,
+      activeTasks: [],
+      standbyTasks: [],
+      warmupTasks: [],
+    }
+    let memberEpoch = 0
+    await eventually(
+      async () => {
+        const heartbeat = { ...member, memberEpoch, ...(memberEpoch === 0 && joining) }
+        ;({ memberEpoch } = await client.toCoordinator(
+          { type: 'group', key: 'totals' },
+          'StreamsGroupHeartbeat',
+          heartbeat,
+        ))
+        return (await describeStreamsGroup(client, 'totals')).members[0]!.assignment.activeTasks.length > 0
+      },
+      { what: 'the member has its tasks' },
+    )
+    expect((await described('totals'))[0]).toMatchObject({
+      type: 'streams',
+      partitions: [{ committed: null }, { committed: 0, lag: 0, member: 'app' }],
+    })
+  } finally {
+    client.close()
+    await cluster.stop()
+  }
+}, 30_000)
