@@ -85,4 +85,28 @@ export const featureMutants: readonly Mutant[] = [
     test: 'test-cluster/simulation/link/scenarios/cutover.test.ts',
     title: 'failover it aborts open transactions, and ignores a source that returns',
   },
+  {
+    name: 'the committed offsets of a drill outlast it',
+    file: 'packages/link/src/sync/former-offsets.ts',
+    find: 'record.history.replacedEpoch === null',
+    replace: 'record.history.reversal === null',
+    test: 'test-cluster/simulation/link/scenarios/drill.test.ts',
+    title: "sets the drill's records aside",
+  },
+  {
+    name: 'a link forgets the brokers of its source',
+    file: 'packages/link/src/source/known-brokers.ts',
+    find: '[configured, ...new Set(added)]',
+    replace: '[configured]',
+    test: 'test-cluster/simulation/link/scenarios/connection.test.ts',
+    title: 'outlives its bootstrap broker',
+  },
+  {
+    name: 'a link copies the password of a super user',
+    file: 'packages/link/src/sync/sync-users.ts',
+    find: '!config().superUsers.includes(`User:${name}`)',
+    replace: 'true',
+    test: 'test-cluster/simulation/link/scenarios/users.test.ts',
+    title: 'follows new, changed and deleted users',
+  },
 ]

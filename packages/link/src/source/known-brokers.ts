@@ -1,10 +1,10 @@
 /** The link stores the addresses of the source's brokers, so that it does not depend on its bootstrap servers. */
 import { addressText, parseBrokerAddress } from '@kavka/client'
 import type { BrokerView } from '@kavka/client'
+import { ledgerOf } from '@kavka/controller'
 import type { LedgerValues } from '@kavka/controller'
 import type { LinkRecord } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
-import { Ledger } from '../sync/ledger.ts'
 import { propertiesOf } from './stored-credentials.ts'
 
 /** The source does not list a broker that is down, and that broker may be the first to return after an outage. */
@@ -23,12 +23,17 @@ export function bootstrapServersOf(ports: LinkPorts, link: LinkRecord): string {
   return [configured, ...new Set(added)].join()
 }
 
-export function rememberBrokers(ports: LinkPorts, link: LinkRecord, fresh: readonly BrokerView[]): Promise<void> {
+/** The ledger's entries after the source has listed these brokers. */
+export function brokersToStore(
+  ports: LinkPorts,
+  link: LinkRecord,
+  fresh: readonly BrokerView[],
+): LedgerValues['broker'][] {
   const bootstrapServers = configuredServersOf(link)
   const listed = fresh.map((one) => ({ bootstrapServers, nodeId: one.nodeId, address: addressText(one) }))
   const absent = knownBrokers(ports, link).filter((known) => !fresh.some(({ nodeId }) => nodeId === known.nodeId))
   const count = Math.min(BROKERS_MAX, Math.max(BROKERS_MIN, listed.length))
-  return ledgerOf(ports, link).set([...listed, ...absent].slice(0, count))
+  return [...listed, ...absent].slice(0, count)
 }
 
 export function configuredServersOf(link: LinkRecord): string {
@@ -37,11 +42,8 @@ export function configuredServersOf(link: LinkRecord): string {
 
 function knownBrokers(ports: LinkPorts, link: LinkRecord): LedgerValues['broker'][] {
   const configured = configuredServersOf(link)
-  return ledgerOf(ports, link)
-    .entries.filter(({ bootstrapServers }) => bootstrapServers === configured)
+  return ledgerOf(ports.image().links, link.linkId)
+    .values('broker')
+    .filter(({ bootstrapServers }) => bootstrapServers === configured)
     .toSorted((one, other) => one.nodeId - other.nodeId)
-}
-
-function ledgerOf(ports: LinkPorts, link: LinkRecord): Ledger<'broker'> {
-  return new Ledger(ports, link, 'broker')
 }

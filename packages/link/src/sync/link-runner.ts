@@ -7,13 +7,13 @@ import { attempt } from '../attempts.ts'
 import { changeLink } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { PartialSourceError } from '../source/broker-poll.ts'
-import { rememberBrokers } from '../source/known-brokers.ts'
+import { brokersToStore } from '../source/known-brokers.ts'
 import { isClusterDenial, mayHideGroups } from '../source/permissions.ts'
 import { Source } from '../source/source.ts'
 import { StallDetector } from '../source/stalled-metadata.ts'
 import { SourceWatch } from '../status/source-watch.ts'
 import { AbsentTopics } from './absent-topics.ts'
-import { MarkedNames } from './ledger.ts'
+import { Ledger, MarkedNames } from './ledger.ts'
 import { PROBLEMS_MAX, StoredFailures } from './stored-failures.ts'
 import { syncAcls, syncQuotas } from './sync-access.ts'
 import { GroupSync } from './sync-groups.ts'
@@ -44,6 +44,7 @@ export class LinkRunner {
   readonly #ports: Required<LinkPorts>
   readonly #absent: AbsentTopics
   readonly #users: UserSync
+  readonly #brokers: Ledger<'broker'>
   readonly #failed: MarkedNames
   readonly #failures: StoredFailures
   readonly #stalls = new StallDetector()
@@ -64,6 +65,7 @@ export class LinkRunner {
     this.groups = new GroupSync(ports)
     this.watch = new SourceWatch(broker, link)
     this.unseen = new UnseenTopics(ports, link)
+    this.#brokers = new Ledger(ports, link, 'broker')
     this.#users = new UserSync(ports, link)
     this.#absent = new AbsentTopics(ports, link)
     this.#failed = new MarkedNames(ports, link, 'failed-subject')
@@ -161,7 +163,8 @@ export class LinkRunner {
     if (!begun.ok) return [roundFailure(subject, begun.error)]
     const reached = await attempt(() => this.source.reachFresh())
     if (!reached.ok) return [{ subject: 'source', name: null, message: outageText(reached.error) }]
-    if (subject === 'topics') await attempt(() => rememberBrokers(this.#ports, this.link, reached.value))
+    if (subject === 'topics')
+      await attempt(() => this.#brokers.set(brokersToStore(this.#ports, this.link, reached.value)))
     const result = await attempt(() => this.#round(subject, topics))
     const problems = result.ok ? result.value : [roundFailure(subject, result.error)]
     // The next round repeats a failed write.

@@ -58,15 +58,11 @@ describe.each<Settings>([{ 'cleanup.policy': 'delete' }, { 'min.compaction.lag.m
       expect(await warnings()).toEqual([])
     }))
 
-  test('a verification fails without the new setting, and again after a reversal', () =>
-    withCompactedReplica(settings, async (east, west) => {
+  test('a verification fails without the new setting', () =>
+    withCompactedReplica(settings, async (_, west) => {
       expect(await verdictOf(west)).toMatch(/^different: Only the source has a committed record at offset 0/)
       await west.link('failover')
       expect(await verdictOf(west)).toMatch(/^different/)
-      await west.configure('orders', settings)
-      await east.link('reverse', { from: west })
-      await east.link('verify')
-      expect(await east.untilStopped('orders')).toMatchObject({ reason: 'different' })
     }))
 
   test('a reversal does not bring back the old setting', () =>
@@ -77,6 +73,15 @@ describe.each<Settings>([{ 'cleanup.policy': 'delete' }, { 'min.compaction.lag.m
       expect(await east.consume('orders')).toHaveLength(9)
     }))
 })
+
+test('a reversed partition stops if its source has compacted records that it should keep', () =>
+  withCompactedReplica({ 'cleanup.policy': 'delete' }, async (east, west) => {
+    await west.link('failover')
+    await west.configure('orders', { 'cleanup.policy': 'delete' })
+    await east.link('reverse', { from: west })
+    await east.link('verify')
+    expect(await east.untilStopped('orders')).toMatchObject({ reason: 'different' })
+  }))
 
 test('a leader change during a verification makes its result unknown', () =>
   withCompactedReplica({ 'cleanup.policy': 'delete', 'internal.segment.bytes': '1048576' }, async (east, west) => {

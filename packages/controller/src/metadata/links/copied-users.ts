@@ -1,6 +1,6 @@
 /**
- * Decides a link's changes of SCRAM users. A link owns a user while its ledger has the fingerprint of the user's current
- * credentials. A password that an operator sets here therefore makes the user a local one.
+ * Decides a link's changes of SCRAM users. A link owns a user while its ledger has the fingerprint of the user's
+ * current credentials. A password that an operator sets here therefore makes the user a local one.
  */
 import { ErrorCode } from '@kavka/protocol'
 import type { LinkRecord } from '@kavka/protocol'
