@@ -9,6 +9,7 @@ export const linkTasks: Tasks = {
       await admin.open('/links')
       await admin.follow('old')
       await admin.sees('Promote 2 topics')
+      await admin.sees('The copy is verified')
       await admin.follow('Groups')
       await admin.row('accounting', 'Ready to move').waitFor()
       await admin.follow('Topics')

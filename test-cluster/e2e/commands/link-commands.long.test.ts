@@ -66,6 +66,7 @@ test('a link is created, stops, is resolved, promoted, reversed and failed over'
   await kavka('link resolve old skip --topic orders')
   await until('the link continues', ({ progress }) => progress?.endOffset === 3)
   expect(await kavka('link verify old')).toContain('1 partition: 1 equal')
+  expect(await kavka('link promote old --accept lag', 1)).toContain('Cannot accept finding lag')
   expect(await kavka('link promote old --quiet-period 100ms')).toContain('All of them are writable')
 
   const connector = join(target.directory, 'connector.json')
@@ -85,6 +86,10 @@ test('a link is created, stops, is resolved, promoted, reversed and failed over'
   await produce()
   expect(await kavka(verifyReturn, 1)).toContain('Only the source has the records from its offset 3 on')
   expect(await kavka(returnOffsets, 1)).toContain('Topic orders ends at offset 4 in partition 0 of the source')
+  await eventually(async () => (await metrics()).includes('kavka_link_late_records{link="old"} 1\n'), {
+    what: 'the link finds the late write',
+  })
+  expect(await kavka('cluster health', 1)).toContain('1 late record since the cutover: orders-0 from offset 3')
   const reverse = `link reverse back --from ${target.bootstrap}`
   expect(await kavka(`${reverse} --dry-run`, 0, source)).toContain('set 1 diverged record aside')
   expect(await describeLinks(remote)).toEqual([])

@@ -88,7 +88,8 @@ async function cutOver(migration: Migration): Promise<void> {
   await writeEpochs(source.bootstrap, 3)
   await running.haveReadAllOf(source.bootstrap)
   announce('Promoting, and switching the other running consumers')
-  console.log(await migration.link('promote old'))
+  // These consumers keep running in the source, and take their positions along when their addresses switch.
+  console.log(await migration.link('promote old --accept group-active --accept group-offsets'))
   await running.switchAddresses('LATE')
   await writeEpochs(target.bootstrap, 4)
   await running.haveReadAllOf(target.bootstrap)

@@ -406,5 +406,5 @@ groups:
           severity: warning
         annotations:
           summary: "Cluster link {{ $labels.link }} of {{ $labels.job }} fails"
-          description: The brokers cannot copy some records, topics, committed offsets, ACLs or quotas, or a verification has failed. `kavka link status` shows the errors.
+          description: The brokers cannot copy some records, topics, committed offsets, ACLs or quotas, or the source has received records since a promotion. `kavka link status` shows the errors.
           runbook: docs/runbook.md#kafkalinkfailing

@@ -46,7 +46,7 @@ export class Verifier {
   readonly #ledger: Ledger<'verified'>
   readonly #rate: CopyRate
   readonly #checkpoints = new Map<string, Checkpoint>()
-  /** The end offsets of the copy when a round last asked the leaders. */
+  /** The end offsets when a round last asked the leaders: the copy's, or the source's until it has caught up. */
   readonly #ends = new Map<string, number>()
   readonly #failures = new Map<string, string>()
   /** The partitions that have differed once. */
@@ -168,8 +168,9 @@ export class Verifier {
     const partitions = topics.flatMap(partitionsOf)
     for (const record of partitions) {
       const copied = progress.of(record)
-      if (copied === null) this.#ends.delete(keyOf(record))
-      else this.#ends.set(keyOf(record), copied.endOffset)
+      const endOffset = hasCaughtUp(copied) ? copied!.endOffset : (copied?.sourceEndOffset ?? null)
+      if (endOffset === null) this.#ends.delete(keyOf(record))
+      else this.#ends.set(keyOf(record), endOffset)
     }
     return partitions.filter((record) => hasCaughtUp(progress.of(record)))
   }

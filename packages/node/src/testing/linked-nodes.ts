@@ -31,6 +31,7 @@ export async function synchronize(client: KafkaClient): Promise<readonly string[
     name: LINK_NAME,
     quietMs: 0,
     validateOnly: true,
+    accepted: ['group-active', 'group-not-selected', 'group-offsets'],
   })
   deepEqual(obstacles, [])
   return warnings

@@ -94,6 +94,7 @@ describe('background verification', () => {
       await target.sleep(4 * SYNC_MS)
       const reconnect = target.disconnect(source)
       await target.restart('kill')
+      await target.sleep(SYNC_MS)
       expect((await target.linkStatus()).sync?.verification).toMatchObject([{ verifiedOffsets: 12_000 }])
       await target.link('pause')
       reconnect()

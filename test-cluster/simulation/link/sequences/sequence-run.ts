@@ -208,7 +208,8 @@ class SequenceRun {
   async #cutOver(kind: 'promote' | 'failover'): Promise<void> {
     const { cluster } = this.#standby
     if (kind === 'promote') await this.#connect().then(() => this.#primary.writer.endTransaction(true))
-    const { obstacles, warnings } = await repeated(cluster, () => cluster.link(kind, { timeoutMs: 6_000 }))
+    const fields = { timeoutMs: 6_000, accepted: ['group-offsets'] }
+    const { obstacles, warnings } = await repeated(cluster, () => cluster.link(kind, fields))
     this.#trace?.(`    ${obstacles.join('; ')}`)
     if (obstacles.length > 0) return
     this.#note(warnings)

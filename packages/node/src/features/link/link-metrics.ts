@@ -58,7 +58,7 @@ export function registerLinkMetrics(metrics: Metrics, sources: LinkMetricsSource
   gauge(
     'kavka_link_problems',
     'problems',
-    'Partitions and sync tasks that this broker retries after an error, and partitions with a failed verification or late writes.',
+    'Partitions and sync tasks that this broker retries after an error, and partitions with late writes.',
   )
   gauge(
     'kavka_link_late_records',
