@@ -37,7 +37,7 @@ export function promote(command: Command): Promise<LinkCutover> {
   return withSource(command.ports, link, async (source) => {
     const obstacles = link.state === 'paused' ? [pausedFinding(link.name)] : await disagreements(command, link, source)
     if (obstacles.length > 0) return reportOf(obstacles, accepted)
-    return withLateWrites(command, link, source, await promoteTopics(command, link, source))
+    return withLateWrites(command, link, source, () => promoteTopics(command, link, source))
   })
 }
 
@@ -106,15 +106,19 @@ async function withLateWrites(
   { ports, request }: Command,
   link: LinkRecord,
   source: Source,
-  cutover: LinkCutover,
+  promoteNow: () => Promise<LinkCutover>,
 ): Promise<LinkCutover> {
-  const names = [...ports.image().links.topics.values()]
-    .filter(({ linkId, state }) => linkId === link.linkId && state !== 'linked')
-    .flatMap(({ name }) => (request.topics.length === 0 || request.topics.includes(name) ? name : []))
-  const result = await attempt(() => endsAfterCutover(ports, link, source, [...new Set(names)]))
+  const released = (): string[] =>
+    [...ports.image().links.topics.values()]
+      .filter(({ linkId, state }) => linkId === link.linkId && state !== 'linked')
+      .flatMap(({ name }) => (request.topics.length === 0 || request.topics.includes(name) ? name : []))
+  // The copy has just checked the history of the other topics, and their producers wait for this command.
+  const compared = new Set(released())
+  const cutover = await promoteNow()
+  const result = await attempt(() => endsAfterCutover(ports, link, source, [...new Set(released())], compared))
   const ends = result.ok ? result.value : []
   const byCause = groupBy(
-    ends.filter(({ records }) => records === null),
+    ends.filter(({ records, error }) => records === null || error !== null),
     ({ error }) => error ?? 'The source has recreated or truncated them, so any of their records may be missing here',
   )
   const failures = result.ok

@@ -1,10 +1,12 @@
 /** A link only reads the source, so it cannot keep a producer from writing there after a cutover. */
 import { listOffsets, OffsetTime } from '@kavka/client'
 import { cutOffsetOf, storedStop } from '@kavka/controller'
-import { ErrorCode } from '@kavka/protocol'
+import { success } from '@kavka/kernel'
+import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { LinkLateWrite, LinkRecord, TopicPartition } from '@kavka/protocol'
 import { partitionsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
+import { replacedBelowCut } from '../source/replaced-records.ts'
 import { readReturns } from '../source/returned-topics.ts'
 import type { Source } from '../source/source.ts'
 import { copiesOf } from '../source/topic-identity.ts'
@@ -32,13 +34,15 @@ export function lateWritesAmong(ends: readonly EndAfterCutover[]): LinkLateWrite
 
 /**
  * Reads the source's end of the named topics that are past their cutover. It skips those that the source has deleted or
- * copies back. If a topic has returned to the source, that later cutover counts.
+ * copies back. If a topic has returned to the source, that later cutover counts. For the topics in `compared`, it
+ * also checks that the source has not replaced the records below the cut.
  */
 export async function endsAfterCutover(
   ports: LinkPorts,
   link: LinkRecord,
   source: Source,
   names: readonly string[],
+  compared: ReadonlySet<string> = new Set(),
 ): Promise<EndAfterCutover[]> {
   if (names.length === 0) return []
   // A request for all topics would omit those that the link may no longer describe, as if they were deleted.
@@ -62,21 +66,23 @@ export async function endsAfterCutover(
           partition,
           cutOffset: returnOffset ?? cutOffset,
           hasDiverged,
+          record: returnOffset === null && compared.has(topic.name) ? record : undefined,
           time: OffsetTime.LATEST,
         }
       })
     })
     .filter(({ cutOffset }) => cutOffset !== Infinity)
   const ends = await listOffsets(source.client, cuts, { isLogEnd: true })
+  const comparable = cuts.flatMap(({ record, cutOffset }, index) =>
+    record !== undefined && (ends[index]!.value?.offset ?? -1) >= cutOffset ? { ...record, cutOffset } : [],
+  )
+  const results = await replacedBelowCut(ports, source.client, comparable)
+  const replaced = new Map(Array.from(results, ([cut, result]) => [topicPartitionName(cut), result]))
   return cuts.map(({ topic, partition, cutOffset, hasDiverged }, index) => {
-    const { value, error } = ends[index]!
-    const records = (value?.offset ?? -1) - cutOffset
-    return {
-      topic,
-      partition,
-      cutOffset,
-      records: hasDiverged || records < 0 ? null : records,
-      error: error?.message ?? null,
-    }
+    const comparison = replaced.get(topicPartitionName({ topic, partition })) ?? success(false)
+    const error = comparison.ok ? ends[index]!.error : comparison.error
+    const records = (ends[index]!.value?.offset ?? -1) - cutOffset
+    const isUnknown = hasDiverged || records < 0 || (comparison.ok ? comparison.value : records === 0)
+    return { topic, partition, cutOffset, records: isUnknown ? null : records, error: error?.message ?? null }
   })
 }

@@ -24,7 +24,7 @@ test('a topic with rejected settings keeps its records and gets new partitions, 
     await target.follow(source, 'orders', { configs: [{ name: 'remote.storage.enable', value: 'true' }] })
     await source.configure('orders', { 'cleanup.policy': 'compact' })
     await source.succeed('CreatePartitions', 3, { topics: [{ name: 'orders', count: 2, assignments: null }] })
-    expect(await warningsAfterLoss(source, target)).toMatch(/Topic orders: .* unlimited retention/)
+    expect(await warningsAfterLoss(source, target)).toMatch(/orders: .* unlimited retention/)
     expect(topicOverrides(target.hosts.image, 'orders').get('retention.ms')).toBe('-1')
     expect(target.hosts.image.topics.byName.get('orders')!.partitions).toHaveLength(2)
     const untiered = { 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' }
@@ -39,7 +39,7 @@ test('a failover names a group whose offsets were rejected before the source was
     await source.fill('orders', 1)
     await target.follow(source, 'orders')
     await commitOffsets(source.kafka, 'billing', [{ topic: 'orders', partition: 0, offset: 1, metadata: 'long' }])
-    expect(await warningsAfterLoss(source, target)).toMatch(/Group billing: At the last contact/)
+    expect(await warningsAfterLoss(source, target)).toMatch(/billing: At the last contact/)
   }))
 
 test('a stopped copy gets a shorter retention only when it continues', () =>

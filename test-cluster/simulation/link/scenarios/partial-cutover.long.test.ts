@@ -124,7 +124,7 @@ test('a promotion reports the records of a topic that has returned to the source
   withReturnedOrders(async (original, standby) => {
     await original.produce('orders', 4)
     expect(await standby.link('promote')).toMatchObject({
-      warnings: [expect.stringContaining('not copied: orders-0 from offset 3')],
+      warnings: [expect.stringContaining('since the cutover: orders-0 from offset 3')],
       partitions: [{ missingRecords: 4 }],
     })
   }))
@@ -148,7 +148,7 @@ test('a promotion does not report the records that a later link has copied', () 
   withReturnedOrders(async (original, standby) => {
     await original.produce('orders', 4)
     await standby.link('reverse', { ...NO_ACCESS, name: 'again', from: original })
-    expect(await standby.link('promote')).toEqual({ obstacles: [], warnings: [], partitions: [] })
+    expect(await standby.link('promote')).toEqual({ findings: [], obstacles: [], warnings: [], partitions: [] })
     await standby.link('promote', { name: 'again' })
     await standby.link('delete', { name: 'again' })
     await original.produce('orders', 2)
@@ -172,7 +172,7 @@ test('a promotion counts late records from the cutover of the live copy', () =>
     await source.produce('orders', 2)
     await target.link('create', { name: 'again', from: source })
     await target.link('promote', { name: 'again' })
-    expect(await target.link('promote')).toEqual({ obstacles: [], warnings: [], partitions: [] })
+    expect(await target.link('promote')).toEqual({ findings: [], obstacles: [], warnings: [], partitions: [] })
     await source.produce('orders', 1)
     expect((await target.link('promote')).partitions).toMatchObject([{ missingRecords: 1 }])
     const [topicId] = target.hosts.image.trash.keys()

@@ -29,7 +29,7 @@ function withTrial(scenario: (source: LinkedCluster, target: LinkedCluster) => P
 test('a promotion keeps its warnings if the runner crashes', () =>
   withTrial(async (_, target) => {
     const { warnings } = await withCrash(target, target.link('promote'), () => copyOf(target)?.state === 'promoted')
-    expect(warnings).toEqual([expect.stringMatching(/^From an earlier attempt: Group trial has higher offsets/)])
+    expect(warnings).toEqual([expect.stringMatching(/^From an earlier attempt: .* own offsets here: trial/)])
     expect((await target.link('promote')).warnings).toEqual(warnings)
   }))
 

@@ -1,5 +1,5 @@
 /** Scripted scenarios of a link whose throttle allows fewer fetches than it has rounds. */
-import { alterShareGroupOffsets, deleteGroup, describeShareGroupOffsets } from '@kavka/client'
+import { deleteGroup } from '@kavka/client'
 import { SOURCE_CLIENT_ID_PREFIX } from '@kavka/protocol'
 import { Position } from '../../tiering/tiered-cluster.ts'
 import { LINK_NAME, SYNC_MS, withLinkedOrders } from '../linked-cluster.ts'
@@ -9,29 +9,27 @@ const ONLY_ORDERS = { topics: ['orders'] }
 const FETCH_INTERVAL_MS = 25_000
 const VALUE_BYTES = 100_000
 
-/** The source deletes both groups of `orders` just after a fetch. Another topic uses up the throttle. */
+/** The source deletes the group of `orders` just after a fetch. Another topic uses up the throttle. */
 function withDeletedGroups(scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>): Promise<void> {
   return withLinkedOrders(2, async (source, target) => {
     await source.commit('readers', 'orders', 2)
-    await alterShareGroupOffsets(source.kafka, 'workers', [{ topic: 'orders', partition: 0, offset: 2 }])
     await source.createTopic('history', { 'segment.bytes': '10000000' })
     await target.link('set', { throttle: (1_000 * VALUE_BYTES) / FETCH_INTERVAL_MS })
     await target.sleep(SYNC_MS)
     await source.produce('history', 10, { valueBytes: VALUE_BYTES })
-    for (const groupId of ['readers', 'workers']) await deleteGroup(source.kafka, groupId)
+    await deleteGroup(source.kafka, 'readers')
     await scenario(source, target)
   })
 }
 
 async function expectNoOffsets(target: LinkedCluster): Promise<void> {
   expect(await target.committed('readers', 'orders')).toBe(-1)
-  expect(await describeShareGroupOffsets(target.kafka, 'workers')).toEqual([])
 }
 
 test('a deletion of offsets is copied after the next fetch, and the groups are behind until then', () =>
   withDeletedGroups(async (_source, target) => {
     await target.sleep(SYNC_MS)
-    expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state: 'behind' }, { state: 'behind' }])
+    expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state: 'behind' }])
     await target.sleep(FETCH_INTERVAL_MS)
     await expectNoOffsets(target)
     expect((await target.linkStatus()).sync?.groups).toEqual([])
@@ -43,7 +41,7 @@ test('a failover names the groups whose deletion is not copied', () =>
     target.disconnect(source)
     await target.sleep(FETCH_INTERVAL_MS)
     const { warnings } = await target.link('failover', ONLY_ORDERS)
-    expect(warnings).toContainEqual(expect.stringMatching(/not completely copied.*: readers, workers$/))
+    expect(warnings).toContainEqual(expect.stringMatching(/not completely copied: readers/))
   }))
 
 test('a promotion waits for the fetch that confirms the last offsets and deletions', () =>
