@@ -51,6 +51,14 @@ export const featureMutants: readonly Mutant[] = [
     title: 'the objects of failed and interrupted uploads are deleted',
   },
   {
+    name: 'a broker acknowledges writes while the others pin a restore point',
+    file: 'packages/broker/src/dispatch/response-gate.ts',
+    find: 'WRITES.has(apiKey) ? gate.acknowledgmentsResume() : null',
+    replace: 'null',
+    test: 'test-cluster/simulation/backup/partial-points.test.ts',
+    title: 'a point never has a write without the writes acknowledged before it',
+  },
+  {
     name: 'a restore point continues a log that has lost a tombstone',
     file: 'packages/backup/src/create/upload-plan.ts',
     find: 'if (log.cleanedByAllOffset > previous.cleanedOffset) return false',

@@ -77,11 +77,7 @@ test.each(['remove', 'corrupt'] as const)(
         old.keysWith(`${String(start).padStart(20, '0')}.log`).find((key) => !key.includes('kavka.backups'))!,
       )
       const cluster = await old.successor()
-      // The checks of the bucket would report the loss that this test has caused.
-      const { applies } = cluster.world
-      cluster.world.applies = () => false
       await cluster.restore(LOSSY)
-      cluster.world.applies = applies
       await cluster.produce('orders', 2)
       await cluster.untilRemote('orders')
       const intact = [...range(0, start), ...range(end, 8)]

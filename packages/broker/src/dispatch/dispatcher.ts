@@ -40,7 +40,7 @@ import { acceptedNow, ApiCall, reportFailure, throttleTimeOf } from './api-call.
 import type { ApiCallDeps } from './api-call.ts'
 import { LISTING_BYTES, replyLaneOf } from './large-responses.ts'
 import { startupResponse } from './startup-response.ts'
-import { AWAITING_RESTORE, delayOf, deniesAccess } from './response-gate.ts'
+import { AWAITING_RESTORE, delayOf, noteRequest, withholds } from './response-gate.ts'
 import type { ResponseGate } from './response-gate.ts'
 
 export interface DispatcherDeps extends ApiCallDeps {
@@ -160,6 +160,7 @@ class DispatchedRequest implements PipelinedRequest {
       return close(`only a broker may send ${api.name}`)
     if (api.key === ApiKey.DelegateConnection && !this.#delegate(request as DelegateConnectionRequest))
       return close('malformed delegation')
+    noteRequest(this.#deps.responses, this.#peer)
     const call = new ApiCall(bound, context, this.#meter!, this.#moments, this.#deps)
     const result = call.handle(request)
     if (!(result instanceof Promise)) return this.#gatedOutcomeOf(call, result)
@@ -232,10 +233,7 @@ class DispatchedRequest implements PipelinedRequest {
     if (result.kind === 'close') return close(result.reason)
     const { body, sent } = result
     call.record(body, result.errorCodes)
-    // The user of `kavka restore` or of the console needs to see the error.
-    const isApplication =
-      this.#peer.role === 'broker' && !call.bound.api.isExtension && call.context.isFromConsole !== true
-    if (isApplication && this.#deps.responses.isAwaitingRestore() && deniesAccess(body)) return close(AWAITING_RESTORE)
+    if (withholds(this.#peer, call, body)) return close(AWAITING_RESTORE)
     const buffers = this.#encoded(call, body)
     if (!call.hasQuota) return this.#reply(buffers, sent)
     const replyBytes = buffers.reduce((sum, { length }) => sum + length, 0)

@@ -111,6 +111,7 @@ export function isAwaitingRestore(
   image: WithRestores & { readonly topics: { readonly byId: { readonly size: number } } },
   isRequired: boolean,
 ): boolean {
-  const restore = wholeClusterRestore(image)
+  // Every request asks, so a cluster without restores skips the search.
+  const restore = image.restores.byId.size === 0 ? null : wholeClusterRestore(image)
   return restore === null ? isRequired && image.topics.byId.size === 0 : restore.state === 'creating'
 }

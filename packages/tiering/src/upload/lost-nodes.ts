@@ -4,14 +4,15 @@ import { tierOf } from '@kavka/controller'
 import type { TierPartition } from '@kavka/controller'
 import type { PartitionView } from '@kavka/replication'
 import type { Outcome } from '../bucket/bucket.ts'
-import { encodeChecked } from '../bucket/checked-json.ts'
-import { LAYOUT_VERSION, manifestName, newAttempt } from '../bucket/layout.ts'
+import { manifestName, newAttempt } from '../bucket/layout.ts'
 import type { ReadPage } from '../manifest/manifest-search.ts'
-import { isChunk, maxTimestampOf, objectsOf, sizeOf } from '../manifest/manifest.ts'
-import type { ManifestContent, ManifestNode, ManifestOrigin } from '../manifest/manifest.ts'
+import { isChunk, objectsOf } from '../manifest/manifest.ts'
+import type { ManifestNode } from '../manifest/manifest.ts'
 import type { StoredPartition } from '../manifest/stored-partition.ts'
 import type { TieringContext } from '../tiering-context.ts'
 import { commitChange } from './tier-commits.ts'
+import { ManifestDraft } from '../manifest/manifest-draft.ts'
+import { TierWriter, totalsOf } from './tier-writer.ts'
 
 const COMMIT_TIMEOUT_MS = 30_000
 
@@ -42,21 +43,15 @@ export async function dropLostNode(
   const pruned = await without(read.value.nodes, lost, stored.readPage, obsolete)
   if (!pruned.ok) return pruned
   if (pruned.value === null) return success(undefined)
-  const nodes = pruned.value
   const attempt = newAttempt(state.manifestVersion + 1, context.random, state)
-  const manifest: ManifestOrigin & ManifestContent = {
-    ...read.value,
-    layout: LAYOUT_VERSION,
-    clusterId: context.clusterId,
-    ...topicPartition,
-    topicId,
-    leaderEpoch,
-    logStartOffset: state.startOffset,
-    writtenAtMs: Math.floor(context.calendar.wallMs()),
-    nodes,
+  const draft = new ManifestDraft(pruned.value, attempt)
+  const content = {
+    nodes: draft.nodes,
+    ancestors: read.value.ancestors,
     obsolete: [...read.value.obsolete, manifestName(state), ...obsolete],
   }
-  const written = await stored.bucket.put(stored.prefix + manifestName(attempt), [encodeChecked(manifest)])
+  const writer = new TierWriter({ clusterId: context.clusterId, view, stored, clock: context.calendar })
+  const written = await writer.putManifest(draft, attempt, content, state.startOffset)
   if (!written.ok) return written
   const tier = {
     tierId: state.tierId,
@@ -65,7 +60,7 @@ export async function dropLostNode(
       return stateOf()
     },
   }
-  const change = { ...attempt, sizeBytes: sizeOf(nodes), maxTimestampMs: maxTimestampOf(nodes) }
+  const change = { ...attempt, ...totalsOf(draft) }
   const isLeading = (): boolean =>
     view.role === 'leader' && view.leaderEpoch === leaderEpoch && context.stopped.count === 0
   const deadlineMs = context.scheduler.monotonicMs() + COMMIT_TIMEOUT_MS
