@@ -19,6 +19,10 @@ test.each([-1, 1] as const)('a point never has a write without the writes acknow
     await cluster.succeed('CreateTopics', 7, { topics, timeoutMs: 5_000 })
     await cluster.heal()
     await cluster.createPoint()
+    // The runner's requests reach this broker later than the others, so it pins last.
+    const late = cluster.cluster.node(SECOND)!.backup!
+    const step = late.step.bind(late)
+    late.step = (request) => cluster.sleep(request.step === 'pin' ? 30 : 0).then(() => step(request))
     const chain = new ChainWriter(new Client('chain-writer', 93, cluster.cluster), acks)
     let isOver = false
     const writing = chain.run(0, () => isOver)
