@@ -15,8 +15,8 @@ import { logKey } from '../stored/point-content.ts'
 import type { BackedUpLog } from '../stored/point-content.ts'
 import { ownBucket, StoredBackup } from '../stored/stored-backup.ts'
 import { auditTiers } from './audit-steps.ts'
-import { findMissingInPoint } from './missing-in-point.ts'
-import type { MissingInPoint } from './missing-in-point.ts'
+import { findMissingInPoint } from '../stored/missing-in-point.ts'
+import type { MissingInPoint } from '../stored/missing-in-point.ts'
 
 /** In backup intervals, so 30 minutes by default. */
 const CHECK_INTERVALS = 6

@@ -12,7 +12,7 @@ import type { BackupContext } from '../backup-context.ts'
 import { logKey } from '../stored/point-content.ts'
 import type { BackedUpLog, PointContent } from '../stored/point-content.ts'
 import { ownBucket, StoredBackup } from '../stored/stored-backup.ts'
-import { findMissingInPoint } from './missing-in-point.ts'
+import { findMissingInPoint } from '../stored/missing-in-point.ts'
 
 const REQUEST_MS = 3_000
 

@@ -16,7 +16,7 @@ import type { BackedUpLog, PointContent } from '../stored/point-content.ts'
 import { checkBucketHas, isSuperseded, ownBucket, publishPoint, StoredBackup } from '../stored/stored-backup.ts'
 import { PointAttempt } from './point-attempt.ts'
 
-/** Acknowledgments and commit markers wait at most this long. The limit grows after failures, so that a slow cluster gets a point too. */
+/** Clients wait at most this long. The limit grows after failures, so that a slow cluster gets a point too. */
 const HOLD_MS = [1_000, 1_000, 2_000, 4_000]
 
 /** Returns why an enabled backup creates no points, or null. */

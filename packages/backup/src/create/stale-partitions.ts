@@ -91,11 +91,10 @@ export function carryForward(
   return { logs, stalePartitions: [...stale.values()] }
 }
 
-export function staleSummary(
-  partitions: readonly StalePartition[],
-  namedMax = NAMED_PARTITIONS_MAX,
-): BackupPoint['stale'] {
-  return partitions.length === 0 ? null : { count: partitions.length, partitions: partitions.slice(0, namedMax) }
+export function staleSummary(partitions: readonly StalePartition[]): BackupPoint['stale'] {
+  return partitions.length === 0
+    ? null
+    : { count: partitions.length, partitions: partitions.slice(0, NAMED_PARTITIONS_MAX) }
 }
 
 /** A disabled tier is erased when the earlier points have expired. */

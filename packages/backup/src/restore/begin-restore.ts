@@ -1,4 +1,4 @@
-/** Serves RestoreBackup: it reads and checks the point, holds it, and has the controller create its settings and topics. */
+/** Serves RestoreBackup: it checks and holds the point, and has the controller create its settings and topics. */
 import { parseBucketUrl, success } from '@kavka/kernel'
 import {
   formatLevel,
@@ -26,7 +26,6 @@ import { StoredBackup } from '../stored/stored-backup.ts'
 import { gapsAfter, schemaIdGap } from './gaps.ts'
 import { choosePoint, listBackups, readSummary, timeOf } from './point-choice.ts'
 import { chooseTopics, inRequests, planTopics } from './restore-plan.ts'
-import { staleSummary } from '../create/stale-partitions.ts'
 import { intactPoint } from './intact-point.ts'
 import type { IntactPoint } from './intact-point.ts'
 import { isLostObject } from './restore-losses.ts'
@@ -126,7 +125,7 @@ function describePlan(
       sizeBytes: sizeOf(partitions),
       tieredBytes: sizeOf(partitions.flatMap(({ tier }) => tier ?? [])),
     })),
-    stale: staleSummary(stale, Infinity),
+    stale: stale.length === 0 ? null : { count: stale.length, partitions: stale },
     excludedTopics: isWholeCluster ? (point.excludedTopics ?? []) : [],
   }
 }

@@ -28,7 +28,7 @@ export class CommitGate {
     return [...this.#deliveries].flatMap(({ missing }) => missing ?? [])
   }
 
-  /** Runs the delivery of one transaction's commit markers, after the current hold. It reports what each round leaves. */
+  /** Runs the delivery of one transaction's commit markers after the current hold. It must report each round. */
   pass(deliver: (onRound: (missing: PartitionSet) => void) => Promise<void>): Promise<void> {
     const delivery: { missing: readonly TopicPartition[] | null } = { missing: null }
     const run = (): Promise<void> =>

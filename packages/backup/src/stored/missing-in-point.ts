@@ -4,8 +4,8 @@ import { MissingObjectSearch, partitionPrefix, StoredPartition } from '@kavka/ti
 import type { MissingObject, Outcome } from '@kavka/tiering'
 import { DONE } from '../backup-context.ts'
 import type { BackupContext } from '../backup-context.ts'
-import type { BackedUpLog, PointContent } from '../stored/point-content.ts'
-import type { StoredBackup } from '../stored/stored-backup.ts'
+import type { BackedUpLog, PointContent } from './point-content.ts'
+import type { StoredBackup } from './stored-backup.ts'
 
 const CONCURRENT_LOGS_MAX = 8
 
