@@ -23,11 +23,9 @@ test('the link that closes a ring cannot copy ACLs and quotas', () =>
     joinNetworks(first.cluster, second.cluster)
     await second.link('create', { from: first })
     await third.link('create', { from: second })
-    expect((await first.link('check', { from: third })).findings).toContainEqual({
-      level: 'error',
-      subject: 'acls',
-      message: expect.stringContaining(LOOP),
-    })
+    expect((await first.link('check', { from: third })).findings).toContainEqual(
+      expect.objectContaining({ level: 'error', subject: 'acls', message: expect.stringContaining(LOOP) }),
+    )
     await expect(first.link('create', { from: third })).rejects.toThrow(LOOP)
     await first.link('create', { from: third, ...NO_ACCESS })
     await first.sleep(2 * SYNC_MS)
