@@ -17,7 +17,7 @@ import type {
   LinkRecord,
   Uuid,
 } from '@kavka/protocol'
-import { FormatLevel } from './features/format-level.ts'
+import { FormatLevel } from './features/level-names.ts'
 import type { ImagePart } from './image-part.ts'
 import { legacyEntryIn, legacyEntryText } from './legacy-link-entries.ts'
 import { entryIn, entryMessage, ledgerOf } from './link-ledger.ts'

@@ -9,9 +9,9 @@ import { apiError } from '../decision.ts'
 import type { ApiError } from '../decision.ts'
 import type { MetadataImage } from '../image.ts'
 import type { SupportedFeature } from '../records.ts'
+import { FormatLevel } from './level-names.ts'
 
-/** Each level is named after the first release that reads it. */
-export const FormatLevel = { V0_4: 4, V0_5: 5 } as const
+export { FormatLevel }
 
 export const FORMAT_FEATURE: SupportedFeature = {
   name: FORMAT_LEVEL_FEATURE,
