@@ -67,7 +67,7 @@ describe.each([
     withTwoSources(async (source, _other, target) => {
       await interruptRecopy(source, target)
       const warnings = (await target.link('failover')).warnings.join()
-      expect(warnings).toContain('Topic orders: It is not copied again yet')
+      expect(warnings).toContain('orders: It is not copied again yet')
       expect(warnings.includes('trash')).toBe(Object.keys(properties).length === 0)
       expect(await creationError(target)).toBe(ErrorCode.NONE)
     }, properties))

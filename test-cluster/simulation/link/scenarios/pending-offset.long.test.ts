@@ -98,9 +98,10 @@ describe.each(['promote', 'failover'] as const)('%s', (action) => {
         groups: [{ groupId: 'other' }],
         uncommittedGroups: [{ groupId: 'app', topics: ['orders'] }],
       })
-      expect((await target.link(action, { topics: ['jobs'] })).warnings.join()).not.toContain('Group app')
-      expect((await target.link(action)).warnings).toContainEqual(
-        expect.stringMatching(/^Group app .* not committed in orders/),
+      expect(JSON.stringify(await target.link(action, { topics: ['jobs'] }))).not.toContain('app (orders)')
+      const { obstacles, warnings } = await target.link(action)
+      expect(action === 'promote' ? obstacles : warnings).toContainEqual(
+        expect.stringContaining('members in the source at the last check: app (orders)'),
       )
     }))
 
@@ -113,6 +114,6 @@ describe.each(['promote', 'failover'] as const)('%s', (action) => {
       await deleteGroup(source.kafka, 'app')
       await source.heartbeat('app', 0)
       await target.sleep(SYNC_MS)
-      expect((await target.link(action)).warnings.join()).toContain(': app. If they were deleted there')
+      expect((await target.link(action)).warnings.join()).toContain('the source has none: app (orders)')
     }))
 })
