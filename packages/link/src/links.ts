@@ -20,9 +20,9 @@ import type { LinkPorts } from './link-ports.ts'
 import type { LinkScope } from './source/link-scope.ts'
 import { clusterProgress } from './status/cluster-progress.ts'
 import { compactionGaps } from './status/compaction-gaps.ts'
-import { storedLateWrites } from './status/late-writes.ts'
+import { storedLateWrites } from './runner/late-writes.ts'
 import { linkOrigins, linkStatus } from './status/link-status.ts'
-import { LinkRunner } from './sync/link-runner.ts'
+import { LinkRunner } from './runner/link-runner.ts'
 import { localUpstreams } from './sync/upstreams.ts'
 
 const TICK_MS = 100

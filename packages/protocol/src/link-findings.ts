@@ -8,7 +8,7 @@ interface FindingKind {
 }
 
 /** Scripts rely on these codes, so they never change. docs/operate/cluster-links.md explains them. */
-export const LINK_FINDINGS = {
+const LINK_FINDINGS = {
   'source-unreachable': { level: 'error', blocks: 'always' },
   'copy-failed': { level: 'error', blocks: 'always' },
   'partition-stopped': { level: 'error', blocks: 'always' },

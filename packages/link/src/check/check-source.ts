@@ -37,7 +37,7 @@ import { schemaFinding, topicFindings } from './topic-findings.ts'
 import type { CheckedTopic } from './topic-findings.ts'
 import { unselectedGroups } from './unselected-groups.ts'
 import { userFindings } from './user-findings.ts'
-import { writeLockFindings } from './write-lock.ts'
+import { writeLockFindings } from '../source/write-lock.ts'
 
 type Outcome = Result<unknown, Error>
 

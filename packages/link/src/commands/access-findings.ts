@@ -7,7 +7,7 @@ import { attempt } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf } from '../source/access-entries.ts'
 import { Ledger } from '../sync/ledger.ts'
-import type { LinkRunner } from '../sync/link-runner.ts'
+import type { LinkRunner } from '../runner/link-runner.ts'
 import { coversTopicOrSubject } from '../sync/promoted-access.ts'
 import { entryText } from '../sync/sync-access.ts'
 

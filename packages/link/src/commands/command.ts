@@ -6,7 +6,7 @@ import { ErrorCode } from '@kavka/protocol'
 import type { AlterLinkRequest, LinkRecord, Uuid } from '@kavka/protocol'
 import { topicsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
-import type { LinkRunner } from '../sync/link-runner.ts'
+import type { LinkRunner } from '../runner/link-runner.ts'
 
 export interface Command {
   readonly ports: LinkPorts

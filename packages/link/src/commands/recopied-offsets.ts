@@ -1,7 +1,7 @@
 /** A `recopy` deletes the topic's committed offsets. A consumer that starts without them can skip waiting records. */
 import { topicPartitionName } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
-import type { LinkRunner } from '../sync/link-runner.ts'
+import type { LinkRunner } from '../runner/link-runner.ts'
 import type { Command } from './command.ts'
 import { localGroups } from './rewound-groups.ts'
 import type { Rewind } from './rewound-groups.ts'
