@@ -10,7 +10,8 @@ import { chunkName, pageName } from '../dist/bucket/layout.js'
 import { ManifestDraft, NODES_PER_PAGE } from '../dist/manifest/manifest-draft.js'
 import { findBlock } from '../dist/manifest/manifest-search.js'
 import { StoredPartition } from '../dist/manifest/stored-partition.js'
-import { BLOCK_BYTES, CHUNK_BYTES } from '../dist/upload/chunk-source.js'
+import { CHUNK_BYTES } from '../dist/manifest/manifest.js'
+import { BLOCK_BYTES } from '../dist/upload/chunk-source.js'
 import { TierLeader } from '../dist/upload/tier-leader.js'
 
 const LATENCY_MS = 100

@@ -28,7 +28,7 @@ export class TierRun {
     const { tierHistory } = cluster
     this.#reader = tierHistory && new HistoryReader(new Client('history', READER_ADDRESS, cluster), tierHistory)
     const ends = [startStoreFaults(load, cluster.world)]
-    // A restore point that uses a lost object stays damaged, and the operator's ledger cannot tell which reads may fail.
+    // A restore point that uses a lost object stays damaged, and the operator's ledger cannot excuse failed reads.
     if (load.losesObjects === true && tierHistory !== null && cluster.swarm.backup === null)
       ends.push(startObjectLosses(cluster))
     this.heal = () => ends.forEach((end) => end())

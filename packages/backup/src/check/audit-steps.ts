@@ -3,7 +3,6 @@ import { runnerOf } from '@kavka/controller'
 import { ErrorCode } from '@kavka/protocol'
 import type { BackupStepRequest, BackupStepResponse, NodeId, TopicPartition } from '@kavka/protocol'
 import type { BackupContext } from '../backup-context.ts'
-import type { PointAudit } from './point-audit.ts'
 
 const POLL_MS = 250
 
@@ -30,7 +29,11 @@ export function reportLosses(context: BackupContext, partitions: readonly TopicP
 }
 
 /** Returns null for the steps of an attempt to create a point. */
-export function serveAuditStep({ tiers }: BackupContext, audit: PointAudit, step: string): BackupStepResponse | null {
+export function serveAuditStep(
+  { tiers }: BackupContext,
+  audit: { requestCheck(): void },
+  step: string,
+): BackupStepResponse | null {
   if (step === 'check-point') audit.requestCheck()
   else if (step === 'check-tiers') tiers.requestAudits()
   else if (step !== 'await-tiers') return null

@@ -8,7 +8,6 @@ import { isLost } from '@kavka/tiering'
 import type { Outcome } from '@kavka/tiering'
 import { DONE, problem } from '../backup-context.ts'
 import type { BackupContext, Work } from '../backup-context.ts'
-import type { PointRunner } from '../create/point-runner.ts'
 import { RecurringTask } from '../recurring-task.ts'
 import type { TaskProblem } from '../recurring-task.ts'
 import { logKey } from '../stored/point-content.ts'
@@ -23,6 +22,12 @@ const CHECK_INTERVALS = 6
 /** A large backup is checked less often, so that its checks send at most four requests per second on average. */
 const MS_PER_REQUEST = 250
 
+/** The part of the `PointRunner` that the check uses. */
+interface Runner {
+  readonly published: BackupPoint | null
+  request(minSequence: number, isFull: boolean): number
+}
+
 interface Findings {
   readonly point: BackupPoint
   /** The missing objects of the point that belong to no partition. */
@@ -35,10 +40,8 @@ interface Findings {
 
 export class PointAudit {
   readonly task: RecurringTask
-  /** The wall time of the last complete check, or null. */
-  checkedMs: number | null = null
   readonly #context: BackupContext
-  readonly #runner: Pick<PointRunner, 'published' | 'request'>
+  readonly #runner: Runner
   readonly #checked = new Signal()
   #findings: Findings | null = null
   /** The `baseSequence` of each partition whose own objects are missing, by `logKey`. */
@@ -51,7 +54,7 @@ export class PointAudit {
   /** The first point that contains the result of the last repair. */
   #repairedSequence = -1
 
-  constructor(context: BackupContext, runner: Pick<PointRunner, 'published' | 'request'>) {
+  constructor(context: BackupContext, runner: Runner) {
     this.#context = context
     this.#runner = runner
     this.task = new RecurringTask(context, 'check', 'check the objects of the newest restore point')
@@ -93,7 +96,6 @@ export class PointAudit {
 
   resign(): void {
     this.task.reset()
-    this.checkedMs = null
     this.#note(null)
     this.#dueMs = -Infinity
     this.#wantedSequence = this.#checkedSequence = this.#repairedSequence = -1
@@ -128,7 +130,7 @@ export class PointAudit {
   /** Between the complete checks, only the damaged partitions of each new point are checked. */
   async #step(point: BackupPoint): Work {
     const context = this.#context
-    const { scheduler, calendar, config, image } = context
+    const { scheduler, config, image } = context
     const isDue = this.#isDue(point)
     const suspects = new Set(this.#findings?.missing.map(({ owner }) => logKey(owner)))
     const isComplete = isDue || this.#findings?.ownKeys.length !== 0
@@ -147,7 +149,6 @@ export class PointAudit {
     const waitMs = Math.max(CHECK_INTERVALS * config().kavkaBackupIntervalMs, MS_PER_REQUEST * found.value.requests)
     this.#dueMs = scheduler.monotonicMs() + waitMs
     this.#checkedSequence = point.sequence
-    this.checkedMs = Math.floor(calendar.wallMs())
     if (this.missingObjects > 0) await this.#repair(found.value)
     return DONE
   }

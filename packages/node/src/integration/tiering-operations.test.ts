@@ -1,7 +1,7 @@
 /** Tests what an operator sees of tiered storage, on one node with a directory as the bucket. */
-import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { clusterEvidence, diagnoseCluster, KafkaClient } from '@kavka/client'
 import { buildBatch, ErrorCode } from '@kavka/protocol'
@@ -112,6 +112,7 @@ test('the bucket check finds a missing object and deletes an orphan', async () =
   })
   expect(objects('.log')).toHaveLength(3)
   await reaches('kavka_remote_missing_objects', 1)
+  mkdirSync(dirname(first!), { recursive: true })
   writeFileSync(first!, content)
   await until(async () => (await verdicts()).length === 0)
   await expect(check({ topic: 'other' })).rejects.toThrow('Topic other does not exist or is not tiered')

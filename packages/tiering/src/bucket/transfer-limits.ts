@@ -29,7 +29,7 @@ interface Queue {
 }
 
 export class TransferLimits implements Transfers {
-  /** These transfers have their own slots, because a throttled task can keep its slot for minutes. They share the quota. */
+  /** These transfers share the quota. They have their own slots, because a throttled task keeps its slot for long. */
   readonly withPriority: Transfers = {
     run: (task) => this.#run(this.#priority, task),
     throttle: (sizeBytes) => this.#throttle(this.#priority, sizeBytes),

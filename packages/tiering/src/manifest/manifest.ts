@@ -5,6 +5,9 @@
 import type { Uuid } from '@kavka/protocol'
 import { ChunkSuffix } from '../bucket/layout.ts'
 
+/** One request uploads a chunk, so no multipart upload can be left unfinished. */
+export const CHUNK_BYTES = 16 * 2 ** 20
+
 interface Summary {
   /** Relative to the partition's prefix. */
   readonly name: string

@@ -8,13 +8,11 @@ import type { PartitionLog } from '@kavka/storage'
 import { encodeChecked } from '../bucket/checked-json.ts'
 import { chunkName, ChunkSuffix } from '../bucket/layout.ts'
 import type { Attempt } from '../bucket/layout.ts'
-import { maxTimestampOf, sizeOf } from '../manifest/manifest.ts'
+import { CHUNK_BYTES, maxTimestampOf, sizeOf } from '../manifest/manifest.ts'
 import type { AbortedContent, Block, Chunk } from '../manifest/manifest.ts'
 import { spanningAfter } from './spanning-transactions.ts'
 import type { SpanningTransactions } from './spanning-transactions.ts'
 
-/** One request uploads a chunk, so no multipart upload can be left unfinished. */
-export const CHUNK_BYTES = 16 * 2 ** 20
 export const BLOCK_BYTES = 2 * 2 ** 20
 /** The version, the checksum and the count. */
 const EMPTY_SNAPSHOT_BYTES = 10
