@@ -1,4 +1,4 @@
-/** `kavka link promote`: makes topics writable unless a finding shows that records would be lost, skipped or repeated. */
+/** Makes topics writable unless a finding shows that records would be lost, skipped or repeated. */
 import { BrokerError, groupBy, lateWriteFindings, listed, pausedFinding } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
 import { clipped } from '@kavka/kernel'

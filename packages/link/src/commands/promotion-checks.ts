@@ -19,7 +19,7 @@ import type { SourceEnds } from './source-writers.ts'
 
 const ROUND_BACKOFF_MS = 100
 
-/** Ends at the first finding that prevents the promotion. The topics are selected after the link has followed the source. */
+/** Ends at the first blocking finding. The topics are selected after the link has followed the source. */
 export async function checkPromotion(
   command: Command,
   runner: LinkRunner,

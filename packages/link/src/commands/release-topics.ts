@@ -19,7 +19,7 @@ interface Release {
   readonly timeMs: number
 }
 
-/** The findings that the link's status has for these topics. No later command can give them, so the lists are complete. */
+/** The findings of the status for these topics. No later command can give them, so the lists are complete. */
 export function statusFindings(
   { ports, request, runnerOf }: Command,
   link: LinkRecord,

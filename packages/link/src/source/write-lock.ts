@@ -1,4 +1,4 @@
-/** Operators deny Write to all principals in the source before a promotion. A copy would lock this cluster too. Pure. */
+/** Operators deny Write to all principals in the source before a promotion. A copy would lock this cluster. */
 import { listed } from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import { linkFinding } from '@kavka/protocol'
