@@ -1,6 +1,6 @@
 /**
- * Checks that the records below a stop match the source. A recreated topic or a restored source can reuse leader epochs,
- * so it looks truncated at its end although its earlier records differ too.
+ * Checks that the records below a stop match the source. A recreated topic or a restored source can reuse leader
+ * epochs, so it looks truncated at its end although its earlier records differ too.
  */
 import { leaderSource, offsetsAt, OffsetTime, readBatches } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'

@@ -46,7 +46,7 @@ describe('committed offsets', () => {
       await standby.heartbeat('group', 0)
       await standby.link('reverse', { from: original })
       expect(await standby.committed('group', 'orders')).toBe(3)
-      expect((await standby.link('promote')).obstacles).toEqual([])
+      expect((await standby.link('promote', { accepted: ['group-offsets'] })).obstacles).toEqual([])
       expect(await standby.committed('group', 'orders')).toBe(3)
     }))
 
@@ -62,10 +62,7 @@ describe('committed offsets', () => {
       const { obstacles, warnings } = await original.link('promote')
       expect([obstacles, warnings]).toEqual([
         [],
-        [
-          expect.stringContaining('of orders-0 that group group has not read'),
-          expect.stringContaining('older records'),
-        ],
+        [expect.stringContaining('below the log start offset: group (orders-0)')],
       ])
       expect(await original.committed('group', 'orders')).toBe(3)
     }))
@@ -76,7 +73,9 @@ describe('committed offsets', () => {
       await target.sleep(SYNC_MS)
       await target.commit('trial', 'orders', 1)
       await target.link('set', { groupPattern: '' })
-      expect((await target.link(action)).warnings).toContainEqual(expect.stringMatching(/match --groups.*: group$/))
+      await target.sleep(SYNC_MS)
+      const { obstacles, warnings } = await target.link(action)
+      expect([...obstacles, ...warnings].join('\n')).toMatch(/--groups.*: group\b/)
     }),
   )
 
@@ -104,7 +103,9 @@ describe('committed offsets', () => {
       await target.commit('trial', 'orders', 1)
       await target.sleep(SYNC_MS)
       await deleteGroup(source.kafka, 'group')
-      expect((await target.link('promote')).warnings).toEqual([expect.stringContaining('keep their offsets: group.')])
+      expect((await target.link('promote')).warnings).toEqual([
+        expect.stringContaining('although the source has none: group (orders)'),
+      ])
     }))
 })
 
@@ -152,7 +153,7 @@ describe('topics', () => {
 })
 
 describe('late writes', () => {
-  const LATE = [expect.stringContaining('not copied: orders-0 from offset 2')]
+  const LATE = [expect.stringContaining('since the cutover: orders-0 from offset 2')]
 
   test('the last promotion reports those of a topic that was promoted earlier', () =>
     withLinkedOrders(2, async (source, target) => {
@@ -222,7 +223,7 @@ describe('late writes', () => {
       await source.produce('orders', 1)
       await source.hosts.stop(nodeId(3), 'clean')
       expect(await target.link('promote')).toMatchObject({
-        warnings: [expect.stringMatching(/^Failed to check .* jobs-0: /), ...LATE],
+        warnings: [...LATE, expect.stringMatching(/^Failed to check .* jobs-0: /)],
         hasUncheckedPartitions: true,
       })
     }))

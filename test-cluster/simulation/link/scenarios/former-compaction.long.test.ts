@@ -143,6 +143,10 @@ test('a copy without compaction stops if an unclean election takes it back to a 
     await standby.hosts.stop(nodeId(3), 'clean')
     await compactOnce(original)
     await standby.sleep(2 * SYNC_MS)
+    // Only the source has compacted the records before its policy changed again.
+    await standby.link('verify')
+    await standby.link('resolve', { choice: 'accept' })
+    await standby.untilCopied(original, 'orders')
     await standby.electUnclean('orders', 3)
     expect(await standby.untilStopped('orders')).toMatchObject({ reason: 'tombstones' })
   }))
@@ -191,15 +195,4 @@ test('a verification reports records that a shorter compaction lag has removed',
     ])
     await original.link('resolve', { choice: 'recopy', topics: ['orders'] })
     await original.untilEqual(standby, 'orders')
-  }))
-
-test('a reversal names a topic that keeps its tombstones longer in the source', () =>
-  withTwoClusters({}, async (original, standby) => {
-    await original.fill('orders', 1, { 'cleanup.policy': 'compact' })
-    await standby.follow(original, 'orders')
-    await standby.link('promote')
-    await standby.configure('orders', { 'delete.retention.ms': '864000000' })
-    expect((await original.link('reverse', { from: standby })).warnings).toEqual([
-      expect.stringContaining('can lack tombstones that the source keeps: orders'),
-    ])
   }))

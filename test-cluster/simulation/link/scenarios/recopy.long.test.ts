@@ -58,7 +58,8 @@ test('a restart continues the copy of an emptied log, also if the clock is behin
     }
     await original.link('reverse', { from: standby, throttle: 1 })
     await original.sleep(SYNC_MS)
-    expect((await original.linkStatus()).lagRecords).toBeGreaterThan(0)
+    const { endOffset, sourceEndOffset } = (await original.partitionStatus('orders'))!.progress!
+    expect(endOffset).toBeLessThan(sourceEndOffset!)
     await original.restart('kill')
     await original.link('set', { throttle: 0 })
     await original.untilCopied(standby, 'orders')
@@ -314,7 +315,7 @@ describe('a replica that has copied a compacted log', () => {
       await original.electUnclean('orders', 4)
       await original.produce('orders', count, { key: 'new' })
       await standby.link('resume')
-      expect((await standby.untilStopped('orders')).message).toContain('lost')
+      expect((await standby.untilStopped('orders')).reason).toBe('truncated')
       await standby.link('resolve', { choice: 'rewind' })
       await standby.untilEqual(original, 'orders')
       await standby.sleep(SYNC_MS)

@@ -11,6 +11,7 @@ function withSkippedOffsets(scenario: (source: LinkedCluster, target: LinkedClus
     await source.createTopic('orders', {}, [2, 3])
     await target.follow(source, 'orders', { replicationFactor: 2 })
     await alterReassignments(target.kafka, [{ topic: 'orders', partition: 0, replicas: [2, 3] }])
+    await target.sleep(SYNC_MS)
     await target.link('pause')
     await source.hosts.stop(3 as NodeId, 'clean')
     await source.produce('orders', 6)

@@ -82,7 +82,7 @@ describe('a compacted topic whose leader returns nothing below its high watermar
       expect(await target.committed('billing', 'orders')).toBe(4)
     }))
 
-  test('is reported as truncated only once its empty offsets have records', () =>
+  test('prevents a return only once its empty offsets have records', () =>
     withTwoClusters({}, async (source, target) => {
       await source.fill('orders', 2, COMPACTED)
       await source.restart('clean')
@@ -90,9 +90,10 @@ describe('a compacted topic whose leader returns nothing below its high watermar
       const repair = skipOffsets(source, [2, 3])
       await target.link('create', { from: source })
       await target.link('promote')
-      expect((await target.link('promote')).partitions).toMatchObject([{ cutOffset: 4, missingRecords: 0 }])
+      const obstacles = async () => (await target.link('return', { topicPattern: 'orders' })).obstacles.join()
+      expect(await obstacles()).not.toContain('reused their offsets')
       repair()
-      expect((await target.link('promote')).partitions).toMatchObject([{ cutOffset: 4, missingRecords: null }])
+      expect(await obstacles()).toContain('reused their offsets')
     }))
 
   test('stops as different if the source later returns those records', () =>

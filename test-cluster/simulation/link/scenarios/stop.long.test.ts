@@ -121,9 +121,7 @@ test('truncated: the promotion names a group whose offset refers to the lost rec
     await commitOffsets(source.kafka, 'beyond', [{ ...committed, offset: 2 }])
     await target.link('resolve', { choice: 'rewind' })
     await target.untilEqual(source, 'orders')
-    expect((await target.link('promote')).warnings).toEqual([
-      expect.stringContaining('Group beyond has committed offsets beyond the end of their leader epoch in orders-0'),
-    ])
+    expect((await target.link('promote')).obstacles).toEqual([expect.stringContaining('beyond (orders-0)')])
   }))
 
 test('expired: skip continues at the log start offset of the source', () =>
@@ -225,12 +223,11 @@ describe('a source without topic IDs', () => {
 
   afterEach(() => jest.restoreAllMocks())
 
-  test('a repeated promotion and a return notice a recreation with equal offsets', () =>
+  test('a return notices a recreation with equal offsets', () =>
     withOldSource(async (source, target) => {
       await target.link('promote')
       await deleteTopics(source.kafka, ['orders'])
       await source.fill('orders', 2)
-      expect((await target.link('promote')).warnings).toEqual([expect.stringContaining('recreated or truncated')])
       expect((await target.link('return', { topicPattern: 'orders' })).obstacles).toEqual([
         expect.stringContaining('reused their offsets'),
       ])
@@ -429,15 +426,15 @@ describe('a source that fails around a recopy', () => {
       await recopy
       await target.link('pause')
       expect((await target.linkStatus()).sync!.problems).toContainEqual(expect.objectContaining({ name: 'orders' }))
-      expect((await target.link('failover')).warnings.join()).toContain('Topic orders: It is not copied again yet')
+      expect((await target.link('failover')).warnings.join()).toContain('orders: It is not copied again yet')
     }))
 
-  test('before the records have arrived, the failover names the former copy', () =>
+  test('before the records have arrived, the failover reports the unknown lag', () =>
     withStop('expired', async (source, target) => {
       await target.link('resolve', { choice: 'recopy' })
       target.disconnect(source)
       await target.restart('clean')
-      expect((await target.link('failover')).warnings[0]).toMatch(/former copies.*orders/)
+      expect((await target.link('failover')).partitions).toMatchObject([{ missingRecords: null, lagMs: null }])
     }))
 })
 

@@ -89,7 +89,7 @@ function decodeProof(record: LinkedPartitionRecord): CopyProof {
   }
 }
 
-/** Release 0.4.0 keeps copying after a difference, and can then stop for another reason. Neither is repaired in place. */
+/** Release 0.4.0 keeps copying after a difference, and can then stop for another reason. */
 function decodeStop(record: LinkedPartitionRecord): PartitionStop | null {
   const { stopReason, stopMessage: message, difference } = record
   if (difference !== '')
