@@ -89,15 +89,13 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   ]
   await stored.update([...ofGroups, ...warnings])
   return {
-    partitions: stopped.map(({ topic, partition, stop: { reason, message }, choices }) => ({
-      topic,
-      partition,
-      reason,
-      message,
-      choices,
-    })),
+    partitions: stopped.map(reported),
     warnings: withEarlier([...effects, ...warnings, ...unchangedTopics(command, topics, stopped)]),
   }
+}
+
+function reported({ topic, partition, stop, choices }: ReturnType<typeof stopsWith>[number]) {
+  return { topic, partition, reason: stop.reason, message: stop.message, choices }
 }
 
 function isRepeatedBy({ request: { topics } }: Command, current: Origin): (earlier: Origin) => boolean {
