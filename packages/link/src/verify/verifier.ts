@@ -208,7 +208,8 @@ export class Verifier {
     (read: BatchReader): BatchReader =>
     async (offset) => {
       const { scheduler, local } = this.#ports
-      while (this.#rate.waitMs() > 0) await local.pause(this.#rate.waitMs())
+      // The rate can rise during a wait, and the verifier can close.
+      while (this.#rate.waitMs() > 0 && !this.#isClosed) await local.pause(Math.min(this.#rate.waitMs(), RETRY_MS))
       const startMs = scheduler.monotonicMs()
       const result = await read(offset)
       this.#rate.take(result.batches.reduce((sum, { bytes }) => sum + bytes.length, 0))

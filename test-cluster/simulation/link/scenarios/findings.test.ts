@@ -83,7 +83,8 @@ test('a failover says that transactions can be split', () =>
 
 describe('background verification', () => {
   test('the next runner continues at the checkpoint, and a promotion waits for the rest within the throttle', () =>
-    withLinkedOrders(0, async (source, target) => {
+    withTwoClusters({}, async (source, target) => {
+      await source.createTopic('orders', { 'segment.bytes': '10000000' })
       const record = { timestamp: Math.floor(source.client.process.wallMs()), key: null, value: null }
       const records = buildBatch(Array.from({ length: 12_000 }, () => record))
       await source.ask(1, ApiKey.Produce, 12, {
@@ -91,6 +92,7 @@ describe('background verification', () => {
         timeoutMs: 5_000,
         topicData: [{ name: 'orders', partitionData: [{ index: 0, records }] }],
       })
+      await target.follow(source, 'orders')
       await target.sleep(4 * SYNC_MS)
       const reconnect = target.disconnect(source)
       await target.restart('kill')
