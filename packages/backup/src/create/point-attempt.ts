@@ -80,7 +80,9 @@ export class PointAttempt {
       ...offline,
       ...reported.toSorted((a, b) => Number(a.cause === 'markers') - Number(b.cause === 'markers')),
     ]
-    const { logs: carried, stalePartitions } = carryForward(image, unavailable, predecessor, { sequence, timeMs })
+    const stale = await carryForward(image, unavailable, predecessor, { sequence, timeMs })
+    if (!stale.ok) return stale
+    const { logs: carried, stalePartitions } = stale.value
     // A broker of release 0.4.0 uploads excluded topics too.
     const logs = [...uploads.flatMap((upload) => upload.logs), ...carried].filter(
       ({ topicId }) => !excludedIds.has(topicId),

@@ -115,7 +115,7 @@ export class PointRunner {
     const previous = await this.#previousPoint(stored, backup)
     if (!previous.ok) return previous
     const holdMs = HOLD_MS[this.task.failures] ?? HOLD_MS.at(-1)!
-    const predecessor = { content: previous.value, newestComplete: newestRestorePoint(backup) }
+    const predecessor = { content: previous.value, backup, stored }
     const continued = this.#isFull ? [] : (previous.value?.logs ?? []).filter((log) => !this.#isDamaged(log))
     const options = { stored, sequence: backup.nextSequence, previous: continued, predecessor, holdMs }
     const created = await new PointAttempt(this.#context, options).run()

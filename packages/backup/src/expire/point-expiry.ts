@@ -10,6 +10,7 @@ import type { BackupContext, Work } from '../backup-context.ts'
 import { RecurringTask } from '../recurring-task.ts'
 import { findHold } from '../stored/holds.ts'
 import { logKey, logsByKey } from '../stored/point-content.ts'
+import type { BackedUpLog } from '../stored/point-content.ts'
 import { checkBucketHas, isSuperseded, ownBucket, StoredBackup, unpublishPoint } from '../stored/stored-backup.ts'
 import { deleteDroppedChunks, deleteFailedUploads, deleteObsoleteOfTier } from './unused-objects.ts'
 
@@ -77,7 +78,7 @@ export class PointExpiry {
     if (!withdrawn.ok) return withdrawn
     // Another runner could still continue the last point, so the controller ends the backup before anything is deleted.
     if (next === undefined) return updateBackup(context, { action: 'end', backupId, sequence: nextSequence })
-    const deleted = await this.#deleteObjects(stored, oldest!, next)
+    const deleted = await this.#deleteObjects(stored, oldest!, next, firstCompleteFrom(backup, next) ?? next)
     return deleted.ok ? updateBackup(context, { action: 'remove-point', backupId, sequence }) : deleted
   }
 
@@ -128,12 +129,20 @@ export class PointExpiry {
       : deleted
   }
 
-  /** If either point is lost, its objects cannot be told apart, and they stay. */
-  async #deleteObjects(stored: StoredBackup, oldest: BackupPoint, next: BackupPoint): Work {
+  /**
+   * If one of the points is lost, the objects cannot be told apart, and they stay. `complete` is the first complete
+   * point after `oldest`. For an unavailable partition, it can return to an entry that an incomplete `next` has dropped.
+   */
+  async #deleteObjects(stored: StoredBackup, oldest: BackupPoint, next: BackupPoint, complete: BackupPoint): Work {
     const [expired, kept] = await Promise.all([stored.point(oldest), stored.point(next)])
-    for (const read of [expired, kept]) if (!read.ok && !isLost(read.error)) return read
-    if (expired.ok && kept.ok) {
+    const restorable = complete === next ? kept : await stored.point(complete)
+    for (const read of [expired, kept, restorable]) if (!read.ok && !isLost(read.error)) return read
+    if (expired.ok && kept.ok && restorable.ok) {
       const [before, after] = [logsByKey(expired.value.logs), logsByKey(kept.value.logs)]
+      const used = logsByKey(restorable.value.logs)
+      const isResumed = (log: BackedUpLog): boolean =>
+        after.get(logKey(log))?.baseSequence !== log.baseSequence &&
+        used.get(logKey(log))?.baseSequence === log.baseSequence
       // A restore can copy a manifest that has already become obsolete.
       const wasCopying = expired.value.topics.some(({ tierOrigins }) => tierOrigins.length > 0)
       const isSwept = this.#sweptAttempt === oldest.attempt && !wasCopying
@@ -142,13 +151,15 @@ export class PointExpiry {
           ? []
           : [{ ...tier, partition: log.partition }],
       )
+      const sweptTiers = complete === next ? [...tiers, ...(kept.value.excludedTiers ?? [])] : []
+      const dropped = expired.value.logs.filter((log) => !isResumed(log))
       const deleted = await inBatches([
-        ...expired.value.logs.map((log) => () => deleteDroppedChunks(stored, log, after.get(logKey(log)))),
-        ...[...tiers, ...(kept.value.excludedTiers ?? [])].map((tier) => () => this.#deleteObsolete(stored, tier)),
+        ...dropped.map((log) => () => deleteDroppedChunks(stored, log, after.get(logKey(log)))),
+        ...sweptTiers.map((tier) => () => this.#deleteObsolete(stored, tier)),
         () => deleteFailedUploads(stored, oldest, before),
       ])
       if (!deleted.ok) return deleted
-      this.#sweptAttempt = next.attempt
+      if (complete === next) this.#sweptAttempt = next.attempt
     }
     return stored.bucket.delete([stored.pointKey(oldest)])
   }
@@ -186,6 +197,12 @@ function ageOfOldest({ points, firstSequence, nextSequence }: BackupState, nowMs
   let sequence = firstSequence
   while (sequence + 1 < nextSequence && points.get(sequence)!.timeMs > nowMs) sequence++
   return nowMs - points.get(sequence)!.timeMs
+}
+
+function firstCompleteFrom({ points }: BackupState, first: BackupPoint): BackupPoint | null {
+  let point: BackupPoint | undefined = first
+  while (point?.isComplete === false) point = points.get(point.sequence + 1)
+  return point ?? null
 }
 
 async function inBatches(tasks: readonly (() => Work<unknown>)[]): Work {

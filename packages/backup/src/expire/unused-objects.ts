@@ -1,6 +1,7 @@
 /**
  * Deletes the objects that only the oldest point uses. Each point continues its predecessor, so an object that the next
- * point has dropped is never used again. Every function can be repeated after a failure, and skips what is lost.
+ * point has dropped is never used again, except as `point-expiry.ts` describes for an incomplete one. Every function
+ * can be repeated after a failure, and skips what is lost.
  */
 import { success } from '@kavka/kernel'
 import type { BackupPoint } from '@kavka/controller'
