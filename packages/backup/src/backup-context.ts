@@ -23,6 +23,7 @@ export interface BackupContext extends TieringContext {
     readonly undelivered: readonly TopicPartition[]
     drained(timeoutMs: number, isSkipped: (partition: TopicPartition) => boolean): Promise<boolean>
     hold(durationMsMax: number): () => boolean
+    delayAcknowledgments(): void
   }
   readonly isTransactionLogLoaded: (partition: number) => boolean
   readonly tiers: Pick<Tiering, 'requestAudits' | 'isAuditing'>

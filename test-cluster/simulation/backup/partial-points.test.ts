@@ -2,12 +2,39 @@
 import { ApiKey } from '@kavka/protocol'
 import type { InitProducerIdResponse, NodeId } from '@kavka/protocol'
 import { Client } from '../clients/client.ts'
-import { range, TIERED } from '../tiering/tiered-cluster.ts'
+import { Position, range, TIERED } from '../tiering/tiered-cluster.ts'
 import { EXPIRE_AT_ONCE, recordsIn, withBackedUpCluster } from './backed-up-cluster.ts'
+import type { BackedUpCluster } from './backed-up-cluster.ts'
 import { CHAIN_TOPIC } from './backup-load.ts'
 import { ChainWriter } from './chain-writer.ts'
 
-const SECOND = 2 as NodeId
+const [FIRST, SECOND, THIRD] = [1, 2, 3] as [NodeId, NodeId, NodeId]
+
+/** Runs `action` when the node first gets the step of an attempt, before the node handles it. */
+function beforeStep(cluster: BackedUpCluster, nodeId: NodeId, name: string, action: () => Promise<void>): void {
+  const backup = cluster.cluster.node(nodeId)!.backup!
+  const step = backup.step.bind(backup)
+  let isDue = true
+  backup.step = async (request) => {
+    if (isDue && request.step === name) {
+      isDue = false
+      await action()
+    }
+    return step(request)
+  }
+}
+
+/** Node 1 coordinates the transaction, which has one record in each topic. */
+async function openTransaction(cluster: BackedUpCluster, names: readonly string[]) {
+  const assignments = [{ partitionIndex: 0, brokerIds: [1] }]
+  const topics = [{ name: '__transaction_state', numPartitions: -1, replicationFactor: -1, assignments }]
+  await cluster.succeed('CreateTopics', 7, { topics, timeoutMs: 5_000 })
+  const body = { transactionalId: 'app', transactionTimeoutMs: 60_000 }
+  const { producerId, producerEpoch } = await cluster.succeed<InitProducerIdResponse>('InitProducerId', 4, body)
+  const producer = { producerId, producerEpoch, transactionalId: 'app' }
+  for (const name of names) await cluster.produce(name, 1, { ...producer, transactional: true, baseSequence: 0 })
+  return producer
+}
 
 test.each([-1, 1] as const)('a point never has a write without the writes acknowledged before it (acks=%d)', (acks) =>
   withBackedUpCluster({ nodeCount: 3, segmentBytes: 2 ** 20 }, async (cluster) => {
@@ -62,26 +89,62 @@ test('an offline partition keeps its last state after the earlier points expire,
   }))
 
 test.each([
+  ['its own broker', SECOND],
+  ['another broker', THIRD],
+])('an offline partition keeps its records after a full upload that %s has interrupted', (_, failing) =>
+  withBackedUpCluster({ nodeCount: 3, properties: EXPIRE_AT_ONCE }, async (old) => {
+    await old.fill('orders', 1)
+    await old.fill('other', 1, {}, [3])
+    await old.fill('scratch', 2, {}, [2])
+    await old.fill('tiered', 3, { ...TIERED, 'local.retention.ms': '-2' }, [2])
+    await old.until(async () => (await old.offsetAt('tiered', Position.latestTiered)) === 1)
+    await old.createPoint()
+    await old.produce('tiered', 2)
+    await old.until(async () => (await old.offsetAt('tiered', Position.latestTiered)) === 3)
+    beforeStep(old, failing, 'upload', async () => {
+      if (failing !== SECOND) beforeStep(old, FIRST, 'cancel', () => old.hosts.stop(SECOND, 'kill'))
+      await old.hosts.stop(failing, 'kill')
+    })
+    await old.untilOldest(await old.createPoint(true))
+    const cluster = await old.successor()
+    await cluster.restore()
+    expect([await cluster.consume('scratch'), await cluster.consume('tiered')]).toEqual([range(0, 2), range(0, 3)])
+    await old.heal()
+    await old.produce('scratch', 1)
+    const whole = await old.createPoint()
+    await old.untilOldest(whole)
+    expect([recordsIn(whole, 'scratch').length, recordsIn(whole, 'tiered').length]).toEqual([3, 5])
+    expect([old.points.leftover(false), old.world.violation]).toEqual([undefined, null])
+  }),
+)
+
+test('a commit marker that waits for a stalled follower does not delay other producers during a point', () =>
+  withBackedUpCluster({ nodeCount: 2 }, async (cluster) => {
+    await cluster.createTopic('orders', {})
+    await cluster.createTopic('payments', {}, [1, 2])
+    const producer = await openTransaction(cluster, ['payments'])
+    await cluster.createPoint()
+    beforeStep(cluster, FIRST, 'begin', async () => {
+      cluster.cluster.node(SECOND)!.process.pause()
+      await cluster.ask(1, ApiKey.EndTxn, 5, { ...producer, committed: true })
+    })
+    let isOver = false
+    const created = cluster.createPoint().finally(() => (isOver = true))
+    const latenciesMs: number[] = []
+    for (const isWriting = (): boolean => !isOver; isWriting(); await cluster.sleep(200))
+      latenciesMs.push((await cluster.timed(cluster.produce('orders', 1))).elapsedMs)
+    expect(recordsIn(await created, 'payments')).toHaveLength(1)
+    expect(Math.max(...latenciesMs)).toBeLessThan(200)
+  }))
+
+test.each([
   ['offline', [2]],
   ['markers', [1, 2]],
 ])('a commit marker that cannot be written does not stop the points (%s)', (cause, replicas) =>
   withBackedUpCluster({ nodeCount: 2 }, async (cluster) => {
-    const topics = [
-      {
-        name: '__transaction_state',
-        numPartitions: -1,
-        replicationFactor: -1,
-        assignments: [{ partitionIndex: 0, brokerIds: [1] }],
-      },
-    ]
-    await cluster.succeed('CreateTopics', 7, { topics, timeoutMs: 5_000 })
     await cluster.createTopic('orders', {})
     await cluster.createTopic('scratch', { 'min.insync.replicas': String(replicas.length) }, replicas)
-    const body = { transactionalId: 'app', transactionTimeoutMs: 60_000 }
-    const { producerId, producerEpoch } = await cluster.succeed<InitProducerIdResponse>('InitProducerId', 4, body)
-    const producer = { producerId, producerEpoch, transactionalId: 'app' }
-    for (const topic of ['orders', 'scratch'])
-      await cluster.produce(topic, 1, { ...producer, transactional: true, baseSequence: 0 })
+    const producer = await openTransaction(cluster, ['orders', 'scratch'])
     await cluster.hosts.stop(SECOND, 'clean')
     await cluster.ask(1, ApiKey.EndTxn, 5, { ...producer, committed: true })
     const point = await cluster.createPoint()
@@ -89,6 +152,19 @@ test.each([
     expect([recordsIn(point, 'orders').length, recordsIn(point, 'scratch').length]).toEqual([1, 0])
   }),
 )
+
+test('the committed offsets of an excluded topic do not apply to a new topic of that name after a restore', () =>
+  withBackedUpCluster({ properties: { 'kavka.backup.exclude.topics': 'scratch' } }, async (old) => {
+    await old.fill('scratch', 2)
+    await old.succeed('FindCoordinator', 3, { key: 'group', keyType: 0 })
+    const topics = [{ name: 'scratch', partitions: [{ partitionIndex: 0, committedOffset: 2 }] }]
+    await old.succeed('OffsetCommit', 8, { groupId: 'group', topics })
+    await old.createPoint()
+    const cluster = await old.successor()
+    await cluster.restore()
+    await cluster.fill('scratch', 3)
+    expect(await cluster.restorer.committedOffset('group', { topic: 'scratch', partition: 0 })).toBe(-1)
+  }))
 
 test('an excluded topic is in no point, cannot make one partial, and loses its deleted tiered records', () =>
   withBackedUpCluster(

@@ -5,10 +5,11 @@
  *    point has the results and the committed offsets of every record that it lacks.
  * 2. `hold`: each transaction coordinator delays new commit markers and completes those in flight. Until the release,
  *    a transaction has its commit marker below the high watermark of all its partitions, or of none.
- *    Each leader also delays its acknowledgments. A write was therefore acknowledged before the first pin, and is in
- *    the point, or after the last pin, and no write that has waited for it is in the point.
  * 3. `pin`: the leaders note their log end offsets. A record is pinned before the records that it refers to, so those
  *    are included: committed offsets first, then the share group state, then the topics, and the schemas last.
+ *    A first round pins nothing, and only makes each leader delay its acknowledgments. A write was therefore
+ *    acknowledged before the first pin, and is in the point, or after the last pin, and no write that has waited for it
+ *    is in the point. The delay starts this late because one slow replica can make step 2 last for seconds.
  * 4. `release`: each broker confirms that its hold has lasted.
  * 5. The controller confirms that no leader has changed, so no other broker has committed records or sent markers.
  */
@@ -41,6 +42,8 @@ export async function pinAll(
   const steps = [
     { step: 'begin' },
     { step: 'hold', holdMs },
+    // A broker of release 0.4.0 would abandon the attempt at a step with a new name.
+    { step: 'pin', topic: '' },
     ...pin(GROUP_METADATA_TOPIC),
     ...pin(SHARE_GROUP_STATE_TOPIC),
     { step: 'pin', exceptTopic: schemas },

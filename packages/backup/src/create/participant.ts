@@ -219,6 +219,7 @@ class Session implements UploadSession {
   }
 
   pin({ topic, exceptTopic }: BackupStepRequest): Awaited<Work> {
+    this.#context.commits.delayAcknowledgments()
     const isWanted = (one: TopicPartition): boolean => (topic ?? one.topic) === one.topic && one.topic !== exceptTopic
     const wanted = this.#unpinned.filter(isWanted)
     const ready = this.checkReady(wanted)

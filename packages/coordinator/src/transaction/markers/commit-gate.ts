@@ -13,14 +13,15 @@ export class CommitGate {
   readonly #deliveries = new Set<{ missing: readonly TopicPartition[] | null }>()
   readonly #delivered = new Signal()
   #hold: { readonly ended: Promise<void>; end(): void } | null = null
+  #delaysAcknowledgments = false
 
   constructor(scheduler: Scheduler) {
     this.#scheduler = scheduler
   }
 
-  /** Resolves when the current hold ends. Null without a hold. */
+  /** Resolves when the current hold ends. Null unless a hold delays acknowledgments. */
   get resumed(): Promise<void> | null {
-    return this.#hold?.ended ?? null
+    return this.#delaysAcknowledgments ? (this.#hold?.ended ?? null) : null
   }
 
   /** The partitions that lack a commit marker after the first round of its delivery. */
@@ -79,7 +80,13 @@ export class CommitGate {
     }
   }
 
+  /** Extends the current hold to the acknowledgments of all writes. */
+  delayAcknowledgments(): void {
+    this.#delaysAcknowledgments = true
+  }
+
   open(): void {
+    this.#delaysAcknowledgments = false
     this.#hold?.end()
     this.#hold = null
   }
