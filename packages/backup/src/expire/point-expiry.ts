@@ -131,7 +131,7 @@ export class PointExpiry {
 
   /**
    * If one of the points is lost, the objects cannot be told apart, and they stay. `complete` is the first complete
-   * point after `oldest`. For an unavailable partition, it can return to an entry that an incomplete `next` has dropped.
+   * point after `oldest`. For an unavailable partition, it can reuse an entry that an incomplete `next` has dropped.
    */
   async #deleteObjects(stored: StoredBackup, oldest: BackupPoint, next: BackupPoint, complete: BackupPoint): Work {
     const [expired, kept] = await Promise.all([stored.point(oldest), stored.point(next)])
