@@ -4,10 +4,15 @@ import type { KafkaClient } from '@kavka/client'
 import type { ExportedUser } from '@kavka/controller'
 import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
+import type { ExportUsersResponse } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import { readAgreed } from './broker-agreement.ts'
 import { isClusterDenial } from './permissions.ts'
 import type { Source } from './source.ts'
+
+export interface UserExport extends Pick<ExportUsersResponse, 'digest' | 'formerCopies'> {
+  readonly users: readonly ExportedUser[]
+}
 
 const ALTER_BIT = 1 << 7
 const UNSUPPORTED = 'only a source with Kavka 0.5 or newer can export passwords'
@@ -15,19 +20,19 @@ const DENIED = "the link's principal lacks Alter on the source cluster"
 
 export class ExportedUsers {
   /** The source sends and audits the keys only if their digest is another one. */
-  #last: { readonly digest: string; readonly users: readonly ExportedUser[] } = { digest: '', users: [] }
+  #last: UserExport = { digest: '', users: [], formerCopies: [] }
   #wasDenied = false
 
   /** The error says why the source exports no keys. Rejects after other failures. */
-  async read(source: Source): Promise<Result<readonly ExportedUser[], string>> {
+  async read(source: Source): Promise<Result<UserExport, string>> {
     // Each denied request would add a line to the source's audit log.
     if (this.#wasDenied && !(await mayAlterCluster(source.client))) return failure(DENIED)
-    const byDigest = new Map<string, readonly ExportedUser[]>()
+    const byDigest = new Map<string, UserExport>()
     const agreed = await attempt(() =>
       readAgreed(source, 'users', async (client) => {
-        const { digest, users } = await this.#request(client)
-        byDigest.set(digest, users)
-        return [digest]
+        const exported = await this.#request(client)
+        byDigest.set(exported.digest, exported)
+        return [exported.digest]
       }),
     )
     this.#wasDenied = !agreed.ok && isClusterDenial(agreed.error)
@@ -37,11 +42,13 @@ export class ExportedUsers {
     throw agreed.error
   }
 
-  async #request(client: KafkaClient) {
+  async #request(client: KafkaClient): Promise<UserExport> {
     const known = this.#last
-    const { errorCode, digest, users } = await client.toAnyBroker('ExportUsers', { knownDigest: known.digest })
+    const { errorCode, digest, users, formerCopies } = await client.toAnyBroker('ExportUsers', {
+      knownDigest: known.digest,
+    })
     throwUnlessNone(errorCode, null)
-    return (this.#last = { digest, users: users ?? known.users })
+    return (this.#last = users === null ? known : { digest, users, formerCopies })
   }
 }
 

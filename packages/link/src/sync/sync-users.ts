@@ -11,6 +11,7 @@ import { changeLink } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { sourceUsersOf, staticCredentialsOf } from '../source/access-entries.ts'
 import { ExportedUsers } from '../source/exported-users.ts'
+import type { UserExport } from '../source/exported-users.ts'
 import type { Source } from '../source/source.ts'
 import { ENTRIES_PER_REQUEST, Ledger } from './ledger.ts'
 import { lostTopics } from './lost-topics.ts'
@@ -52,15 +53,17 @@ export class UserSync {
     const described = await attempt(() => sourceUsersOf(this.#ports, source.client))
     this.missing = described.ok ? (described.value?.missing ?? null) : null
     if (!described.ok || described.value === null) return
-    const equal = new Set(theirs.ok ? theirs.value.filter((one) => this.#isEqual(one)).map(({ name }) => name) : [])
+    const equal = new Set(
+      theirs.ok ? theirs.value.users.filter((one) => this.#isEqual(one)).map(({ name }) => name) : [],
+    )
     const cause = theirs.ok ? LOCAL : theirs.error
     await attempt(() => this.#nameDifferences(new Set(described.value!.mechanisms.keys()), equal, cause))
   }
 
-  async #copy(source: Source, theirs: readonly ExportedUser[], mayCreate: boolean): Promise<void> {
+  async #copy(source: Source, { users: theirs, formerCopies }: UserExport, mayCreate: boolean): Promise<void> {
     const [ports, link] = [this.#ports, this.#link]
     const names = new Set(theirs.map(({ name }) => name))
-    const owned = this.#ownedNames()
+    const owned = this.#ownedNames(link.isReversed ? formerCopies : [])
     const deleted = [...owned].filter((name) => !names.has(name)).map((name) => ({ name, credentials: [] }))
     const isDue = (user: ExportedUser): boolean =>
       this.#isEqual(user)
@@ -84,14 +87,14 @@ export class UserSync {
     }
   }
 
-  /** The users that any link from this source has copied, and that nobody has changed here since. */
-  #ownedNames(): Set<string> {
+  /** The users that any link has copied from or to this source, and that nobody has changed here since. */
+  #ownedNames(copiedToSource: UserExport['formerCopies']): Set<string> {
     const links = [...this.#ports.image().links.byId.values()]
     const entries = links
       .filter(({ sourceClusterId }) => sourceClusterId === this.#link.sourceClusterId)
       .flatMap((link) => new Ledger(this.#ports, link, 'user').entries)
     return new Set(
-      entries.flatMap(({ name, fingerprint }) =>
+      [...entries, ...copiedToSource].flatMap(({ name, fingerprint }) =>
         fingerprint !== '' && fingerprint === this.#entryOf(name).fingerprint ? name : [],
       ),
     )
@@ -108,12 +111,13 @@ export class UserSync {
 
   async #nameDifferences(theirs: ReadonlySet<string>, equal: ReadonlySet<string>, cause: string): Promise<void> {
     const { scram } = this.#ports.image()
-    const { entries } = this.#ledger
-    const shared = [...new Set([...theirs, ...entries.map(({ name }) => name)])].filter((name) => scram.has(name))
+    // A reversed link cannot always tell which users its source has deleted. The next reversal would copy them back.
+    const known = this.#link.isReversed ? scram.keys() : this.#ledger.entries.map(({ name }) => name)
+    const shared = [...new Set([...theirs, ...known])].filter((name) => scram.has(name))
     const differing = shared.filter((name) => !equal.has(name)).toSorted()
     const texts = [
       [differing.filter((name) => theirs.has(name)), 'These users can have another password than in the source'],
-      [differing.filter((name) => !theirs.has(name)), 'The source has deleted these users, but they can log in here'],
+      [differing.filter((name) => !theirs.has(name)), 'The source lacks these users, but they can log in here'],
     ] as const
     this.findings = texts
       .filter(([names]) => names.length > 0)

@@ -3645,6 +3645,7 @@ export interface ExportUsersResponse {
   readonly errorCode: number
   readonly digest: string
   readonly users: readonly ExportUsersResponseExportedUser[] | null
+  readonly formerCopies: readonly ExportUsersResponseFormerCopy[]
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -3663,6 +3664,12 @@ export interface ExportUsersResponseExportedCredential {
   readonly unknownTags?: readonly UnknownTag[]
 }
 
+export interface ExportUsersResponseFormerCopy {
+  readonly name: string
+  readonly fingerprint: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
 export const exportUsersResponseCodec: MessageCodec<ExportUsersResponse> = defineCodec({
   name: 'ExportUsersResponse',
   apiKey: 10019,
@@ -3675,6 +3682,7 @@ export const exportUsersResponseCodec: MessageCodec<ExportUsersResponse> = defin
         errorCode: 0,
         digest: '',
         users: null,
+        formerCopies: [],
       }
     }
 
@@ -3684,11 +3692,12 @@ export const exportUsersResponseCodec: MessageCodec<ExportUsersResponse> = defin
       const errorCode: number = r.int16()
       const digest: string = r.compactString()
       const users: readonly ExportUsersResponseExportedUser[] | null = ((n = r.compactNullableArrayCount(3)) < 0 ? null : readExportUsersResponseExportedUserList(r, v, n))
+      const formerCopies: readonly ExportUsersResponseFormerCopy[] = readExportUsersResponseFormerCopyList(r, v, r.compactArrayCount(3))
       const unknownTags = r.unknownTags()
       if (unknownTags !== undefined) {
-        return { throttleTimeMs, errorCode, digest, users, unknownTags }
+        return { throttleTimeMs, errorCode, digest, users, formerCopies, unknownTags }
       }
-      return { throttleTimeMs, errorCode, digest, users }
+      return { throttleTimeMs, errorCode, digest, users, formerCopies }
     }
 
     function writeExportUsersResponse(w: Writer, x: Encodable<ExportUsersResponse>, v: number): void {
@@ -3704,6 +3713,9 @@ export const exportUsersResponseCodec: MessageCodec<ExportUsersResponse> = defin
         w.unsignedVarint(users.length + 1)
         writeExportUsersResponseExportedUserList(w, users, v)
       }
+      const formerCopies = x.formerCopies ?? []
+      w.unsignedVarint(formerCopies.length + 1)
+      writeExportUsersResponseFormerCopyList(w, formerCopies, v)
       w.unknownTagsOnly(x.unknownTags)
     }
 
@@ -3771,6 +3783,34 @@ export const exportUsersResponseCodec: MessageCodec<ExportUsersResponse> = defin
 
     function writeExportUsersResponseExportedCredentialList(w: Writer, list: readonly Encodable<ExportUsersResponseExportedCredential>[], v: number): void {
       for (const item of list) writeExportUsersResponseExportedCredential(w, item, v)
+    }
+
+    function readExportUsersResponseFormerCopy(r: Reader, _v: number): ExportUsersResponseFormerCopy {
+      const name: string = r.compactString()
+      const fingerprint: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { name, fingerprint, unknownTags }
+      }
+      return { name, fingerprint }
+    }
+
+    function readExportUsersResponseFormerCopyList(r: Reader, v: number, count: number): ExportUsersResponseFormerCopy[] {
+      const list: ExportUsersResponseFormerCopy[] = []
+      for (let i = 0; i < count; i++) list.push(readExportUsersResponseFormerCopy(r, v))
+      return list
+    }
+
+    function writeExportUsersResponseFormerCopy(w: Writer, x: Encodable<ExportUsersResponseFormerCopy>, _v: number): void {
+      const name = x.name ?? ''
+      w.compactString(name)
+      const fingerprint = x.fingerprint ?? ''
+      w.compactString(fingerprint)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeExportUsersResponseFormerCopyList(w: Writer, list: readonly Encodable<ExportUsersResponseFormerCopy>[], v: number): void {
+      for (const item of list) writeExportUsersResponseFormerCopy(w, item, v)
     }
 
     return { read: readExportUsersResponse, write: writeExportUsersResponse, defaults: defaultExportUsersResponse }

@@ -342,6 +342,7 @@ export type {
   ExportUsersResponse,
   ExportUsersResponseExportedUser,
   ExportUsersResponseExportedCredential,
+  ExportUsersResponseFormerCopy,
   LinkProgressRequest,
   LinkProgressResponse,
   LinkProgressResponsePartitionProgress,

@@ -72,14 +72,19 @@ test('without Alter on the source, a standby names the users, and copies them af
     expect(namesIn(target)).toEqual(['billing', 'shop'])
   }))
 
-test('a reversed link follows the users that both clusters share', () =>
+test('a reversed link follows the shared users, and their changes between the failover and the reversal', () =>
   withLinkedOrders(1, async (original, standby) => {
-    await setPassword(original, 'shop', 'first')
+    for (const name of ['leaked', 'leaver', 'shop']) await setPassword(original, name, 'first')
     await standby.sleep(SYNC_MS)
     await standby.link('failover')
+    await setPassword(original, 'local', 'first')
+    await setPassword(standby, 'leaked', 'second')
+    await setPassword(standby, 'leaver', null)
+    await standby.sleep(SYNC_MS)
     await original.link('reverse', { from: standby })
     await original.sleep(SYNC_MS)
+    expect(namesIn(original)).toEqual(['leaked', 'local', 'shop'])
     await setPassword(standby, 'shop', 'second')
-    expect(await differences(original)).toEqual([])
-    expect(userIn(original, 'shop')).toEqual(userIn(standby, 'shop'))
+    expect(await differences(original)).toEqual([expect.stringContaining('can log in here: local.')])
+    for (const name of ['leaked', 'shop']) expect(userIn(original, name)).toEqual(userIn(standby, name))
   }))
