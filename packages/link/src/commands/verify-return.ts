@@ -102,8 +102,7 @@ async function comparePartition(
   const isAligned =
     !isCompacted(ours) &&
     [local, remote].every(({ startOffset, endOffset }) => startOffset <= sharedEnd && sharedEnd <= endOffset) &&
-    (await deletedOnlyInSource(ports, source, [partition])).length === 0 &&
-    (sharedEnd === 0 || (await replacedInSource(ports, source, [partition])).length === 0)
+    (await deletedOnlyInSource(ports, source, [partition])).length === 0
   const start = isAligned && { startOffset: sharedEnd }
   const nowMs = ports.calendar.wallMs()
   const logs = {
@@ -120,7 +119,14 @@ async function comparePartition(
       ? `This cluster has deleted offsets ${remote.startOffset} to ${local.startOffset - 1}, which the source still has`
       : null
   const { startOffset, endOffset } = logs.local
-  return { partition, logs, result: { ...found, startOffset, endOffset, message: found.message ?? deleted } }
+  const result = { ...found, startOffset, endOffset, message: found.message ?? deleted }
+  // A compacted topic has been compared whole, and its replicas can lack the epochs of removed records.
+  const trustsSharedRecords =
+    found.verdict === 'equal' && !isCompacted(ours) && remote.startOffset < sharedEnd && sharedEnd <= remote.endOffset
+  if (!trustsSharedRecords || (await replacedInSource(ports, source, [partition])).length === 0)
+    return { partition, logs, result }
+  const message = `The source has lost records below offset ${sharedEnd} since the promotion, and has reused their offsets`
+  return { partition, logs, result: { ...result, verdict: 'different' as const, message } }
 }
 
 /** The comparison ends at the last stable offsets. It does not cover open transactions or later records. */
