@@ -33,14 +33,14 @@ function recordOf({ hosts }: LinkedCluster) {
   return [...hosts.image.links.topics.values()][0]!.partitions.get(0)!
 }
 
-test('no restore point is created until a compacted partition is copied again', () =>
-  withEmptiedLog(async (original, _standby, reconnect) => {
-    const point = original.createPoint()
-    await original.until(async () =>
-      JSON.stringify((await original.status()).problems).includes('orders-0 lacks records'),
-    )
+test('restore points are partial until a compacted partition is copied again', () =>
+  withEmptiedLog(async (original, standby, reconnect) => {
+    expect((await original.createPoint()).stalePartitions).toMatchObject([{ topic: 'orders', cause: 'not-ready' }])
     reconnect()
-    expect(recordsIn(await point, 'orders').map(({ key }) => key)).toEqual(['account', 'second', 'third'])
+    await original.untilCopied(standby, 'orders')
+    const point = await original.createPoint()
+    expect(point.stalePartitions).toEqual([])
+    expect(recordsIn(point, 'orders').map(({ key }) => key)).toEqual(['account', 'second', 'third'])
   }))
 
 test('a restart continues the copy of an emptied log, also if the clock is behind that of the source', () => {
