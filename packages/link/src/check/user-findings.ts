@@ -29,6 +29,6 @@ export function* userFindings(users: SourceUsers | null, obstacle: string | null
   if (own !== null && obstacle !== null)
     yield finding(
       'info',
-      `The link needs its user ${own} only in the source. Create it here if other clients or a reversed link will use it`,
+      `User ${own} is needed only in the source. Create it here if other clients or a reversed link will use it`,
     )
 }

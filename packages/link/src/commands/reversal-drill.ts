@@ -55,7 +55,9 @@ export function confirmDrill({ ports, request }: Command, plans: readonly Plan[]
       "A standby can follow again only when this cluster's upgrade is finalized. See `kavka cluster upgrade`",
     )
   const records = drilled.flatMap(({ partitions }) => partitions).reduce((sum, one) => sum + one.records, 0)
-  const effect = `This cluster has failed over from the source. To follow it again, it sets aside everything that it has received since: ${counted(records, 'record')} in ${listed(drilled.map(({ name }) => name))}. After a real failover, run the command on the other cluster instead`
+  const written = drilled.flatMap(({ name, partitions }) => (partitions.some((one) => one.records > 0) ? name : []))
+  const places = written.length === 0 ? '' : ` in ${listed(written)}`
+  const effect = `This cluster has failed over from the source. To follow it again, it sets aside everything that it has received since: ${counted(records, 'record')}${places}. After a real failover, run the command on the other cluster instead`
   if (!request.validateOnly && request.choice !== 'rewind') throw invalid(`${effect}. To end a drill, add --yes`)
   return [effect]
 }

@@ -116,16 +116,24 @@ export class UserSync {
     const shared = [...new Set([...theirs, ...known])].filter((name) => scram.has(name))
     const differing = shared.filter((name) => !equal.has(name)).toSorted()
     const texts = [
-      [differing.filter((name) => theirs.has(name)), 'These users can have another password than in the source'],
-      [differing.filter((name) => !theirs.has(name)), 'The source lacks these users, but they can log in here'],
+      [
+        differing.filter((name) => theirs.has(name)),
+        'These users can have another password than in the source',
+        'Check that their clients can authenticate here',
+      ],
+      [
+        differing.filter((name) => !theirs.has(name)),
+        'The source lacks these users, but they can log in here',
+        'Delete the ones that must have no access',
+      ],
     ] as const
     this.findings = texts
       .filter(([names]) => names.length > 0)
-      .map(([names, text]) =>
+      .map(([names, text, advice]) =>
         linkFinding(
           'users-differ',
           'users',
-          `${text}: ${names.join(', ')}. The link does not change them, because ${cause}`,
+          `${text}: ${names.join(', ')}. The link does not change them, because ${cause}. ${advice}`,
         ),
       )
     await this.#ledger.set(
