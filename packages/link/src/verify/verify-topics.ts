@@ -90,6 +90,8 @@ export async function comparerOf(
   topics: readonly string[],
   checkAwaited: () => void,
 ): Promise<Comparer> {
+  // A leader that an earlier comparison has cached can be down, and a read would use up its time waiting for it.
+  await ports.local.refresh(topics)
   const progress = await clusterProgress(ports, ZERO_UUID)
   const ruleOf = await compactionRules(ports, source, topics)
   return (record, slice = WHOLE_LOG) => {
