@@ -124,7 +124,7 @@ test.each([
     const message = expect.stringContaining(`any text: ${name}. `)
     expect((await target.linkStatus()).sync?.hiddenTopicNames).toEqual([name])
     const { findings } = await target.link('check', { ...NO_ACLS, from: source })
-    expect(findings).toContainEqual({ level: 'warning', subject: 'topics', message })
+    expect(findings).toContainEqual(expect.objectContaining({ code: 'not-checked', subject: 'topics', message }))
     expect((await target.link('promote', { validateOnly: true })).warnings).toContainEqual(message)
     target.disconnect(source)
     await target.restart('kill')

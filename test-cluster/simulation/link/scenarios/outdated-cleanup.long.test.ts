@@ -44,18 +44,17 @@ function withCompactedReplica(settings: Settings, scenario: Scenario): Promise<v
 describe.each<Settings>([{ 'cleanup.policy': 'delete' }, { 'min.compaction.lag.ms': '86400000' }])('%j', (settings) => {
   test('a follower that has compacted is reported until it is replaced', () =>
     withCompactedReplica(settings, async (_, west) => {
-      const warnings = async () => (await west.link('promote', { validateOnly: true })).warnings
+      const promotion = () => west.link('promote', { validateOnly: true })
       await west.link('resume')
       await start(west, 2)
       await west.hosts.stop(nodeId(3), 'clean')
-      expect(await verdictOf(west)).toMatch(/^equal.*not compared.*: 3/)
-      expect(await warnings()).toEqual([expect.stringMatching(/not verified.*: orders-0/)])
       await start(west, 3)
       expect(await verdictOf(west)).toMatch(/^different.*broker 3 differs/)
+      expect((await promotion()).findings).toContainEqual(expect.objectContaining({ code: 'copy-differs' }))
       await assign(west, 2)
       await assign(west, 2, 3)
       expect(await verdictOf(west)).toBe('equal')
-      expect(await warnings()).toEqual([])
+      expect(await promotion()).toMatchObject({ obstacles: [], warnings: [] })
     }))
 
   test('a verification fails without the new setting', () =>
@@ -84,12 +83,12 @@ test('a reversed partition stops if its source has compacted records that it sho
   }))
 
 test('a leader change during a verification makes its result unknown', () =>
-  withCompactedReplica({ 'cleanup.policy': 'delete', 'internal.segment.bytes': '1048576' }, async (east, west) => {
-    await west.link('resume')
-    await start(west, 2)
-    await west.hosts.stop(nodeId(3), 'clean')
-    await start(west, 3)
-    await east.produce('orders', 12, { valueBytes: 500_000 })
+  withTwoClusters({ source: CLUSTER, target: CLUSTER }, async (east, west) => {
+    const settings = { ...COMPACTED, 'min.compaction.lag.ms': '86400000', 'internal.segment.bytes': '1048576' }
+    await east.createTopic('orders', settings, [2, 3])
+    await west.follow(east, 'orders', { replicationFactor: 1 })
+    await assign(west, 2, 3)
+    await east.produce('orders', 12, { key: 'account', valueBytes: 500_000 })
     await west.untilCopied(east, 'orders')
     await alterQuotas(east.kafka, [{ type: 'client-id', name: null }], [['consumer_byte_rate', 200_000]])
     const verdict = verdictOf(west)

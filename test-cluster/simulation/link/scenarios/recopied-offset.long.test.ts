@@ -135,7 +135,9 @@ test.each(['rewind', 'recopy'])(
       expect(await states()).toMatchObject({ readers: 'ready' })
       await source.commit('readers', 'orders', 3)
       expect(await states()).toMatchObject({ readers: 'ready' })
-      expect((await target.link('promote')).warnings.join()).toContain('Group workers has committed offsets beyond')
+      expect((await target.link('promote')).obstacles).toEqual([
+        expect.stringMatching(/^These groups can skip records.*: workers \(orders-0\)/),
+      ])
     }),
 )
 

@@ -85,7 +85,7 @@ test.each(['promote', 'failover'] as const)('offsets follow the log start offset
     await source.trim('orders', 1)
     await target.sleep(SYNC_MS)
     expect(await target.committed('abandoned', 'orders')).toBe(1)
-    expect((await target.link(action)).warnings.join()).toContain('group abandoned')
+    expect((await target.link(action)).warnings.join()).toContain('below the log start offset: abandoned (orders-0)')
     await target.commit('moved', 'orders', 3)
     await target.produce('orders', 2)
     expect(await offsetsAfterTrim(4)).toEqual([4, 4, 4])
