@@ -62,14 +62,20 @@ export function cutoverChecklist(link: LinkStatus): CutoverStep[] {
   const steps = (Object.keys(STEPS) as StepId[]).map((id): CutoverStep => {
     const { goal, doubt }: Step = STEPS[id]
     const own = findings.filter((finding) => stepOf(finding) === id)
-    const codes = [...new Set(own.map(({ code }) => code))]
+    const codes = [...new Set(own.map(({ code }) => (code === 'partition-stopped' ? 'the stopped partitions' : code)))]
     const remark = codes.length > 0 ? `see ${codes.join(', ')}` : doubt(link)
-    const isOpen = own.some(({ code }) => code !== 'not-checked' && code !== 'group-review')
+    const isOpen = own.some((finding) => isOpenWork(finding, link))
     const state = isOpen ? 'todo' : remark === false ? 'done' : 'unknown'
     const command = id === 'copying' ? copyCommand(link) : null
     return { id, state, text: remark === false ? `${goal}.` : `${goal}: ${remark}.`, command }
   })
   return [...steps, producers(link), writable(link)]
+}
+
+/** False for a doubt that no action removes, such as passwords that Apache Kafka does not reveal. */
+function isOpenWork({ code }: LinkFinding, { sync }: LinkStatus): boolean {
+  if (code === 'users-differ') return (sync?.missingUsers ?? []).length > 0
+  return code !== 'not-checked' && code !== 'group-review'
 }
 
 function stepOf({ code, level, subject }: LinkFinding): StepId | null {

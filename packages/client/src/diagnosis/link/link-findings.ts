@@ -55,7 +55,7 @@ export function verificationFindings(topics: readonly LinkTopicVerification[], l
   const cause =
     pending.find(({ problem }) => problem !== null)?.problem ??
     'The link verifies each partition in the background once it has caught up'
-  const message = `The comparison with the source is ${share === null ? 'not complete' : `at ${share}`}, and has yet to finish ${list(pending.map(({ topic }) => topic))}. ${cause}`
+  const message = `The verification is ${share === null ? 'not complete' : `at ${share}`}. These topics are not verified yet: ${list(pending.map(({ topic }) => topic))}. ${cause}`
   return [linkFinding('not-verified', 'topics', message)]
 }
 
@@ -104,7 +104,7 @@ function* accessFindings({ sync }: LinkStatus, list: typeof listed): Generator<L
     yield linkFinding(
       'users-differ',
       'users',
-      `This cluster lacks ${counted(missing.length, 'SCRAM user')} of the source: ${list(missing)}. Run \`kavka user create USER --mechanism MECHANISM\``,
+      `This cluster lacks ${counted(missing.length, 'SCRAM user')} of the source: ${list(missing)}. Run \`kavka user create USER --mechanism MECHANISM\`. \`kavka link check\` lists their mechanisms`,
     )
   yield* sync?.findings ?? []
 }

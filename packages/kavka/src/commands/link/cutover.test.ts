@@ -30,5 +30,19 @@ test('a refusal shows the codes, and offers --accept only for those that allow i
   const cutover = { findings, obstacles: ['A group runs', 'Lag'], warnings: [], partitions: [] }
   const text = cutoverText('promote', 'old', cutover, { wait: '30s' })
   expect(text).toContain('- warning group-active: A group runs\n')
-  expect(text).toMatch(/add --accept group-active\.\n$/)
+  expect(text).toMatch(/You must resolve copy-behind\. To take the risk of the others, add --accept group-active\.\n$/)
+})
+
+test('a refusal that --accept can override completely says so', () => {
+  const findings = [linkFinding('group-active', 'groups', 'A group runs')]
+  const cutover = { findings, obstacles: ['A group runs'], warnings: [], partitions: [] }
+  expect(cutoverText('promote', 'old', cutover, { wait: '30s' })).toMatch(/its cause, add --accept group-active\.\n$/)
+})
+
+test.each(['partition-stopped', 'copy-differs'] as const)('a refusal for %s says where the choices are', (code) => {
+  const findings = [linkFinding(code, 'topics', 'A stop')]
+  const cutover = { findings, obstacles: ['A stop'], warnings: [], partitions: [] }
+  expect(cutoverText('promote', 'old', cutover, { wait: '30s', profile: 'new' })).toMatch(
+    /Nothing was changed\.\nList the choices for the stopped partitions with: kavka link status old --profile new\n$/,
+  )
 })

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { alterLink, counted, groupBy } from '@kavka/client'
 import { ACCEPTABLE_LINK_FINDINGS } from '@kavka/protocol'
-import type { LinkCutover } from '@kavka/protocol'
+import type { LinkCutover, LinkFinding } from '@kavka/protocol'
 import { clientCommand } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { durationOf, selectedTopics, withPreviewOptions, withTopicOption } from './link-options.ts'
@@ -10,6 +10,7 @@ import { runPreviewed } from './previewed.ts'
 import {
   DRY_RUN,
   findingList,
+  forSameCluster,
   lagText,
   optionalSection,
   paragraphs,
@@ -112,11 +113,13 @@ export function cutoverText(action: Action, name: string, cutover: LinkCutover, 
   if (cutover.obstacles.length > 0) {
     const obstacles = new Set(cutover.obstacles)
     const blocking = cutover.findings?.filter(({ message }) => obstacles.has(message)) ?? []
-    const flags = new Set(blocking.flatMap(({ code, blocks }) => (blocks === 'always' ? [] : `--accept ${code}`)))
+    const stopHint = blocking.some(({ code }) => code === 'partition-stopped' || code === 'copy-differs')
+      ? `List the choices for the stopped partitions with: ${forSameCluster(`kavka link status ${name}`, options)}\n`
+      : ''
     return paragraphs(
       `Cannot ${verb} link ${name}:\n${findingList(blocking, 20) || shortList(cutover.obstacles)}`,
       optionalSection('OTHER FINDINGS', remarks(cutover)),
-      `Nothing was changed.${flags.size === 0 ? '' : ` To take the risk instead of removing its cause, add ${[...flags].join(' ')}.`}\n`,
+      `Nothing was changed.${acceptHint(blocking)}\n${stopHint}`,
     )
   }
   if (options.dryRun === true)
@@ -137,6 +140,15 @@ export function cutoverText(action: Action, name: string, cutover: LinkCutover, 
       ? 'The source may have records that were not copied. See the findings.\n'
       : '',
   )
+}
+
+function acceptHint(blocking: readonly LinkFinding[]): string {
+  const flags = new Set(blocking.flatMap(({ code, blocks }) => (blocks === 'always' ? [] : `--accept ${code}`)))
+  if (flags.size === 0) return ''
+  const required = new Set(blocking.flatMap(({ code, blocks }) => (blocks === 'always' ? code : [])))
+  return required.size === 0
+    ? ` To take the risk instead of removing its cause, add ${[...flags].join(' ')}.`
+    : ` You must resolve ${[...required].join(', ')}. To take the risk of the others, add ${[...flags].join(' ')}.`
 }
 
 function details(action: Action, cutover: LinkCutover): string {

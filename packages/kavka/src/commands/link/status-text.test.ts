@@ -1,4 +1,4 @@
-import { ZERO_UUID } from '@kavka/protocol'
+import { linkFinding, ZERO_UUID } from '@kavka/protocol'
 import type { LinkGroupStatus, LinkPartitionProgress, LinkPartitionStatus, LinkStatus, LinkSync } from '@kavka/protocol'
 import { statusText } from './status-text.ts'
 
@@ -87,7 +87,19 @@ test.each<[string, Partial<LinkStatus>, string]>([
   ['an unresponsive runner', { sync: null }, '[?] Committed offsets are copied'],
   ['stale groups', sync({ groupsAgeMs: 90_000 }), '[?] No group has members in the source'],
   ['a running verification', sync({ verification: [VERIFICATION] }), 'Verified:  25%'],
+  ['an unverified topic', sync({ verification: [VERIFICATION] }), 'at 25%. These topics are not verified yet: orders.'],
   ['a missing user', sync({ missingUsers: ['alice'] }), 'users-differ: This cluster lacks 1 SCRAM user'],
+  ['a user to create', sync({ missingUsers: ['alice'] }), "[ ] This cluster has the source's SCRAM users"],
+  [
+    'passwords that the link cannot compare',
+    sync({ findings: [linkFinding('users-differ', 'users', 'These users can have another password')] }),
+    "[?] This cluster has the source's SCRAM users: see users-differ",
+  ],
+  [
+    'a stopped partition',
+    partition({ state: 'stopped', stop: { reason: 'deleted', message: 'The source lacks it', choices: ['recopy'] } }),
+    '[ ] All partitions are being copied: see the stopped partitions.',
+  ],
   ['a group in both clusters', group({ state: 'moved', hasSourceMembers: true }), 'source: see group-active'],
   ['members without offsets', sync({ uncommittedGroups: [{ groupId: 'app', topics: ['orders'] }] }), 'group-active'],
   ['unknown subscriptions', sync({ uncommittedGroups: [{ groupId: 'app', topics: null }] }), 'cannot see which topics'],

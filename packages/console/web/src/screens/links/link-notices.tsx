@@ -18,7 +18,8 @@ function Omitted({ of, link }: { of: readonly unknown[]; link: string }) {
 }
 
 /** The stopped partitions with their choices, and the errors that the brokers are retrying. */
-export function LinkNotices({ link: { name, stops, stoppedPartitions, problems } }: { link: LinkDetail }) {
+export function LinkNotices({ link: { name, stops, stoppedPartitions, findings } }: { link: LinkDetail }) {
+  const problems = findings.filter(({ level, code }) => level === 'error' && code !== 'partition-stopped')
   return (
     <>
       {stops.length > 0 && (
@@ -44,9 +45,9 @@ export function LinkNotices({ link: { name, stops, stoppedPartitions, problems }
       )}
       {problems.length > 0 && (
         <Notice tone="warning" title={`The link has ${plural(problems.length, 'problem')}`}>
-          {problems.slice(0, SHOWN_MAX).map((problem, index) => (
+          {problems.slice(0, SHOWN_MAX).map(({ code, message }, index) => (
             <p key={index}>
-              <CodeText text={problem} />
+              <code>{code}</code> <CodeText text={`${message}.`} />
             </p>
           ))}
           <Omitted of={problems} link={name} />
