@@ -1,4 +1,4 @@
-/** The findings of a cluster link. `check`, `status`, `promote`, `failover`, cluster health and the console share them. */
+/** The findings of a cluster link, which the link commands, cluster health and the console share. */
 
 interface FindingKind {
   /** An `error` is a problem of the link: something is not copied, or the clusters differ. */

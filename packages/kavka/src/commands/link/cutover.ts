@@ -40,7 +40,7 @@ export function addPromoteCommand(link: Command): void {
     .option(
       '--accept <code>',
       `promote despite this finding, repeatable: ${ACCEPTABLE_LINK_FINDINGS.join(', ')}`,
-      (codes: string, earlier: string[] = []) => [...earlier, ...codes.split(',')],
+      (codes: string, earlier: string[] | undefined) => [...(earlier ?? []), ...codes.split(',')],
     )
     .option('--dry-run', 'run the checks without changing anything')
     .action((name: string, options: CutoverOptions & { readonly quietPeriod: string; readonly accept?: string[] }) =>
