@@ -69,8 +69,12 @@ export interface BackupReport {
   readonly problems: readonly { readonly task: string; readonly message: string; readonly durationMs: number }[]
   /** Of the newest restore point. Only the runner counts them, and not before 0.5.0. */
   readonly missingObjects?: number
+  /** The partitions that were unavailable at the newest restore point, and the names of a few. Not before 0.5.0. */
+  readonly partial?: { readonly count: number; readonly names: readonly string[] } | null
   readonly loadingTopics: number
   readonly isCreatingTopics: boolean
+  /** kavka.restore.required rejects clients, and no restore has begun. Not before 0.5.0. */
+  readonly isRestoreRequired?: boolean
 }
 
 export interface TieringReport {

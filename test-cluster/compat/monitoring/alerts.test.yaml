@@ -483,7 +483,19 @@ tests:
         values: 1x30
       - series: kavka_backup_failing_tasks{job="shop", instance="a:8080", task="restore"}
         values: 2x30
+      - series: kavka_backup_partial_partitions{job="shop", instance="a:8080"}
+        values: 0x5 3x30
+      - series: kavka_backup_partial_partitions{job="restarted", instance="a:8080"}
+        values: 0x18 3x10
     alert_rule_test:
+      - alertname: KafkaBackupPartial
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: shop, severity: warning}
+            exp_annotations:
+              summary: "The newest restore point of shop is partial for 3 partitions"
+              description: A restore would return these partitions to an older state than the others. `kavka backup status` names them.
+              runbook: docs/runbook.md#kafkabackuppartial
       - alertname: KafkaBackupStale
         eval_time: 25m
         exp_alerts:

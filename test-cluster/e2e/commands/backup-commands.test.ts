@@ -39,6 +39,11 @@ test('a time from the list of restore points restores exactly that point', async
     expect(metrics).toMatch(/^kavka_backup_age_seconds \d/m)
     expect(metrics).toMatch(/^kavka_backup_bytes_total\{operation="put"\} [1-9]/m)
     expect(metrics).toContain('kavka_cluster_problems{kind="backup-stale"} 0\n')
+    expect(metrics).toContain('kavka_backup_partial_partitions 0\n')
+
+    rmSync(join(bucket, 'v1'), { recursive: true })
+    await expect(kavka('bucket check')).rejects.toThrow('The newest restore point is unusable')
+    await expect(kavka('cluster health')).rejects.toThrow('newest restore point is damaged')
   } finally {
     producer.abort()
     admin.close()

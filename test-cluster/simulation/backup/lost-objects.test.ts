@@ -1,10 +1,10 @@
 /** Scripted scenarios in which the bucket loses objects, on the virtual clock. */
-import { diagnoseCluster } from '@kavka/client'
-import { ApiKey, reportIn, reportRequest } from '@kavka/protocol'
-import type { CheckBucketResponse, CreateRestorePointResponse, DescribeReportResponse } from '@kavka/protocol'
+import { ApiKey } from '@kavka/protocol'
+import type { CheckBucketResponse, CreateRestorePointResponse } from '@kavka/protocol'
 import { Position, range, TASK_INTERVAL_MS, TIERED } from '../tiering/tiered-cluster.ts'
 import { recordsIn, withBackedUpCluster } from './backed-up-cluster.ts'
 import type { BackedUpCluster } from './backed-up-cluster.ts'
+import { healthOf } from './health-of.ts'
 import { SUMMARIES } from './stored-point.ts'
 
 const KEPT_LOCALLY = { ...TIERED, 'local.retention.ms': '-2' }
@@ -45,12 +45,6 @@ async function faultsOf(cluster: BackedUpCluster): Promise<string[]> {
 
 async function problemsOf(cluster: BackedUpCluster): Promise<string[]> {
   return (await cluster.status()).problems.map(({ task }) => task)
-}
-
-async function healthOf(cluster: BackedUpCluster): Promise<string> {
-  const request = reportRequest('health', 'thorough')
-  const response = await cluster.ask<DescribeReportResponse>(1, ApiKey.DescribeReport, 0, request)
-  return JSON.stringify(diagnoseCluster(reportIn('health', response)!))
 }
 
 describe('a tier', () => {

@@ -7,6 +7,7 @@ import { EXPIRE_AT_ONCE, recordsIn, withBackedUpCluster } from './backed-up-clus
 import type { BackedUpCluster } from './backed-up-cluster.ts'
 import { CHAIN_TOPIC } from './backup-load.ts'
 import { ChainWriter } from './chain-writer.ts'
+import { healthOf } from './health-of.ts'
 
 const [FIRST, SECOND, THIRD] = [1, 2, 3] as [NodeId, NodeId, NodeId]
 
@@ -79,6 +80,7 @@ test('an offline partition keeps its last state after the earlier points expire,
       partitions: expect.arrayContaining([scratch, { ...scratch, topic: 'unseen', timeMs: -1 }]) as unknown,
     }
     expect((await old.status()).backups[0]!.points).toMatchObject([{ stale }])
+    expect(await healthOf(old)).toMatch(/backup-partial.*2 partitions could not take part/)
     const cluster = await old.successor()
     expect(await cluster.succeed('RestoreBackup', 0, cluster.restorer.newRequest({}))).toMatchObject({ stale })
     await cluster.untilRestored()
@@ -86,6 +88,7 @@ test('an offline partition keeps its last state after the earlier points expire,
     await old.heal()
     const whole = await old.createPoint()
     expect([whole.stalePartitions, recordsIn(whole, 'unseen').length]).toEqual([[], 1])
+    expect(await healthOf(old)).not.toContain('backup-partial')
   }))
 
 test.each([

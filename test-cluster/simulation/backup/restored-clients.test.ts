@@ -5,6 +5,7 @@ import type { NodeId } from '@kavka/protocol'
 import { ask } from '../clients/ask.ts'
 import { Position, range, TIERED } from '../tiering/tiered-cluster.ts'
 import { withBackedUpCluster } from './backed-up-cluster.ts'
+import { healthOf } from './health-of.ts'
 
 const ORDERS = { topic: 'orders', partition: 0 }
 const METADATA = { topics: [{ name: 'orders' }], allowAutoTopicCreation: false }
@@ -18,6 +19,12 @@ test.each([
     expect({ response: await ask(client, 1 as NodeId, request, 5_000) }).toMatchObject({ response: expected })
   }),
 )
+
+test('the health of a cluster that waits for its restore says so', () =>
+  withBackedUpCluster(
+    { properties: { 'kavka.restore.required': 'true', 'kavka.backup.enable': 'false' } },
+    async (cluster) => expect(await healthOf(cluster)).toContain('restore-required'),
+  ))
 
 test.each([
   ['local', {}],

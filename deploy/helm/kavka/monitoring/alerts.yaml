@@ -359,6 +359,17 @@ groups:
           description: A disaster would lose all records since the newest restore point. `kavka backup status` shows the cause.
           runbook: docs/runbook.md#kafkabackupstale
 
+      # The delay skips the partial points of a rolling restart.
+      - alert: KafkaBackupPartial
+        expr: min by (namespace, job) (kavka_backup_partial_partitions) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The newest restore point of {{ $labels.job }} is partial for {{ $value }} partitions"
+          description: A restore would return these partitions to an older state than the others. `kavka backup status` names them.
+          runbook: docs/runbook.md#kafkabackuppartial
+
       - alert: KafkaBackupFailing
         expr: sum by (namespace, job, task) (kavka_backup_failing_tasks{task!="restore"}) > 0
         for: 10m

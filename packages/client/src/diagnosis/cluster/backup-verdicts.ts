@@ -50,7 +50,13 @@ export function backupVerdicts(evidence: ClusterEvidence): Verdict[] {
   const faults = [...failures(reportersIn(evidence)), ...staleness(report)].map((one): Verdict =>
     isBeingEnabled && one.kind !== 'restore-failed' ? { ...one, severity: 'info' } : one,
   )
-  return [...faults, ...restoreNotices(report), ...disabledNotices(report, disabledOn)]
+  return [
+    ...faults,
+    ...partialNotices(report),
+    ...requiredRestoreNotices(report),
+    ...restoreNotices(report),
+    ...disabledNotices(report, disabledOn),
+  ]
 }
 
 function reportersIn({ brokers }: ClusterEvidence): Reporter[] {
@@ -91,6 +97,39 @@ function staleness({ unprotectedMs, intervalMs, newest }: BackupReport): Verdict
         newest === null ? `The backup has no restore point after ${age}.` : `The newest restore point is ${age} old.`,
       evidence: [`A restore point is due every ${durationText(intervalMs)} (kavka.backup.interval.ms).`],
       fix: 'If `kavka backup status` shows no error, an upload is still running. Compare the produce rate with the throughput to the bucket and remote.log.manager.copy.max.bytes.per.second.',
+    }),
+  ]
+}
+
+/** Only a notice: after the partitions have returned, a rolling restart must not wait for the next point. */
+function partialNotices({ partial = null }: BackupReport): Verdict[] {
+  if (partial === null) return []
+  const { count, names } = partial
+  return [
+    verdict({
+      ...COMMON,
+      kind: 'backup-partial',
+      severity: 'info',
+      cause: `The newest restore point is partial, because ${counted(count, 'partition')} could not take part.`,
+      evidence: [`Affected partitions: ${names.join(', ')}${count > names.length ? ', …' : ''}`],
+      fix: 'Make these partitions available, or add their topics to kavka.backup.exclude.topics. Then run `kavka backup now`.',
+      count,
+    }),
+  ]
+}
+
+/** Only a notice, because a script waits for a healthy cluster before it starts the restore. */
+function requiredRestoreNotices({ isRestoreRequired = false }: BackupReport): Verdict[] {
+  if (!isRestoreRequired) return []
+  return [
+    verdict({
+      ...COMMON,
+      kind: 'restore-required',
+      reason: 'configuration',
+      severity: 'info',
+      cause: 'The cluster waits for a restore, and clients cannot create or use topics (kavka.restore.required).',
+      fix: 'Run `kavka restore --from URL`. For an empty cluster, remove kavka.restore.required and restart the nodes.',
+      command: 'kavka restore --dry-run',
     }),
   ]
 }

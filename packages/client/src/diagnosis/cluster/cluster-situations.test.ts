@@ -396,6 +396,20 @@ test.each<[string, Situation, status: string, verdicts: string[], text: string]>
     'expires in 24 h',
   ],
   [
+    'a partial restore point',
+    backup({ partial: { count: 7, names: ['scratch-0', 'scratch-1'] } }),
+    'healthy',
+    ['backup-partial unknown '],
+    'scratch-0, scratch-1, …',
+  ],
+  [
+    'a cluster that waits for its restore',
+    backup({ isEnabled: false, newest: null, unprotectedMs: null, isRestoreRequired: true }),
+    'healthy',
+    ['restore-required configuration '],
+    'kavka.restore.required',
+  ],
+  [
     'a failing restore',
     backup({ isEnabled: false, newest: null, unprotectedMs: null, loadingTopics: 2 }, 'restore'),
     'degraded',

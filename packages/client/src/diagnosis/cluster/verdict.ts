@@ -7,6 +7,8 @@ export const BACKUP_VERDICT_KINDS = [
   'backup-check-failed',
   'backup-failed',
   'backup-stale',
+  'backup-partial',
+  'restore-required',
   'restore-loading',
   'backup-expiry-failed',
   'backup-disabled',

@@ -11,7 +11,7 @@ export function addBackupNowCommand(backup: Command): void {
   clientCommand(
     backup,
     'now',
-    'create a restore point and check its objects; the exit code is 1 if a missing object cannot be replaced',
+    'create a restore point and check its objects; the exit code is 1 if the point is partial or a missing object cannot be replaced',
   )
     .option(
       '--full',

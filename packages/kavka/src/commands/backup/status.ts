@@ -21,7 +21,7 @@ export function addBackupStatusCommand(backup: Command): void {
   watchableCommand(
     backup,
     'status',
-    'show the newest restore point, problems and restores; the exit code is 1 if an object is missing, a task fails, or an enabled backup has no recent point',
+    'show the newest restore point, problems and restores; the exit code is 1 if an object is missing, a task fails, or an enabled backup has no recent, complete point',
   ).action((options: ClientOptions) =>
     runAndPrint(options, async (client) => {
       const status = await backupStatus(client)

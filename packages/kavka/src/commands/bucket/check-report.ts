@@ -85,8 +85,12 @@ export class CheckReport {
 
   progress(): string {
     const { objects, sizeBytes, partitions, backupPartitions } = this.#totals
-    const ofBackup = ` (${partitions} tiered, ${backupPartitions} in the newest restore point)`
-    return `Checked ${counted(objects, 'object')} (${formatSize(sizeBytes)}) of ${counted(partitions + backupPartitions, 'partition')}${backupPartitions > 0 ? ofBackup : ''}`
+    // A tiered partition can be in both counts, so they have no sum.
+    const owners = [
+      (partitions > 0 || backupPartitions === 0) && counted(partitions, 'tiered partition'),
+      backupPartitions > 0 && `${counted(backupPartitions, 'partition')} in the newest restore point`,
+    ]
+    return `Checked ${counted(objects, 'object')} (${formatSize(sizeBytes)}) of ${owners.filter((one) => one !== false).join(' and ')}`
   }
 
   text(): string {
@@ -99,7 +103,8 @@ export class CheckReport {
       hiddenTopics > 0 && `Skipped ${counted(hiddenTopics, 'topic')} that you may not describe.`,
       inheritedPartitions > 0 &&
         `Skipped ${counted(inheritedPartitions, 'tiered partition')} whose objects a restore has not copied.`,
-      `Found ${faults === 0 ? 'no missing or corrupt object' : counted(faults, 'missing or corrupt object')}.`,
+      (faults > 0 || this.#error === null) &&
+        `Found ${faults === 0 ? 'no missing or corrupt object' : counted(faults, 'missing or corrupt object')}.`,
       !verify && 'The checksums of the records were not verified; --verify downloads and verifies them.',
       orphans > 0 && (deleteOrphans ? `Deleted ${orphaned}.` : `Found ${orphaned}; --delete-orphans deletes them.`),
     ]
@@ -120,7 +125,8 @@ export class CheckReport {
       unknown.length > 0 &&
         section('UNKNOWN PREFIXES (never deleted)', table(['PREFIX', 'OBJECTS', 'SIZE', 'REASON'], unknownRows)),
       unknown.some(({ kind }) => kind === 'backup') &&
-        'Another backup keeps its tiered records under the other unknown prefixes. Keep them as long as you keep that backup.\n',
+        unknown.some(({ kind }) => kind !== 'backup') &&
+        'Another backup may keep its tiered records under the other unknown prefixes. Keep them as long as you keep that backup.\n',
       Math.max(faults, orphans, unknown.length) > SHOWN_MAX &&
         `Only the first ${SHOWN_MAX} findings of each kind are shown. --json lists up to ${KEPT_MAX}.\n`,
     ]
@@ -176,5 +182,5 @@ function explained({ topic, isInTrash, partition, key, problem, content, startOf
 
 function faultText({ topic, inTrash, partition, key, problem, effect, fix }: ReturnType<typeof explained>): string {
   const subject = `${topic}-${partition}${inTrash ? ' (in the trash)' : ''}`
-  return `${problem === 'missing' ? 'Missing' : 'Corrupt'}: ${key}\n  Partition ${subject}: ${effect}\n  Fix: ${fix}\n`
+  return `${problem === 'missing' ? 'Missing' : 'Corrupt'}: ${key}\n  Partition ${subject}: ${effect}\n  Fix: ${fix.replaceAll(/(?<=\.) (?=[A-Z])/g, '\n       ')}\n`
 }

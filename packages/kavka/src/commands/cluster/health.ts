@@ -66,6 +66,8 @@ const PROBLEMS: Readonly<Partial<Record<VerdictKind, string>>> = {
   'bucket-unreadable': 'bucket unreadable for followers',
   'uploads-lagging': 'uploads lag',
   'restore-failed': 'restore fails',
+  'backup-damaged': 'newest restore point is damaged',
+  'backup-check-failed': 'backup check fails',
   'backup-failed': 'backup fails',
   'backup-stale': 'backup is stale',
   'link-stopped': 'cluster link has stopped partitions',

@@ -18,7 +18,11 @@ export async function changeSettings(
   return {
     json: changes,
     text: Object.entries(changes)
-      .map(([key, value]) => (value === null ? `Reset ${key} to its default.\n` : `Set ${key} to ${value}.\n`))
+      .map(([key, value]) =>
+        value === null
+          ? `Reset ${key} to its default.\n`
+          : `Set ${key} to ${value === '' ? 'an empty value' : value}.\n`,
+      )
       .join(''),
   }
 }

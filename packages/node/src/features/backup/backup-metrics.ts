@@ -1,4 +1,4 @@
-/** Metrics of the backup. They are not exposed while the cluster has neither a backup nor a running restore. */
+/** Metrics of the backup. They are exposed only with a backup, or with a required or running restore. */
 import type { Backup } from '@kavka/backup'
 import type { GaugeSample, Metrics } from '@kavka/kernel'
 import type { BackupReport } from '@kavka/protocol'
@@ -36,6 +36,11 @@ export function registerBackupMetrics(
     'kavka_backup_missing_objects',
     'Objects of the newest restore point that the bucket lacks. Only the broker that creates the points counts them.',
     (one) => one.missingObjects ?? 0,
+  )
+  gauge(
+    'kavka_backup_partial_partitions',
+    'Partitions that were unavailable at the newest restore point of an enabled backup.',
+    (one) => one.partial?.count ?? 0,
   )
   gauge(
     'kavka_backup_loading_topics',

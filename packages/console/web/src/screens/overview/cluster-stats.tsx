@@ -53,7 +53,9 @@ export function ClusterStats({ overview, sample }: { overview: Overview; sample:
 
 function backupStats({ backup, problems }: Overview) {
   if (backup === null) return []
-  const isAtRisk = problems.some(({ kind }) => ['backup-failed', 'backup-stale', 'backup-disabled'].includes(kind))
+  const isAtRisk = problems.some(({ kind }) =>
+    ['backup-damaged', 'backup-failed', 'backup-stale', 'backup-partial', 'backup-disabled'].includes(kind),
+  )
   return [
     {
       label: 'Backup age',
