@@ -570,7 +570,7 @@ tests:
           - exp_labels: {job: shop, link: old, severity: warning}
             exp_annotations:
               summary: "Cluster link old of shop fails"
-              description: The brokers cannot copy some records, topics, committed offsets, ACLs or quotas, or a verification has failed. `kavka link status` shows the errors.
+              description: The brokers cannot copy some records, topics, committed offsets, ACLs or quotas, or the source has received records since a promotion. `kavka link status` shows the errors.
               runbook: docs/runbook.md#kafkalinkfailing
 
   - name: three recent crashes count, but clean restarts and an old crash do not
