@@ -2,11 +2,12 @@
  * Lets a standby follow its primary again after a drill, which is a failover while the primary keeps running. The
  * standby sets its records since the failover aside. Its link then checks the shared ones as after any interruption.
  */
-import { counted, listed } from '@kavka/client'
+import { counted, listed, offsetsAt, OffsetTime } from '@kavka/client'
 import { FormatLevel, formatLevel } from '@kavka/controller'
 import type { LinkedTopic, MetadataImage, TopicImage } from '@kavka/controller'
 import type { LinkOrigin, LinkRecord } from '@kavka/protocol'
 import { partitionsOf } from '../link-metadata.ts'
+import type { Source } from '../source/source.ts'
 import type { FormerGroup } from '../sync/former-offsets.ts'
 import { invalid } from './command.ts'
 import type { Command } from './command.ts'
@@ -47,17 +48,30 @@ export function historyBeforeDrill(copy: LinkedTopic, topic: TopicImage): Shared
 }
 
 /** Returns the warning for the operator's confirmation. After a real failover, these are the only new records. */
-export function confirmDrill({ ports, request }: Command, plans: readonly Plan[]): string[] {
+export async function confirmDrill(
+  { ports, request }: Command,
+  source: Source,
+  plans: readonly Plan[],
+): Promise<string[]> {
   const drilled = plans.filter(({ isDrill }) => isDrill)
   if (drilled.length === 0) return []
   if (formatLevel(ports.image()) < FormatLevel.V0_5)
     throw invalid(
       "A standby can follow again only when this cluster's upgrade is finalized. See `kavka cluster upgrade`",
     )
-  const records = drilled.flatMap(({ partitions }) => partitions).reduce((sum, one) => sum + one.records, 0)
+  const rewinds = drilled.flatMap(({ partitions }) => partitions)
+  const records = rewinds.reduce((sum, one) => sum + one.records, 0)
   const written = drilled.flatMap(({ name, partitions }) => (partitions.some((one) => one.records > 0) ? name : []))
   const places = written.length === 0 ? '' : ` in ${listed(written)}`
   const effect = `This cluster has failed over from the source. To follow it again, it sets aside everything that it has received since: ${counted(records, 'record')}${places}. After a real failover, run the command on the other cluster instead`
+  if (request.accepted.includes('drill')) return [effect]
+  // A script passes --yes to every reversal, also if its two addresses are swapped.
+  const ends = await offsetsAt(source.client, rewinds, OffsetTime.LATEST)
+  const inSource = rewinds.reduce((sum, { offset }, index) => sum + Math.max(0, ends[index]! - offset), 0)
+  if (records > inSource)
+    throw invalid(
+      `${effect}. The source has received only ${counted(inSource, 'record')}, so this cluster may be in production. If it was a drill, add --drill`,
+    )
   if (!request.validateOnly && request.choice !== 'rewind') throw invalid(`${effect}. To end a drill, add --yes`)
   return [effect]
 }

@@ -80,7 +80,7 @@ async function checkReversal(command: Command, link: LinkRecord, source: Source)
   await refuseDeniedTopics(source, names)
   const entries = await entriesDeletedInSource(ports, link, source, names)
   const warnings = [
-    ...confirmDrill(command, plans),
+    ...(await confirmDrill(command, source, plans)),
     ...(await differentStarts(ports.local, source, rewinds)),
     ...ofCompaction,
   ]

@@ -7,7 +7,7 @@ import type { LinkedCluster } from '../linked-cluster.ts'
 
 async function endDrill(standby: LinkedCluster, primary: LinkedCluster) {
   await standby.link('delete')
-  return standby.link('reverse', { from: primary, choice: 'rewind' })
+  return standby.link('reverse', { from: primary, accepted: ['drill'] })
 }
 
 test.each([true, false])(
@@ -67,7 +67,7 @@ test('the new link deletes an ACL that the primary has revoked during the drill'
     await standby.follow(primary, 'orders')
     await standby.link('failover')
     await deleteAcls(primary.kafka, [acl])
-    await standby.link('reverse', { name: 'again', from: primary, choice: 'rewind' })
+    await standby.link('reverse', { name: 'again', from: primary, accepted: ['drill'] })
     expect(await listAcls(standby.kafka)).toEqual([])
   }))
 
@@ -97,4 +97,16 @@ test('a partition that was stopped at the failover needs a new copy', () =>
     await standby.link('failover')
     expect((await endDrill(standby, primary)).skippedTopics).toEqual(['orders'])
     expect(await standby.consume('orders')).toEqual([0])
+  }))
+
+test('a confirmed reversal with swapped addresses keeps the records of a real failover', () =>
+  withLinkedOrders(3, async (primary, standby) => {
+    await standby.link('failover')
+    await standby.produce('orders', 2)
+    await primary.produce('orders', 1)
+    const reverse = () => standby.link('reverse', { name: 'again', from: primary, choice: 'rewind' })
+    await expect(reverse()).rejects.toThrow('only 1 record, so this cluster may be in production')
+    expect(await standby.consume('orders')).toEqual([0, 1, 2, 3, 4])
+    await primary.produce('orders', 1)
+    expect((await reverse()).partitions).toMatchObject([{ offset: 3, records: 2 }])
   }))

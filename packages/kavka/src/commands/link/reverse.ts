@@ -15,14 +15,20 @@ export function addReverseCommand(link: Command): void {
     link,
     'reverse <name>',
     'follow --from again and set diverged records aside: on the old primary after a cutover, or on the standby after a drill; exit code 1 if a topic is not reversed',
-  ).option('--quiet-period <duration>', 'how long this cluster must receive no records; 0s skips the check', '2s')
+  )
+    .option('--quiet-period <duration>', 'how long this cluster must receive no records; 0s skips the check', '2s')
+    .option('--drill', 'end a drill even if this cluster has received more records than --from since the failover')
   withPreviewOptions(withDefinitionOptions(command)).action(
-    (name: string, options: DefinitionOptions & PreviewOptions & { readonly quietPeriod: string }) =>
+    (
+      name: string,
+      options: DefinitionOptions & PreviewOptions & { readonly quietPeriod: string; readonly drill?: true },
+    ) =>
       runAndPrint(options, async (client) => {
         const quietMs = durationOf(options.quietPeriod, '--quiet-period')
         // Other reversals need no --yes in a script.
         const choice = options.yes === true || willPrompt(options) ? 'rewind' : ''
-        const fields = { name, quietMs, choice, ...(await definitionFields(options)) }
+        const accepted = options.drill === true ? ['drill'] : []
+        const fields = { name, quietMs, choice, accepted, ...(await definitionFields(options)) }
         const rewinds = await runPreviewed(options, {
           run: (validateOnly) => alterLink(client, 'reverse', { ...fields, validateOnly }),
           questionOf: (preview) => paragraphs(details(preview), `Make ${effect(preview)}?`),
