@@ -11,26 +11,17 @@ import type { LedgerEntry } from './link-ledger.ts'
 const OBSOLETE = new Set(['group-topic', 'deleted-offsets', 'chained-topic'])
 
 export function legacyEntryText(given: LedgerEntry): string {
-  const entry = declaredForm(given)
-  switch (entry.kind) {
-    case 'term':
-      return `term ${entry.value.version} ${entry.value.term}`
-    case 'mark':
-      return textOf(entry.value.mark, entry.value.name)
-    case 'setting':
-      return textOf('group-setting', [entry.value.groupId, entry.value.name, entry.value.value])
-    case 'offset': {
-      const { reason, ...former } = entry.value
-      const { groupId, topic, partition, offset } = former
-      return textOf(`${reason}-offset`, reason === 'former' ? former : { groupId, topic, partition, offset })
-    }
-    case 'problem':
-      return textOf('failure', entry.value)
-    case 'warning':
-      return textOf('warning', Object.fromEntries(Object.entries(entry.value).filter(([, value]) => value !== null)))
-    default:
-      return textOf(entry.kind, entry.value)
-  }
+  const { kind, value } = declaredForm(given)
+  if (kind === 'term') return `term ${value.version} ${value.term}`
+  if (kind === 'mark') return textOf(value.mark, value.name)
+  if (kind === 'setting') return textOf('group-setting', [value.groupId, value.name, value.value])
+  if (kind === 'problem') return textOf('failure', value)
+  if (kind === 'warning')
+    return textOf(kind, Object.fromEntries(Object.entries(value).filter(([, one]) => one !== null)))
+  if (kind !== 'offset') return textOf(kind, value)
+  const { reason, ...former } = value
+  const { groupId, topic, partition, offset } = former
+  return textOf(`${reason}-offset`, reason === 'former' ? former : { groupId, topic, partition, offset })
 }
 
 /** Returns null for an obsolete or unreadable entry. Without an entry, a link deletes less, so it can be dropped. */
