@@ -42,6 +42,11 @@ import { writeLockFindings } from '../source/write-lock.ts'
 type Outcome = Result<unknown, Error>
 
 const READ_DENIED = "The link's principal lacks Read on the topic in the source"
+const NO_TOPICS = linkFinding(
+  'copy-failed',
+  'topics',
+  "No topic matches. --topics is a regular expression for whole names, such as 'orders|pay.*'. The source also hides the topics that the link's principal may not describe",
+)
 
 export function checkSource(ports: LinkPorts, link: LinkRecord): Promise<LinkCheck> {
   return withSource(ports, link, async (source) => {
@@ -71,11 +76,6 @@ export function checkSource(ports: LinkPorts, link: LinkRecord): Promise<LinkChe
       ),
     )
     const isTiered = link.configs.some(({ name }) => name === 'remote.storage.enable')
-    const none: LinkFinding = linkFinding(
-      'copy-failed',
-      'topics',
-      "No topic matches. --topics is a regular expression for whole names, such as 'orders|pay.*'. The source also hides the topics that the link's principal may not describe",
-    )
     return {
       sourceClusterId: client.cluster.clusterId ?? '',
       sourceBrokers: client.cluster.brokers.length,
@@ -99,7 +99,7 @@ export function checkSource(ports: LinkPorts, link: LinkRecord): Promise<LinkChe
         ...access.permissions,
       ],
       findings: [
-        ...(topics.length === 0 ? [none] : topicFindings(topics, ports.image().brokers.size)),
+        ...(topics.length === 0 ? [NO_TOPICS] : topicFindings(topics, ports.image().brokers.size)),
         ...hiddenTopicFindings(hidden, (all) => all.join(', ')),
         ...groups.findings,
         ...unselectedGroupFindings(unselected.ok ? unselected.value.groups.map(({ groupId }) => groupId) : []),

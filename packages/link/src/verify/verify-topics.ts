@@ -136,13 +136,7 @@ async function verifyPartition(
       : null
   // A linked topic deletes only what its source deletes, but it keeps the log start offset from before a reversal.
   const trimmed = isLinked && local.startOffset <= (record.history.reversal?.endOffset ?? -1) ? deleted : null
-  const advice = isLinked
-    ? 'To get them, fail the topic over, delete it, and copy it with a new link'
-    : 'Check them, and send the new ones again'
-  const skipped =
-    (isLinked || cutOffset === record.startOffset) && stop === null && source.startOffset < record.startOffset
-      ? `The copy began at offset ${record.startOffset}, but the source now starts at ${source.startOffset}. After an unclean election or a reversal there, the offsets between them can have new records. ${advice}`
-      : null
+  const skipped = skippedStartText(record, source.startOffset)
   const ofLeaders =
     (await comparison.run()) ??
     (isLinked ? await findMissedMarker(ports, record, local, { ...source, highWatermark: sourceHighWatermark }) : null)
@@ -176,6 +170,18 @@ async function verifyPartition(
       message: message ?? (notes.join('. ') || null),
     },
   }
+}
+
+/** Null unless the source has offsets below those at which the copy began. */
+function skippedStartText(record: NamedPartition, sourceStartOffset: number): string | null {
+  const cutOffset = cutOffsetOf(record)
+  const hasCopiedAndEnded = cutOffset !== null && cutOffset !== record.startOffset
+  if (hasCopiedAndEnded || storedStop(record) !== null || sourceStartOffset >= record.startOffset) return null
+  const advice =
+    cutOffset === null
+      ? 'To get them, fail the topic over, delete it, and copy it with a new link'
+      : 'Check them, and send the new ones again'
+  return `The copy began at offset ${record.startOffset}, but the source now starts at ${sourceStartOffset}. After an unclean election or a reversal there, the offsets between them can have new records. ${advice}`
 }
 
 /** Throws if a replica can differ although the comparisons have found nothing. */

@@ -58,7 +58,10 @@ export function registerBackupMetrics(
         task,
       ]),
   })
+  registerRequestMetrics(metrics, context, isExposed)
+}
 
+function registerRequestMetrics(metrics: Metrics, context: Backup['context'], isExposed: () => boolean): void {
   // A source stays in the set after its restore is removed, because a counter must not fall.
   const urls = new Set<string>()
   const counter = (
