@@ -101,7 +101,7 @@ test("the users to create omit this cluster's administrator and the link's own u
   expect((await findingsOn('users')).join()).toContain('note: The link copies SCRAM users')
   const { findings } = await alterLink(target.client, 'check', { ...request(), copiesAcls: 0 })
   expect(findings.map(({ message }) => message).join()).toMatch(
-    /: ann \(SCRAM-SHA-512\),.*sasl.jaas.config: admin\..*its user link only/,
+    /: ann \(SCRAM-SHA-512\),.*sasl.jaas.config: admin\..*User link is needed only in the source/,
   )
 })
 
