@@ -20,6 +20,8 @@ export class Fetcher {
   readonly #busyBrokers = new Set<number>()
   #isLocating = false
   #served = 0
+  /** The index of the partition that the next `take` starts at. */
+  #nextIndex = 0
   /** A non-retriable error, thrown by the next `take`. */
   #failure: Error | null = null
 
@@ -30,18 +32,26 @@ export class Fetcher {
     this.#arrived = arrived
   }
 
-  /** Returns buffered records, grouped by partition. Throws a pending fetch error. */
-  take(partitions: Iterable<AssignedPartition>): readonly ConsumerRecord[] {
+  /**
+   * Returns buffered records, grouped by partition. After a full result, the next call starts at the following
+   * partition, so that none starves. Throws a pending fetch error.
+   */
+  take(partitions: readonly AssignedPartition[]): readonly ConsumerRecord[] {
     if (this.#failure !== null) {
       const failure = this.#failure
       this.#failure = null
       throw failure
     }
     const records: ConsumerRecord[] = []
-    for (const one of partitions) {
-      if (records.length >= this.#config.maxPollRecords) break
+    for (let step = 0; step < partitions.length; step++) {
+      const index = (this.#nextIndex + step) % partitions.length
+      const one = partitions[index]!
       if (!one.isPaused) records.push(...one.take(this.#config.maxPollRecords - records.length))
+      if (records.length < this.#config.maxPollRecords) continue
+      this.#nextIndex = index + 1
+      return records
     }
+    this.#nextIndex = 0
     return records
   }
 
