@@ -22,6 +22,8 @@ export class AssignedPartition {
   servedRank = 0
   isFetching = false
   isPaused = false
+  /** The topic is no longer subscribed, and the group has not revoked the partition yet. */
+  isUnsubscribed = false
   #buffered: readonly ConsumerRecord[] = []
   #at = 0
   /** Counts seeks, so that responses to requests from before a seek are discarded. */

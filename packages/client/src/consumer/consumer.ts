@@ -8,7 +8,6 @@ import { ErrorCode } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { BrokerError, ClientClosedError, ClientConfigError } from '../errors.ts'
 import type { GroupMetadata } from '../producer/transactions.ts'
-import { GroupMembership } from '../group/group-membership.ts'
 import { AssignedPartition } from './assigned-partition.ts'
 import type { Start } from './assigned-partition.ts'
 import { commitOffsets, NON_MEMBER } from '../group/committed-offsets.ts'
@@ -17,12 +16,12 @@ import { consumerKeys } from '../config/consumer-keys.ts'
 import type { ConsumerConfig } from '../config/consumer-keys.ts'
 import type { ConsumerRecord } from './consumer-record.ts'
 import { Fetcher } from './fetcher.ts'
+import { GroupSubscription } from './group-subscription.ts'
 import { resetTimestamp } from './offset-reset.ts'
 import { Signal } from './signal.ts'
 import { findPositions } from './starting-positions.ts'
-import { subscribedTopics } from './subscribed-topics.ts'
+import { isWanted } from './subscribed-topics.ts'
 import type { WantedTopics } from './subscribed-topics.ts'
-import { SubscriptionWatch } from './subscription-watch.ts'
 
 /** Callbacks for assignment changes. They run inside `poll`, which awaits them. */
 export interface RebalanceListener {
@@ -41,13 +40,10 @@ export class Consumer {
   readonly #partitions = new Map<string, AssignedPartition>()
   readonly #fetcher: Fetcher
   readonly #signal: Signal
-  #membership: GroupMembership | null = null
-  #watch: SubscriptionWatch | null = null
+  #subscription: GroupSubscription | null = null
+  #isWanted: (topic: string) => boolean = () => false
   #listener: RebalanceListener = {}
-  /** A join continues between polls, but its assignment changes are applied in the next poll. */
-  #isJoining = false
   #isPositioning = false
-  #changes: (() => Promise<void>)[] = []
   #failure: Error | null = null
   /**
    * The latest offset submitted for each partition. A retry of an older commit sends this offset, so the committed
@@ -75,41 +71,55 @@ export class Consumer {
     for (const one of partitions) this.#partitions.set(keyOf(one), new AssignedPartition(one))
   }
 
-  /** Joins the group `group.id` at the next poll. A pattern is matched against the existing topics on every refresh. */
+  /**
+   * Joins the group `group.id` at the next poll, or replaces the current subscription and its listener. A pattern is
+   * matched against the existing topics on every refresh.
+   */
   subscribe(topics: WantedTopics, listener: RebalanceListener = {}): void {
-    const groupId = this.#groupId
     this.#listener = listener
-    const watch = new SubscriptionWatch(this.client, {
-      find: () => subscribedTopics(this.client, topics, this.config),
-      intervalMs: this.config.metadataMaxAgeMs,
-      changed: () => {
-        this.#membership?.rejoin()
-        this.#signal.raise()
-      },
-    })
-    this.#watch = watch
-    this.#membership = new GroupMembership(groupId, this.config, {
+    this.#isWanted = (topic) => isWanted(topics, topic)
+    for (const one of this.#partitions.values()) one.isUnsubscribed = !this.#isWanted(one.partition.topic)
+    this.#subscription?.replace(topics)
+    this.#subscription ??= new GroupSubscription(this.#groupId, topics, {
       client: this.client,
-      events: {
-        topics: () => watch.topics(),
-        revoked: async (partitions) => {
-          if (this.config.enableAutoCommit) await this.#autoCommit()
-          await this.#listener.revoked?.(partitions)
-          this.#drop(partitions)
-        },
-        lost: (partitions) => this.#drop(partitions),
-        assigned: async (partitions) => {
-          for (const one of partitions) this.#partitions.set(keyOf(one), new AssignedPartition(one))
-          await this.#listener.assigned?.(partitions)
-        },
-        called: () => this.#signal.raise(),
-        duringPoll: (change) =>
-          new Promise((resolve, reject) => {
-            this.#changes.push(() => change().then(resolve, reject))
-            this.#signal.raise()
-          }),
+      config: this.config,
+      revoked: async (partitions) => {
+        if (this.config.enableAutoCommit) await this.#autoCommit()
+        await this.#listener.revoked?.(partitions)
+        this.#drop(partitions)
       },
+      assigned: async (partitions) => {
+        for (const partition of partitions) {
+          const one = new AssignedPartition(partition)
+          one.isUnsubscribed = !this.#isWanted(partition.topic)
+          this.#partitions.set(keyOf(partition), one)
+        }
+        await this.#listener.assigned?.(partitions)
+      },
+      drop: (partitions) => this.#drop(partitions),
+      called: () => this.#signal.raise(),
+      failed: (error) => this.#fail(error),
     })
+  }
+
+  /**
+   * Commits if `enable.auto.commit` is set, drops all partitions and leaves the group. Await it before the next
+   * `subscribe` or `assign`.
+   */
+  async unsubscribe(): Promise<void> {
+    const subscription = this.#subscription
+    try {
+      await this.#revokeAll().catch(async (error: unknown) => {
+        // If the coordinator was unreachable for the commit, LeaveGroup would fail too.
+        if (!isRetriable(error)) await subscription?.leave()
+        throw error
+      })
+      await subscription?.leave()
+    } finally {
+      subscription?.abandon()
+      this.#subscription = null
+      this.#partitions.clear()
+    }
   }
 
   get assignment(): readonly TopicPartition[] {
@@ -137,9 +147,8 @@ export class Consumer {
     for (;;) {
       if (this.#isWoken) break
       await this.#keepMembership()
-      this.#watch?.checkWhenDue()
       if (this.config.enableAutoCommit && this.config.groupId !== null) this.#commitInBackground()
-      const partitions = [...this.#partitions.values()]
+      const partitions = [...this.#partitions.values()].filter(({ isUnsubscribed }) => !isUnsubscribed)
       if (partitions.some(({ position }) => position === null)) this.#findPositions(partitions)
       const records = this.#fetcher.take(partitions)
       this.#fetcher.fetchMore(partitions)
@@ -153,26 +162,25 @@ export class Consumer {
 
   /** Whether a rebalance or a position lookup is waiting for `poll` or `maintain`. */
   get needsMaintenance(): boolean {
-    const isRebalancing = this.#isJoining || this.#membership?.mustJoin === true || this.#changes.length > 0
+    const isRebalancing = this.#subscription?.isRebalancing === true
     return isRebalancing || [...this.#partitions.values()].some(({ position }) => position === null)
   }
 
   /** Advances a rebalance and looks up positions as `poll` does, but fetches nothing and does not wait. */
   async maintain(): Promise<void> {
     await this.#keepMembership()
-    this.#watch?.checkWhenDue()
     const partitions = [...this.#partitions.values()]
     if (partitions.some(({ position }) => position === null)) this.#findPositions(partitions)
   }
 
   /** Leaves the group at once, even as a static member. */
   async leaveGroup(): Promise<void> {
-    await this.#membership?.leave({ removesStaticMember: true })
+    await this.#subscription?.leave({ removesStaticMember: true })
   }
 
   /** This consumer's group membership, for a producer that commits its offsets in a transaction. */
   get groupMetadata(): GroupMetadata {
-    return { groupId: this.#groupId, ...(this.#membership?.committer ?? NON_MEMBER) }
+    return { groupId: this.#groupId, ...(this.#subscription?.committer ?? NON_MEMBER) }
   }
 
   get #groupId(): string {
@@ -217,7 +225,10 @@ export class Consumer {
       try {
         return await this.#autoCommit()
       } catch (error) {
-        const isBetween = this.#isJoining && error instanceof BrokerError && BETWEEN_GENERATIONS.includes(error.code)
+        const isBetween =
+          this.#subscription?.isJoining === true &&
+          error instanceof BrokerError &&
+          BETWEEN_GENERATIONS.includes(error.code)
         if (!isBetween || scheduler.monotonicMs() >= deadlineMs) throw error
         await this.client.pause(retryBackoffMs)
       }
@@ -228,7 +239,7 @@ export class Consumer {
     const groupId = this.#groupId
     this.#committedMs = this.client.scheduler.monotonicMs()
     for (const one of offsets) this.#committed.set(keyOf(one), one)
-    await commitOffsets(this.client, groupId, offsets, this.#membership?.committer ?? NON_MEMBER, {
+    await commitOffsets(this.client, groupId, offsets, this.#subscription?.committer ?? NON_MEMBER, {
       ...options,
       newest: (one) => this.#committed.get(keyOf(one))!,
     })
@@ -237,12 +248,7 @@ export class Consumer {
   /** Commits if `enable.auto.commit` is set, leaves the group and closes the connections. */
   async close(): Promise<void> {
     try {
-      await this.#revokeAll().catch(async (error: unknown) => {
-        // If the coordinator was unreachable for the commit, LeaveGroup would fail too.
-        if (!isRetriable(error)) await this.#membership?.leave()
-        throw error
-      })
-      await this.#membership?.leave()
+      await this.unsubscribe()
     } finally {
       this.abort()
     }
@@ -250,12 +256,12 @@ export class Consumer {
 
   async #revokeAll(): Promise<void> {
     if (this.config.enableAutoCommit && this.config.groupId !== null) await this.#commitOnClose()
-    if (this.#membership !== null && this.#partitions.size > 0) await this.#listener.revoked?.(this.assignment)
+    if (this.#subscription !== null && this.#partitions.size > 0) await this.#listener.revoked?.(this.assignment)
   }
 
   /** Closes immediately, without committing or leaving the group. */
   abort(): void {
-    this.#membership?.abandon()
+    this.#subscription?.abandon()
     this.#signal.close(new ClientClosedError())
     this.client.close()
   }
@@ -267,13 +273,7 @@ export class Consumer {
   }
 
   async #keepMembership(): Promise<void> {
-    if (this.#membership?.mustJoin === true && !this.#isJoining) {
-      this.#isJoining = true
-      this.#inBackground(this.#membership.ensureJoined(), () => {
-        this.#isJoining = false
-      })
-    }
-    for (let change = this.#changes.shift(); change !== undefined; change = this.#changes.shift()) await change()
+    await this.#subscription?.advance()
     if (this.#failure === null) return
     const failure = this.#failure
     this.#failure = null
@@ -283,21 +283,18 @@ export class Consumer {
   #findPositions(partitions: readonly AssignedPartition[]): void {
     if (this.#isPositioning) return
     this.#isPositioning = true
-    this.#inBackground(findPositions(this.client, this.config, partitions), () => {
-      this.#isPositioning = false
-    })
-  }
-
-  /** Runs a task without blocking `poll`. A failure is thrown by the current or next poll. */
-  #inBackground(task: Promise<void>, ended: () => void): void {
-    task
-      .catch((error: Error) => {
-        this.#failure = error
-      })
+    void findPositions(this.client, this.config, partitions)
+      .catch((error: Error) => this.#fail(error))
       .finally(() => {
-        ended()
+        this.#isPositioning = false
         this.#signal.raise()
       })
+  }
+
+  /** The current or next poll throws the error. */
+  #fail(error: Error): void {
+    this.#failure = error
+    this.#signal.raise()
   }
 
   #commitInBackground(): void {

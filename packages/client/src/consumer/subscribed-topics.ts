@@ -25,11 +25,25 @@ export async function subscribedTopics(
       throw new BrokerError(refused.errorCode, topicErrorText(refused.errorCode, refused.name ?? ''))
     return wanted
   }
-  const matches = wanted instanceof RegExp ? (name: string) => name.search(wanted) >= 0 : wanted
   const { topics } = await client.refresh('all')
   return topics
-    .filter(({ name, isInternal }) => name !== null && matches(name) && !(isInternal && config.excludeInternalTopics))
+    .filter(
+      ({ name, isInternal }) =>
+        name !== null && isWanted(wanted, name) && !(isInternal && config.excludeInternalTopics),
+    )
     .map(({ name }) => name!)
+}
+
+export function isWanted(wanted: WantedTopics, topic: string): boolean {
+  if (wanted instanceof RegExp) return topic.search(wanted) >= 0
+  return typeof wanted === 'function' ? wanted(topic) : wanted.includes(topic)
+}
+
+/** Whether both subscriptions are lists of the same topics. */
+export function isSameList(one: WantedTopics, other: WantedTopics): boolean {
+  return (
+    Array.isArray(one) && Array.isArray(other) && [...new Set(one)].sort().join() === [...new Set(other)].sort().join()
+  )
 }
 
 function topicErrorText(code: number, topic: string): string {

@@ -9,22 +9,8 @@ import type { ConsumerConfig } from '../config/consumer-keys.ts'
 import { BrokerError, ClientConfigError, DeadlineError } from '../errors.ts'
 import type { Assignor } from './assignor.ts'
 import { assignorOf } from './assignors.ts'
+import type { Membership, MembershipEvents } from './membership.ts'
 import { decodeAssignment, decodeSubscription, encodeAssignment, encodeSubscription } from './subscription.ts'
-
-/** The consumer's callbacks for membership changes. */
-export interface MembershipEvents {
-  /** Returns the subscribed topics. */
-  topics(): Promise<readonly string[]>
-  /** Called before partitions are reassigned. This is the last chance to commit. */
-  revoked(partitions: readonly TopicPartition[]): Promise<void>
-  /** Called after the member was removed from the group. Other members may already own its partitions. */
-  lost(partitions: readonly TopicPartition[]): void
-  assigned(partitions: readonly TopicPartition[]): Promise<void>
-  /** Called when a rebalance is waiting for this member. */
-  called(): void
-  /** Runs an assignment change inside `poll`, when the application has finished processing earlier records. */
-  duringPoll(change: () => Promise<void>): Promise<void>
-}
 
 const REJOIN_CODES: readonly number[] = [
   ErrorCode.UNKNOWN_MEMBER_ID,
@@ -33,7 +19,7 @@ const REJOIN_CODES: readonly number[] = [
 ]
 const keyOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`
 
-export class GroupMembership {
+export class GroupMembership implements Membership {
   readonly #groupId: string
   readonly #config: ConsumerConfig
   readonly #client: KafkaClient
@@ -43,6 +29,8 @@ export class GroupMembership {
   #generation = -1
   #assigned: readonly TopicPartition[] = []
   #mustJoin = true
+  /** Counts calls of `rejoin`, so that a join that has already read the old topics is repeated. */
+  #rejoins = 0
   #heartbeat: TimerHandle | null = null
   #left = false
 
@@ -79,6 +67,7 @@ export class GroupMembership {
       try {
         await this.#rebalance()
       } catch (error) {
+        if (this.#left) return
         this.#mustJoin = true
         if (!this.#isRecoverable(error)) throw error
       }
@@ -87,6 +76,7 @@ export class GroupMembership {
 
   /** Requests a rebalance, for example after the subscribed topics changed. */
   rejoin(): void {
+    this.#rejoins++
     this.#mustJoin = true
   }
 
@@ -127,14 +117,18 @@ export class GroupMembership {
   async #rebalance(): Promise<void> {
     if (!this.#isCooperative && this.#assigned.length > 0)
       await this.#events.duringPoll(() => this.#revoke(this.#assigned))
+    const rejoins = this.#rejoins
     const topics = await this.#events.topics()
     // Heartbeats stop here. The coordinator does not expire a member whose join is pending, and it reports a new
     // rebalance in its response.
     this.#heartbeat?.cancel()
     this.#heartbeat = null
-    this.#mustJoin = false
+    this.#mustJoin = this.#rejoins !== rejoins
+    if (this.#left) return
     const joined = await this.#join(topics)
     this.#memberId = joined.memberId
+    // LeaveGroup may have overtaken JoinGroup, which uses another connection.
+    if (this.#left) return this.leave()
     this.#generation = joined.generationId
     const isLeader = joined.leader === joined.memberId && !joined.skipAssignment
     const assignments = isLeader ? await this.#assign(joined) : []

@@ -1,0 +1,31 @@
+/** The interface between a consumer and its group protocol. */
+import type { TopicPartition } from '@kavka/protocol'
+import type { Committer } from './committed-offsets.ts'
+
+/** The consumer's callbacks for membership changes. */
+export interface MembershipEvents {
+  /** Returns the subscribed topics. */
+  topics(): Promise<readonly string[]>
+  /** Called before partitions are reassigned. This is the last chance to commit. */
+  revoked(partitions: readonly TopicPartition[]): Promise<void>
+  /** Called after the member was removed from the group. Other members may already own its partitions. */
+  lost(partitions: readonly TopicPartition[]): void
+  assigned(partitions: readonly TopicPartition[]): Promise<void>
+  /** Called when a rebalance is waiting for this member. */
+  called(): void
+  /** Runs an assignment change inside `poll`, when the application has finished processing earlier records. */
+  duringPoll(change: () => Promise<void>): Promise<void>
+}
+
+/** One membership in a group. It cannot join again after `leave` or `abandon`. */
+export interface Membership {
+  readonly committer: Committer
+  /** Whether the next poll must call `ensureJoined`. */
+  readonly mustJoin: boolean
+  ensureJoined(): Promise<void>
+  /** Makes the next `ensureJoined` send the subscribed topics again. */
+  rejoin(): void
+  leave(options?: { readonly removesStaticMember?: boolean }): Promise<void>
+  /** Stops heartbeats without leaving the group. */
+  abandon(): void
+}
