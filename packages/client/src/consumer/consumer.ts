@@ -6,7 +6,7 @@ import { loadKeys } from '../config/load-config.ts'
 import type { ClientProperties } from '../config/load-config.ts'
 import { ErrorCode } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
-import { BrokerError, ClientClosedError, ClientConfigError } from '../errors.ts'
+import { BrokerError, ClientClosedError, ClientConfigError, ClientError } from '../errors.ts'
 import type { GroupMetadata } from '../producer/transactions.ts'
 import { AssignedPartition } from './assigned-partition.ts'
 import type { Start } from './assigned-partition.ts'
@@ -65,10 +65,12 @@ export class Consumer {
     this.#fetcher = new Fetcher(this.config, this.client, () => this.#signal.raise())
   }
 
-  /** Assigns partitions manually, without group management. */
+  /** Assigns partitions manually, without group management. A partition that stays assigned stays paused. */
   assign(partitions: readonly TopicPartition[]): void {
+    const paused = new Set(this.paused().map(keyOf))
     this.#partitions.clear()
     for (const one of partitions) this.#partitions.set(keyOf(one), new AssignedPartition(one))
+    this.pause(partitions.filter((one) => paused.has(keyOf(one))))
   }
 
   /**
@@ -138,6 +140,31 @@ export class Consumer {
   /** Seeks to a timestamp or an `OffsetTime`. */
   seekToTime(partition: TopicPartition, time: Start): void {
     this.#partitions.get(keyOf(partition))?.reset(time)
+  }
+
+  /**
+   * Stops returning records of the partitions until `resume`. The consumer stays in its group. A partition that is
+   * revoked and assigned again is no longer paused. Throws if a partition is not assigned.
+   */
+  pause(partitions: readonly TopicPartition[]): void {
+    for (const one of this.#assigned(partitions)) one.isPaused = true
+  }
+
+  resume(partitions: readonly TopicPartition[]): void {
+    for (const one of this.#assigned(partitions)) one.isPaused = false
+    this.#signal.raise()
+  }
+
+  paused(): readonly TopicPartition[] {
+    return [...this.#partitions.values()].filter(({ isPaused }) => isPaused).map(({ partition }) => partition)
+  }
+
+  #assigned(partitions: readonly TopicPartition[]): readonly AssignedPartition[] {
+    return partitions.map((partition) => {
+      const one = this.#partitions.get(keyOf(partition))
+      if (one === undefined) throw new ClientError(`No current assignment for partition ${keyOf(partition)}`)
+      return one
+    })
   }
 
   /** Resolves with the next records, or with none on timeout or `wakeup`. */
