@@ -22,7 +22,7 @@ export const consumerKeys = {
   maxPollIntervalMs: int('max.poll.interval.ms', {
     default: 300_000,
     min: 1,
-    doc: 'The maximum time that the group waits for this member during a rebalance.',
+    doc: 'The maximum time between two polls. A member that exceeds it leaves the group.',
   }),
   partitionAssignmentStrategy: list('partition.assignment.strategy', {
     default: [

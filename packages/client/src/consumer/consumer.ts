@@ -27,11 +27,20 @@ import type { WantedTopics } from './subscribed-topics.ts'
 export interface RebalanceListener {
   revoked?(partitions: readonly TopicPartition[]): void | Promise<void>
   assigned?(partitions: readonly TopicPartition[]): void | Promise<void>
+  /** The member was removed from the group. Other members may own the partitions, so it is too late to commit. */
+  lost?(partitions: readonly TopicPartition[]): void | Promise<void>
+}
+
+export interface SubscribeOptions {
+  /** Keeps the membership beyond `max.poll.interval.ms`, for a caller whose own reader decides when it polls. */
+  readonly staysWhenIdle?: boolean
 }
 
 /** The longest time a poll waits before it rechecks the group and the subscription. */
 const RECHECK_INTERVAL_MS = 500
 const BETWEEN_GENERATIONS: readonly number[] = [ErrorCode.ILLEGAL_GENERATION, ErrorCode.REBALANCE_IN_PROGRESS]
+const POLL_INTERVAL_EXCEEDED =
+  'Offset commit cannot be completed: the consumer left its group because the time between two polls exceeded max.poll.interval.ms. Increase that setting or reduce max.poll.records.'
 const keyOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`
 
 export class Consumer {
@@ -77,7 +86,7 @@ export class Consumer {
    * Joins the group `group.id` at the next poll, or replaces the current subscription and its listener. A pattern is
    * matched against the existing topics on every refresh.
    */
-  subscribe(topics: WantedTopics, listener: RebalanceListener = {}): void {
+  subscribe(topics: WantedTopics, listener: RebalanceListener = {}, options: SubscribeOptions = {}): void {
     this.#listener = listener
     this.#isWanted = (topic) => isWanted(topics, topic)
     for (const one of this.#partitions.values()) one.isUnsubscribed = !this.#isWanted(one.partition.topic)
@@ -98,10 +107,13 @@ export class Consumer {
         }
         await this.#listener.assigned?.(partitions)
       },
+      lost: async (partitions) => this.#listener.lost?.(partitions),
+      assignment: () => this.assignment,
       drop: (partitions) => this.#drop(partitions),
       called: () => this.#signal.raise(),
       failed: (error) => this.#fail(error),
     })
+    if (options.staysWhenIdle === true) this.#subscription.pollInterval.stop()
   }
 
   /**
@@ -169,6 +181,15 @@ export class Consumer {
 
   /** Resolves with the next records, or with none on timeout or `wakeup`. */
   async poll(timeoutMs: number): Promise<readonly ConsumerRecord[]> {
+    this.#subscription?.pollInterval.pollStarted()
+    try {
+      return await this.#poll(timeoutMs)
+    } finally {
+      this.#subscription?.pollInterval.pollEnded()
+    }
+  }
+
+  async #poll(timeoutMs: number): Promise<readonly ConsumerRecord[]> {
     const { scheduler } = this.client
     const deadlineMs = scheduler.monotonicMs() + timeoutMs
     for (;;) {
@@ -230,6 +251,7 @@ export class Consumer {
     offsets: readonly OffsetToCommit[] = this.#positions(),
     options = { ignoresGoneTopics: false },
   ): Promise<void> {
+    if (this.#subscription?.hasExpired === true) return Promise.reject(new ClientError(POLL_INTERVAL_EXCEEDED))
     return this.#commit(offsets, options)
   }
 

@@ -5,6 +5,7 @@ import type { ConsumerConfig } from '../config/consumer-keys.ts'
 import type { Committer } from '../group/committed-offsets.ts'
 import { GroupMembership } from '../group/group-membership.ts'
 import type { Membership, MembershipEvents } from '../group/membership.ts'
+import { PollInterval } from './poll-interval.ts'
 import { isSameList, subscribedTopics } from './subscribed-topics.ts'
 import type { WantedTopics } from './subscribed-topics.ts'
 import { SubscriptionWatch } from './subscription-watch.ts'
@@ -14,6 +15,8 @@ export interface SubscriptionDeps {
   readonly config: ConsumerConfig
   readonly revoked: (partitions: readonly TopicPartition[]) => Promise<void>
   readonly assigned: (partitions: readonly TopicPartition[]) => Promise<void>
+  readonly lost: (partitions: readonly TopicPartition[]) => Promise<void>
+  readonly assignment: () => readonly TopicPartition[]
   /** Stops reading the partitions at once. */
   readonly drop: (partitions: readonly TopicPartition[]) => void
   /** Called when `advance` has work to do. */
@@ -25,11 +28,16 @@ export class GroupSubscription {
   readonly #groupId: string
   readonly #deps: SubscriptionDeps
   readonly #watch: SubscriptionWatch
+  readonly pollInterval: PollInterval
   #topics: WantedTopics
   #membership: Membership
   /** A join continues between polls, but its assignment changes are applied in the next poll. */
   #isJoining = false
   #changes: (() => Promise<void>)[] = []
+  /** The identity of the member that exceeded the poll interval. Null again once its successor has an assignment. */
+  #expired: Committer | null = null
+  /** The next join waits for the expired member to leave, because both may have the same instance ID. */
+  #leaving: Promise<void> | null = null
 
   constructor(groupId: string, topics: WantedTopics, deps: SubscriptionDeps) {
     this.#groupId = groupId
@@ -41,10 +49,16 @@ export class GroupSubscription {
       changed: () => this.#rejoin(),
     })
     this.#membership = this.#newMembership()
+    this.pollInterval = new PollInterval(deps.client.scheduler, deps.config.maxPollIntervalMs, () => this.#expire())
   }
 
+  /** An expired member keeps its identity, because the coordinator does not fence a transaction that has none. */
   get committer(): Committer {
-    return this.#membership.committer
+    return this.#expired ?? this.#membership.committer
+  }
+
+  get hasExpired(): boolean {
+    return this.#expired !== null
   }
 
   get isJoining(): boolean {
@@ -71,6 +85,7 @@ export class GroupSubscription {
 
   async leave(options?: { readonly removesStaticMember: boolean }): Promise<void> {
     this.abandon()
+    await this.#leaving
     await this.#membership.leave(options)
   }
 
@@ -78,6 +93,24 @@ export class GroupSubscription {
   abandon(): void {
     this.#membership.abandon()
     this.#changes = []
+    this.pollInterval.stop()
+  }
+
+  #expire(): void {
+    const expired = this.#membership
+    this.#expired = this.committer
+    this.#membership = this.#newMembership()
+    this.#isJoining = false
+    // If the request fails, the coordinator removes the member when its session expires.
+    this.#leaving = Promise.allSettled([this.#leaving, expired.leave()]).then(() => {})
+    this.#lose(this.#deps.assignment())
+  }
+
+  #lose(partitions: readonly TopicPartition[]): void {
+    if (partitions.length === 0) return
+    this.#deps.drop(partitions)
+    this.#changes.push(() => this.#deps.lost(partitions))
+    this.#deps.called()
   }
 
   #rejoin(): void {
@@ -87,26 +120,33 @@ export class GroupSubscription {
 
   async #join(): Promise<void> {
     this.#isJoining = true
-    await this.#membership.ensureJoined().catch(this.#deps.failed)
-    this.#isJoining = false
+    const membership = this.#membership
+    if (this.hasExpired) await this.#leaving
+    await membership.ensureJoined().catch(this.#deps.failed)
+    if (membership === this.#membership) this.#isJoining = false
     this.#deps.called()
   }
 
   #newMembership(): Membership {
-    const { client, config, revoked, assigned, drop, called } = this.#deps
+    const { client, config, revoked, assigned, called } = this.#deps
     const events: MembershipEvents = {
       topics: () => this.#watch.topics(),
       revoked,
-      assigned,
-      lost: drop,
+      assigned: (partitions) => {
+        this.#expired = null
+        return assigned(partitions)
+      },
+      lost: (partitions) => this.#lose(partitions),
       called,
       duringPoll: (change) =>
         new Promise((resolve, reject) => {
-          this.#changes.push(() => change().then(resolve, reject))
+          // The changes of an expired member are obsolete.
+          this.#changes.push(async () => (membership === this.#membership ? change().then(resolve, reject) : resolve()))
           called()
         }),
     }
-    return new GroupMembership(this.#groupId, config, { client, events })
+    const membership: Membership = new GroupMembership(this.#groupId, config, { client, events })
+    return membership
   }
 }
 

@@ -53,7 +53,9 @@ export async function readRecords(
     consumer.assign(partitions)
     partitions.forEach((partition, index) => consumer.seek(partition, starts[index]!))
   } else {
-    consumer.subscribe(options.regex === true ? topicPattern(options.topics) : options.topics)
+    const topics = options.regex === true ? topicPattern(options.topics) : options.topics
+    // A pager can block the output for any time, and the printed records must still be committed.
+    consumer.subscribe(topics, {}, { staysWhenIdle: true })
   }
   options.begun()
   const isAtEnd = (): boolean => ends !== null && hasRead(consumer, ends)

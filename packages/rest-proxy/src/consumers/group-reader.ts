@@ -62,10 +62,12 @@ export class GroupReader {
       for (const position of previous.positions) this.#consumer.seek(position, position.offset)
       this.#keepTopicIdsOf(source.partitions)
     } else {
-      this.#consumer.subscribe('topics' in source ? source.topics : topicMatcher(source.pattern), {
-        revoked: () => this.#revoked(),
-        assigned: (partitions) => this.#assigned(partitions),
-      })
+      // An idle instance has its own timeout.
+      this.#consumer.subscribe(
+        'topics' in source ? source.topics : topicMatcher(source.pattern),
+        { revoked: () => this.#revoked(), assigned: (partitions) => this.#assigned(partitions) },
+        { staysWhenIdle: true },
+      )
     }
   }
 
@@ -214,7 +216,7 @@ export class GroupReader {
     for (const topic of this.#topicIds.keys()) if (!topics.has(topic)) this.#topicIds.delete(topic)
   }
 
-  /** The member loses its partitions without a callback if the coordinator has expired it. */
+  /** The member loses its partitions without a revocation if the coordinator has expired it. */
   #dropLost(): void {
     if (this.assignment.length === 0) this.#fetched = []
   }

@@ -58,7 +58,9 @@ class Reading {
 
   begin(): void {
     const { topics, partition, start } = this.#settings
-    if (partition === null) return this.#consumer.subscribe(topics)
+    // A pager can block the output for any time, and a rejoin would repeat or skip records.
+    const staysWhenIdle = !('max.poll.interval.ms' in this.#settings.properties)
+    if (partition === null) return this.#consumer.subscribe(topics, {}, { staysWhenIdle })
     const only = { topic: (topics as readonly string[])[0]!, partition }
     this.#consumer.assign([only])
     if (start >= 0) this.#consumer.seek(only, start)

@@ -75,6 +75,7 @@ class Reading {
   async #readAll(): Promise<void> {
     this.#consumer.subscribe([this.#command.text('topic')!], {
       revoked: (partitions) => printEvent(this.#terminal, 'partitions_revoked', { partitions }),
+      lost: (partitions) => printEvent(this.#terminal, 'partitions_revoked', { partitions }),
       assigned: (partitions) => printEvent(this.#terminal, 'partitions_assigned', { partitions }),
     })
     while (this.#run.isOn) {
