@@ -14,6 +14,10 @@ export const consumerKeys = {
     default: 'classic',
     doc: 'The rebalance protocol of the group.',
   }),
+  groupRemoteAssignor: optionalString('group.remote.assignor', {
+    default: null,
+    doc: 'The server-side assignor for group.protocol=consumer. By default, the coordinator chooses it.',
+  }),
   sessionTimeoutMs: int('session.timeout.ms', {
     default: 45_000,
     doc: 'The time without a heartbeat after which a member is removed from the group.',

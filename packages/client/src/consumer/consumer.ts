@@ -4,21 +4,21 @@ import { KafkaClient } from '../cluster/kafka-client.ts'
 import { isRetriable } from '../cluster/retriable.ts'
 import { loadKeys } from '../config/load-config.ts'
 import type { ClientProperties } from '../config/load-config.ts'
-import { ErrorCode } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
-import { BrokerError, ClientClosedError, ClientConfigError, ClientError } from '../errors.ts'
+import { ClientClosedError, ClientConfigError, ClientError } from '../errors.ts'
 import type { GroupMetadata } from '../producer/transactions.ts'
 import { AssignedPartition } from './assigned-partition.ts'
 import type { Start } from './assigned-partition.ts'
-import { commitOffsets, NON_MEMBER } from '../group/committed-offsets.ts'
+import { NON_MEMBER } from '../group/committed-offsets.ts'
 import type { OffsetToCommit } from '../group/committed-offsets.ts'
 import { consumerKeys } from '../config/consumer-keys.ts'
 import type { ConsumerConfig } from '../config/consumer-keys.ts'
 import type { ConsumerRecord } from './consumer-record.ts'
 import { Fetcher } from './fetcher.ts'
 import { GroupSubscription } from './group-subscription.ts'
+import { OffsetCommits } from './offset-commits.ts'
 import { resetTimestamp } from './offset-reset.ts'
-import { Signal } from './signal.ts'
+import { Signal } from '../cluster/signal.ts'
 import { findPositions } from './starting-positions.ts'
 import { isWanted } from './subscribed-topics.ts'
 import type { WantedTopics } from './subscribed-topics.ts'
@@ -38,7 +38,6 @@ export interface SubscribeOptions {
 
 /** The longest time a poll waits before it rechecks the group and the subscription. */
 const RECHECK_INTERVAL_MS = 500
-const BETWEEN_GENERATIONS: readonly number[] = [ErrorCode.ILLEGAL_GENERATION, ErrorCode.REBALANCE_IN_PROGRESS]
 const POLL_INTERVAL_EXCEEDED =
   'Offset commit cannot be completed: the consumer left its group because the time between two polls exceeded max.poll.interval.ms. Increase that setting or reduce max.poll.records.'
 const keyOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`
@@ -54,22 +53,19 @@ export class Consumer {
   #listener: RebalanceListener = {}
   #isPositioning = false
   #failure: Error | null = null
-  /**
-   * The latest offset submitted for each partition. A retry of an older commit sends this offset, so the committed
-   * offset never moves backwards.
-   */
-  readonly #committed = new Map<string, OffsetToCommit>()
-  #committedMs: number
+  readonly #commits: OffsetCommits
   #isWoken = false
 
   /** Does not connect until the first poll. Throws ClientConfigError for invalid properties. */
   constructor(properties: ClientProperties, deps: ClientDeps = {}) {
     this.config = loadKeys(consumerKeys, properties)
     this.client = new KafkaClient(properties, deps)
-    if (this.config.groupProtocol === 'consumer')
-      throw new ClientConfigError('group.protocol=consumer is not supported by this client yet: use classic')
     resetTimestamp(this.config.autoOffsetReset, this.client.scheduler.wallMs())
-    this.#committedMs = this.client.scheduler.monotonicMs()
+    this.#commits = new OffsetCommits(this.client, {
+      group: () => this.groupMetadata,
+      isJoining: () => this.#subscription?.isJoining === true,
+      assigned: (partition) => this.#partitions.get(keyOf(partition)),
+    })
     this.#signal = new Signal(this.client.scheduler)
     this.#fetcher = new Fetcher(this.config, this.client, () => this.#signal.raise())
   }
@@ -252,46 +248,12 @@ export class Consumer {
     options = { ignoresGoneTopics: false },
   ): Promise<void> {
     if (this.#subscription?.hasExpired === true) return Promise.reject(new ClientError(POLL_INTERVAL_EXCEEDED))
-    return this.#commit(offsets, options)
+    return this.#commits.commit(offsets, options)
   }
 
   /** Ignores deleted topics, so that they do not block the other offsets. */
-  #autoCommit(): Promise<void> {
-    return this.#commit(this.#positions(), { ignoresGoneTopics: true })
-  }
-
-  /**
-   * Retries during a rebalance: the coordinator rejects offsets from the old generation until this member has received
-   * the new one.
-   */
-  async #commitOnClose(): Promise<void> {
-    const {
-      scheduler,
-      config: { requestTimeoutMs, retryBackoffMs },
-    } = this.client
-    const deadlineMs = scheduler.monotonicMs() + requestTimeoutMs
-    for (;;) {
-      try {
-        return await this.#autoCommit()
-      } catch (error) {
-        const isBetween =
-          this.#subscription?.isJoining === true &&
-          error instanceof BrokerError &&
-          BETWEEN_GENERATIONS.includes(error.code)
-        if (!isBetween || scheduler.monotonicMs() >= deadlineMs) throw error
-        await this.client.pause(retryBackoffMs)
-      }
-    }
-  }
-
-  async #commit(offsets: readonly OffsetToCommit[], options: { readonly ignoresGoneTopics: boolean }): Promise<void> {
-    const groupId = this.#groupId
-    this.#committedMs = this.client.scheduler.monotonicMs()
-    for (const one of offsets) this.#committed.set(keyOf(one), one)
-    await commitOffsets(this.client, groupId, offsets, this.#subscription?.committer ?? NON_MEMBER, {
-      ...options,
-      newest: (one) => this.#committed.get(keyOf(one))!,
-    })
+  #autoCommit({ isFinal = false } = {}): Promise<void> {
+    return this.#commits.commit(this.#positions(), { ignoresGoneTopics: true, isFinal })
   }
 
   /** Commits if `enable.auto.commit` is set, leaves the group and closes the connections. */
@@ -304,7 +266,7 @@ export class Consumer {
   }
 
   async #revokeAll(): Promise<void> {
-    if (this.config.enableAutoCommit && this.config.groupId !== null) await this.#commitOnClose()
+    if (this.config.enableAutoCommit && this.config.groupId !== null) await this.#autoCommit({ isFinal: true })
     if (this.#subscription !== null && this.#partitions.size > 0) await this.#listener.revoked?.(this.assignment)
   }
 
@@ -347,7 +309,7 @@ export class Consumer {
   }
 
   #commitInBackground(): void {
-    if (this.client.scheduler.monotonicMs() - this.#committedMs < this.config.autoCommitIntervalMs) return
+    if (this.client.scheduler.monotonicMs() - this.#commits.lastMs < this.config.autoCommitIntervalMs) return
     // A failure is ignored, because the next commit covers the same offsets.
     this.#autoCommit().catch(() => {})
   }

@@ -4,6 +4,7 @@ import type { KafkaClient } from '../cluster/kafka-client.ts'
 import type { ConsumerConfig } from '../config/consumer-keys.ts'
 import type { Committer } from '../group/committed-offsets.ts'
 import { GroupMembership } from '../group/group-membership.ts'
+import { HeartbeatMembership } from '../group/heartbeat-membership.ts'
 import type { Membership, MembershipEvents } from '../group/membership.ts'
 import { PollInterval } from './poll-interval.ts'
 import { isSameList, subscribedTopics } from './subscribed-topics.ts'
@@ -128,7 +129,7 @@ export class GroupSubscription {
   }
 
   #newMembership(): Membership {
-    const { client, config, revoked, assigned, called } = this.#deps
+    const { client, config, revoked, assigned, called, failed } = this.#deps
     const events: MembershipEvents = {
       topics: () => this.#watch.topics(),
       revoked,
@@ -145,7 +146,10 @@ export class GroupSubscription {
           called()
         }),
     }
-    const membership: Membership = new GroupMembership(this.#groupId, config, { client, events })
+    const membership: Membership =
+      config.groupProtocol === 'consumer'
+        ? new HeartbeatMembership(this.#groupId, config, { client, events, failed })
+        : new GroupMembership(this.#groupId, config, { client, events })
     return membership
   }
 }

@@ -38,9 +38,11 @@ function propertiesOf(command: ParsedCommand, terminal: Terminal): Readonly<Reco
   }
   const configFile = file ?? formerFile
   const [sessionTimeout, instanceId] = [command.number('sessionTimeout'), command.text('groupInstanceId')]
+  const remoteAssignor = command.text('groupRemoteAssignor')
   return {
     ...(configFile === undefined ? {} : readPropertiesFile(configFile)),
     'group.protocol': command.text('groupProtocol')!,
+    ...(remoteAssignor === undefined ? {} : { 'group.remote.assignor': remoteAssignor }),
     'partition.assignment.strategy': command.text('assignmentStrategy')!,
     ...(sessionTimeout === undefined ? {} : { 'session.timeout.ms': sessionTimeout }),
     ...(instanceId === undefined ? {} : { 'group.instance.id': instanceId }),

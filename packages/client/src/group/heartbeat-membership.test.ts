@@ -1,0 +1,109 @@
+import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
+import type { ConsumerGroupHeartbeatRequest } from '@kavka/protocol'
+import { Consumer } from '../consumer/consumer.ts'
+import type { MockBroker } from '../testing/mock-broker.ts'
+import { scriptedTopics, TOPIC_IDS } from '../testing/scripted-topics.ts'
+
+let broker: MockBroker
+let consumer: Consumer
+let group: { epoch: number; partitions: number[]; errors: number[] }
+let heartbeats: ConsumerGroupHeartbeatRequest[]
+let events: string[]
+
+const owned = (): string | undefined =>
+  heartbeats
+    .at(-1)
+    ?.topicPartitions?.flatMap(({ partitions }) => partitions)
+    .join()
+
+beforeEach(async () => {
+  broker = await scriptedTopics()
+  group = { epoch: 1, partitions: [0, 1], errors: [] }
+  heartbeats = []
+  events = []
+  broker.handlers = {
+    ...broker.handlers,
+    ConsumerGroupHeartbeat: (request) => {
+      heartbeats.push(request)
+      const assignment = { topicPartitions: [{ topicId: TOPIC_IDS.t, partitions: group.partitions }] }
+      return { errorCode: group.errors.shift() ?? 0, memberEpoch: group.epoch, heartbeatIntervalMs: 5, assignment }
+    },
+    OffsetCommit: ({ generationIdOrMemberEpoch: epoch }) => {
+      const errorCode = epoch === group.epoch ? 0 : ErrorCode.STALE_MEMBER_EPOCH
+      if (errorCode === 0) events.push(`commit in epoch ${epoch}`)
+      return { topics: [{ name: 't', topicId: ZERO_UUID, partitions: [{ partitionIndex: 0, errorCode }] }] }
+    },
+  }
+})
+
+afterEach(async () => {
+  consumer.abort()
+  await broker.stop()
+})
+
+async function join(properties: Readonly<Record<string, string>> = {}): Promise<void> {
+  consumer = new Consumer({
+    'bootstrap.servers': broker.address,
+    'group.id': 'g',
+    'group.protocol': 'consumer',
+    'retry.backoff.ms': 5,
+    ...properties,
+  })
+  consumer.subscribe(/^t$/, {
+    assigned: (partitions) => void events.push(`assigned ${partitions.length}`),
+    lost: (partitions) => void events.push(`lost ${partitions.length}`),
+    revoked: async (partitions) => {
+      const count = heartbeats.length
+      await until(() => heartbeats.length > count + 1)
+      events.push(`revoked ${partitions.length} while owning ${owned()}`)
+    },
+  })
+  expect(await consumer.poll(5_000)).not.toEqual([])
+}
+
+async function until(isDone: () => boolean, step = (): Promise<unknown> => Promise.resolve()): Promise<void> {
+  while (!isDone()) await Promise.all([step(), consumer.client.pause(2)])
+}
+
+test('commits and revokes a partition before it acknowledges the assignment', async () => {
+  await join({ 'group.remote.assignor': 'range' })
+  expect(heartbeats[0]).toMatchObject({ memberEpoch: 0, subscribedTopicNames: ['t'], serverAssignor: 'range' })
+  group.partitions = [0]
+  await until(
+    () => owned() === '0',
+    () => consumer.poll(0),
+  )
+  expect(events).toEqual(['assigned 2', 'commit in epoch 1', 'revoked 1 while owning 0,1', 'assigned 0'])
+})
+
+test('retries a commit with the new member epoch, which transactions also get', async () => {
+  await join()
+  group.epoch = 2
+  await consumer.commit()
+  expect(events.at(-1)).toBe('commit in epoch 2')
+  expect(consumer.groupMetadata).toMatchObject({ generation: 2, memberId: heartbeats[0]!.memberId })
+})
+
+test('a fenced member loses its partitions and joins again in the next poll', async () => {
+  await join()
+  group.errors.push(ErrorCode.FENCED_MEMBER_EPOCH)
+  await until(() => consumer.assignment.length === 0)
+  const count = heartbeats.length
+  expect(await consumer.poll(5_000)).not.toEqual([])
+  expect(heartbeats[count]).toMatchObject({ memberEpoch: 0, topicPartitions: [] })
+  expect(events).toEqual(['assigned 2', 'lost 2', 'assigned 2'])
+})
+
+test('poll throws a fatal heartbeat error', async () => {
+  group.errors.push(ErrorCode.UNSUPPORTED_ASSIGNOR)
+  await expect(join()).rejects.toMatchObject({ errorName: 'UNSUPPORTED_ASSIGNOR' })
+})
+
+test.each([
+  [{}, -1],
+  [{ 'group.instance.id': 'one' }, -2],
+])('a member with %j leaves with epoch %i', async (properties, memberEpoch) => {
+  await join(properties)
+  await consumer.close()
+  expect(heartbeats.at(-1)).toMatchObject({ memberEpoch })
+})
