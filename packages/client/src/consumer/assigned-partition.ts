@@ -1,6 +1,7 @@
 /** The consumer's state for one assigned partition. */
 import type { TopicPartition } from '@kavka/protocol'
 import type { ConsumerRecord } from './consumer-record.ts'
+import type { FetchedWithEpoch } from './fetched-records.ts'
 
 /** The start position: the committed offset, the `auto.offset.reset` policy, or a timestamp. */
 export type Start = 'committed' | 'policy' | number
@@ -11,6 +12,11 @@ export class AssignedPartition {
   position: number | null = null
   /** The next offset to fetch. The difference between this offset and `position` is the buffered records. */
   fetchOffset = 0
+  /** The leader epochs of the records before `position` and before `fetchOffset`, or -1 if unknown. */
+  positionEpoch = -1
+  fetchEpoch = -1
+  /** The epoch of the last leader that confirmed `fetchOffset`. */
+  validatedEpoch = -1
   /** Applies while `position` is null. */
   start: Start = 'committed'
   /**
@@ -37,7 +43,15 @@ export class AssignedPartition {
     return this.#buffered.length - this.#at
   }
 
-  seek(offset: number): void {
+  /** A newer leader may have truncated the records before `fetchOffset`. */
+  needsValidation(leaderEpoch: number): boolean {
+    return this.fetchEpoch >= 0 && leaderEpoch > Math.max(this.fetchEpoch, this.validatedEpoch)
+  }
+
+  seek(offset: number, leaderEpoch = -1): void {
+    this.positionEpoch = leaderEpoch
+    this.fetchEpoch = leaderEpoch
+    this.validatedEpoch = -1
     this.position = offset
     this.fetchOffset = offset
     this.#buffered = []
@@ -52,17 +66,29 @@ export class AssignedPartition {
     this.start = start
   }
 
-  add(records: readonly ConsumerRecord[], nextOffset: number): void {
+  add({ records, nextOffset, lastEpoch }: FetchedWithEpoch): void {
     this.#buffered = this.bufferedCount === 0 ? records : [...this.#buffered.slice(this.#at), ...records]
     this.#at = 0
+    if (nextOffset > this.fetchOffset) this.fetchEpoch = lastEpoch
     this.fetchOffset = nextOffset
-    if (this.bufferedCount === 0) this.position = nextOffset
+    this.#moveAfter(undefined)
   }
 
   take(countMax: number): readonly ConsumerRecord[] {
     const taken = this.#buffered.slice(this.#at, this.#at + countMax)
     this.#at += taken.length
-    if (taken.length > 0) this.position = this.bufferedCount === 0 ? this.fetchOffset : taken.at(-1)!.offset + 1
+    if (taken.length > 0) this.#moveAfter(taken.at(-1))
     return taken
+  }
+
+  /** With an empty buffer, the position also passes markers and aborted records. */
+  #moveAfter(last: ConsumerRecord | undefined): void {
+    if (this.bufferedCount === 0) {
+      this.position = this.fetchOffset
+      this.positionEpoch = this.fetchEpoch
+    } else if (last !== undefined) {
+      this.position = last.offset + 1
+      this.positionEpoch = last.leaderEpoch
+    }
   }
 }

@@ -278,8 +278,8 @@ export class Consumer {
   }
 
   #positions(): readonly OffsetToCommit[] {
-    return [...this.#partitions.values()].flatMap(({ partition, position }) =>
-      position === null ? [] : [{ ...partition, offset: position }],
+    return [...this.#partitions.values()].flatMap(({ partition, position, positionEpoch }) =>
+      position === null ? [] : [{ ...partition, offset: position, leaderEpoch: positionEpoch }],
     )
   }
 

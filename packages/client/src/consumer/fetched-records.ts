@@ -24,6 +24,11 @@ export interface FetchedRecords {
   readonly nextOffset: number
 }
 
+export interface FetchedWithEpoch extends FetchedRecords {
+  /** The leader epoch of the last processed batch, or -1. */
+  readonly lastEpoch: number
+}
+
 export interface FetchedBatch {
   /** The batch as it is stored. It can start before the fetch offset. */
   readonly bytes: Buffer
@@ -49,13 +54,24 @@ export function readFetched(
   response: PartitionResponse,
   fetchOffset: number,
 ): FetchedRecords {
+  const { records, nextOffset } = readFetchedWithEpoch(partition, response, fetchOffset)
+  return { records, nextOffset }
+}
+
+export function readFetchedWithEpoch(
+  partition: TopicPartition,
+  response: PartitionResponse,
+  fetchOffset: number,
+): FetchedWithEpoch {
   const buffer = response.records ?? Buffer.alloc(0)
   const aborted = new AbortedTransactions(response.abortedTransactions ?? [])
   const records: ConsumerRecord[] = []
   let nextOffset = fetchOffset
+  let lastEpoch = -1
   for (const step of batchesIn(buffer)) {
     if (!isWhole(partition, buffer, step, nextOffset)) break
     const { at, magic } = step
+    lastEpoch = magic < 2 ? -1 : batchLeaderEpoch(buffer, at)
     const isSeen = magic < 2 || !aborted.hides(buffer, at)
     if (isSeen) for (const record of visibleRecords(partition, buffer, at, nextOffset)) records.push(record)
     nextOffset = Math.max(
@@ -63,7 +79,7 @@ export function readFetched(
       magic < 2 ? (records.at(-1)?.offset ?? nextOffset - 1) + 1 : batchLastOffset(buffer, at) + 1,
     )
   }
-  return { records, nextOffset }
+  return { records, nextOffset, lastEpoch }
 }
 
 export function fetchedBatches(

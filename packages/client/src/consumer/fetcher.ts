@@ -8,7 +8,8 @@ import { BrokerError } from '../errors.ts'
 import type { AssignedPartition } from './assigned-partition.ts'
 import type { ConsumerConfig } from '../config/consumer-keys.ts'
 import type { ConsumerRecord } from './consumer-record.ts'
-import { readFetched } from './fetched-records.ts'
+import { readFetchedWithEpoch } from './fetched-records.ts'
+import { validatePositions } from './validate-positions.ts'
 
 const BY_TOPIC_ID_FROM = 13
 const TIMEOUT_MARGIN_MS = 5_000
@@ -65,12 +66,41 @@ export class Fetcher {
     const nowMs = this.#client.scheduler.monotonicMs()
     const brokerOf = (one: AssignedPartition): number => {
       if (one.replica !== null && one.replica.untilMs <= nowMs) one.replica = null
+      if (this.#needsValidation(one)) one.replica = null
       return one.replica?.nodeId ?? cluster.trustedLeader(one.partition) ?? -1
     }
     const byBroker = groupBy(fetchable, (one) => (cluster.topic(one.partition.topic) === null ? -1 : brokerOf(one)))
     for (const [nodeId, wanted] of byBroker) {
       if (nodeId < 0) void this.#locate(wanted)
-      else if (!this.#busyBrokers.has(nodeId)) void this.#fetch(nodeId, wanted)
+      else if (!this.#busyBrokers.has(nodeId)) this.#request(nodeId, wanted)
+    }
+  }
+
+  /** Both requests share a connection. The validation goes first, because a fetch can wait for records. */
+  #request(nodeId: number, wanted: readonly AssignedPartition[]): void {
+    const unchecked = wanted.filter((one) => this.#needsValidation(one))
+    const checked = wanted.filter((one) => !this.#needsValidation(one))
+    if (unchecked.length > 0) void this.#validate(nodeId, unchecked)
+    if (checked.length > 0) void this.#fetch(nodeId, checked)
+  }
+
+  #leaderEpochOf({ partition }: AssignedPartition): number {
+    return this.#client.cluster.partition(partition)?.leaderEpoch ?? -1
+  }
+
+  #needsValidation(one: AssignedPartition): boolean {
+    return one.needsValidation(this.#leaderEpochOf(one))
+  }
+
+  async #validate(nodeId: number, wanted: readonly AssignedPartition[]): Promise<void> {
+    for (const one of wanted) one.isFetching = true
+    try {
+      await validatePositions(this.#client, nodeId, wanted, { mayReset: this.#config.autoOffsetReset !== 'none' })
+    } catch (error) {
+      await this.#recover(wanted, error)
+    } finally {
+      for (const one of wanted) one.isFetching = false
+      this.#arrived()
     }
   }
 
@@ -83,6 +113,7 @@ export class Fetcher {
         one,
         seeks: one.seeks,
         offset: one.fetchOffset,
+        leaderEpoch: this.#leaderEpochOf(one),
         topicId: this.#client.cluster.topic(one.partition.topic)!.topicId,
       }))
     for (const one of wanted) one.isFetching = true
@@ -109,7 +140,12 @@ export class Fetcher {
 
   #body(
     version: number,
-    asked: readonly { readonly one: AssignedPartition; readonly topicId: Uuid; readonly offset: number }[],
+    asked: readonly {
+      readonly one: AssignedPartition
+      readonly topicId: Uuid
+      readonly offset: number
+      readonly leaderEpoch: number
+    }[],
   ): object {
     const { fetchMaxWaitMs, fetchMinBytes, fetchMaxBytes, isolationLevel, clientRack, maxPartitionFetchBytes } =
       this.#config
@@ -117,9 +153,10 @@ export class Fetcher {
       groupBy(asked, ({ one }) => one.partition.topic),
       ([topic, ofTopic]) => ({
         ...(version >= BY_TOPIC_ID_FROM ? { topicId: ofTopic[0]!.topicId } : { topic }),
-        partitions: ofTopic.map(({ one, offset }) => ({
+        partitions: ofTopic.map(({ one, offset, leaderEpoch }) => ({
           partition: one.partition.partition,
           fetchOffset: offset,
+          ...(version >= 9 ? { currentLeaderEpoch: leaderEpoch } : {}),
           partitionMaxBytes: maxPartitionFetchBytes,
         })),
       }),
@@ -155,9 +192,8 @@ export class Fetcher {
           untilMs: this.#client.scheduler.monotonicMs() + this.#config.metadataMaxAgeMs,
         }
       }
-      const { records, nextOffset } = readFetched(one.partition, response, fetchOffset)
-      one.add(records, nextOffset)
-      if (nextOffset > fetchOffset) one.servedRank = ++this.#served
+      one.add(readFetchedWithEpoch(one.partition, response, fetchOffset))
+      if (one.fetchOffset > fetchOffset) one.servedRank = ++this.#served
       return false
     }
     const wasAtFollower = one.replica !== null

@@ -77,7 +77,7 @@ async function takeCommitted(
     const found = committed.find((offset) => offset.topic === topic && offset.partition === partition)
     if (one.seeks !== seeks) continue
     if (found === undefined) one.start = 'policy'
-    else one.seek(found.offset)
+    else one.seek(found.offset, found.leaderEpoch)
   }
 }
 
