@@ -60,7 +60,7 @@ test('a share group that has not run follows deleted settings, and keeps local o
   }
 })
 
-test('a share group gets its settings, and follows a seek during a pause and a deletion', async () => {
+test('a share group gets its settings, follows a seek during a pause, and keeps its offsets after a deletion', async () => {
   const [source, { client }] = await Promise.all([start(SHARE_STATE), start(SHARE_STATE)])
   const producer = new Producer(source.address)
   for (const job of ['a', 'b', 'c']) await producer.send({ topic: 'jobs', value: Buffer.from(job) })
@@ -83,8 +83,13 @@ test('a share group gets its settings, and follows a seek during a pause and a d
   await synchronize(client)
   await alterShareGroupOffsets(client, 'workers', [{ topic: 'later', partition: 0, offset: 0 }])
   await deleteGroup(source.client, 'workers')
-  await synchronize(client)
-  expect(await describeShareGroupOffsets(client, 'workers')).toMatchObject([{ topic: 'later', startOffset: 0 }])
+  expect(await synchronize(client)).toContainEqual(
+    expect.stringContaining('although the source has none: workers (jobs'),
+  )
+  expect(await describeShareGroupOffsets(client, 'workers')).toMatchObject([
+    { topic: 'jobs', startOffset: 1 },
+    { topic: 'later', startOffset: 0 },
+  ])
 })
 
 test('a share group that has moved keeps a local seek', async () => {
@@ -143,7 +148,7 @@ test('a share group that has polled only an empty topic starts at its first reco
   })
   await alterLink(client, 'create', { name, properties: source.properties() })
   while ((await describeShareGroupOffsets(source.client, 'workers')).length === 0) await synchronize(client)
-  await alterLink(client, 'promote', { name, quietMs: 0 })
+  await alterLink(client, 'promote', { name, quietMs: 0, accepted: ['group-active'] })
   const producer = new Producer(address)
   await producer.send({ topic: 'jobs', value: Buffer.from('job') })
   await producer.close()
@@ -158,7 +163,7 @@ test('a share group keeps a local setting, and follows the source after a deleti
   await alterShareGroupOffsets(east.client, 'workers', [{ topic: 'jobs', partition: 0, offset: 0 }])
   await alterConfigs(west.client, group, [['share.isolation.level', 'read_committed']])
   await alterLink(west.client, 'create', { name, properties: east.properties() })
-  expect(await synchronize(west.client)).toEqual([expect.stringContaining('other values for share.isolation.level')])
+  expect(await synchronize(west.client)).toEqual([expect.stringContaining('workers (share.isolation.level)')])
 
   await deleteGroup(east.client, 'workers')
   for (const action of ['pause', 'resume'] as const) await alterLink(west.client, action, { name })
