@@ -43,7 +43,7 @@ export {
 } from './errors.ts'
 export type { Outcome } from './errors.ts'
 export { Producer } from './producer/producer.ts'
-export type { ProducerRecord } from './producer/producer.ts'
+export type { ProducerRecord } from './producer/producer-record.ts'
 export { recordBytes } from './producer/record-batch.ts'
 export type { RecordMetadata } from './producer/record-batch.ts'
 export { partitionOfKey } from './producer/murmur2.ts'

@@ -229,3 +229,42 @@ test('expires a record on time even if Metadata gets no response', async () => {
   await expect(producer.send({ topic: 't', value: null })).rejects.toThrow('Expiring 1 record(s) for t-0')
   expect(performance.now() - sentMs).toBeLessThan(1_400)
 })
+
+test('copies the key, value and headers, so the caller can reuse its buffer', async () => {
+  const stored: string[] = []
+  broker.handlers = {
+    ...broker.handlers,
+    Produce: (request) => {
+      const read = recordsOf(request.topicData[0]!.partitionData[0]!.records!, 0)
+      for (const { key, value, headers } of read.ok ? read.value : [])
+        stored.push([key, value, headers[0]!.value].join(''))
+      return responseTo(request)
+    },
+  }
+  for (const reused of [Buffer.alloc(1), new Uint8Array(3).subarray(1, 2)]) {
+    const record = { topic: 't', key: reused, value: reused, headers: [{ key: 'h', value: reused }] }
+    const sends = ['a', 'b', 'c'].map((letter) => {
+      reused[0] = letter.charCodeAt(0)
+      return producer.send(record)
+    })
+    await Promise.all(sends)
+    expect(stored.splice(0)).toEqual(['aaa', 'bbb', 'ccc'])
+  }
+})
+
+test.each([
+  ['topic', { topic: 1 }],
+  ['key', { key: 'text' }],
+  ['value', { value: 'text' }],
+  ['value', { value: undefined }],
+  ['partition', { partition: '0' }],
+  ['partition', { partition: 0.5 }],
+  ['timestamp', { timestamp: new Date(0) }],
+  ['headers', { headers: { name: 'text' } }],
+  ['headers[0].key', { headers: [null] }],
+  ['headers[0].value', { headers: [{ key: 'name', value: 'text' }] }],
+])('names record.%s in the error for %j', async (name, fields) => {
+  await expect(producer.send({ topic: 't', value: null, ...(fields as object) })).rejects.toThrow(
+    `Invalid record.${name}: expected`,
+  )
+})

@@ -4,11 +4,13 @@ import { KafkaClient } from '../cluster/kafka-client.ts'
 import { loadKeys } from '../config/load-config.ts'
 import type { ClientProperties } from '../config/load-config.ts'
 import { systemRandom } from '@kavka/kernel'
-import type { RecordHeader, RecordToWrite } from '@kavka/protocol'
+import type { RecordToWrite } from '@kavka/protocol'
 import { ClientClosedError, ClientConfigError, ClientError } from '../errors.ts'
 import { Partitioner } from './partitioner.ts'
 import { producerKeys } from './producer-keys.ts'
 import type { ProducerConfig } from './producer-keys.ts'
+import { copyOf, recordError } from './producer-record.ts'
+import type { ProducerRecord } from './producer-record.ts'
 import { recordBytes } from './record-batch.ts'
 import type { Delivered, RecordMetadata } from './record-batch.ts'
 import { Sender } from './sender.ts'
@@ -18,17 +20,6 @@ import type { GroupMetadata } from './transactions.ts'
 import { Undelivered } from './undelivered.ts'
 import type { FlushGroup } from './undelivered.ts'
 import type { OffsetToCommit } from '../group/committed-offsets.ts'
-
-/** A record to produce. */
-export interface ProducerRecord {
-  readonly topic: string
-  readonly value: Buffer | null
-  readonly key?: Buffer | null
-  readonly headers?: readonly RecordHeader[]
-  /** Default: chosen by the partitioner. */
-  readonly partition?: number
-  readonly timestamp?: number
-}
 
 export class Producer {
   readonly client: KafkaClient
@@ -66,7 +57,8 @@ export class Producer {
     )
   }
 
-  send(record: ProducerRecord): Promise<RecordMetadata> {
+  /** Copies the record before it returns, so the caller can reuse its buffers. */
+  send(record: ProducerRecord<Uint8Array>): Promise<RecordMetadata> {
     return new Promise((resolve, reject) => {
       this.deliver(record, (error, metadata) => (error === null ? resolve(metadata!) : reject(error)))
     })
@@ -76,18 +68,16 @@ export class Producer {
    * A callback version of `send` for high throughput. `delivered` is called once, with the error or the record's
    * metadata.
    */
-  deliver(record: ProducerRecord, delivered: Delivered): void {
-    const { topic, key = null, value, headers = [], timestamp = this.client.scheduler.wallMs() } = record
-    const toWrite = { key, value, headers, timestamp }
-    const bytes = recordBytes(toWrite)
+  deliver(record: ProducerRecord<Uint8Array>, delivered: Delivered): void {
     if (this.#closed) return delivered(new ClientClosedError(), null)
     const sendError = this.#isEnding ? transactionEndingError() : (this.#transactions?.sendError ?? null)
     if (sendError !== null) return delivered(sendError, null)
-    if (bytes > this.config.maxRequestSize) {
-      const error = tooLarge(bytes, this.config.maxRequestSize)
-      this.#transactions?.fail(error)
-      return delivered(error, null)
-    }
+    const invalid = recordError(record)
+    if (invalid !== null) return this.#reject(invalid, delivered)
+    const bytes = recordBytes(record)
+    if (bytes > this.config.maxRequestSize) return this.#reject(tooLarge(bytes, this.config.maxRequestSize), delivered)
+    const { topic, partition } = record
+    const toWrite = copyOf(record, this.client.scheduler.wallMs())
     const flushGroup = this.#undelivered.add()
     this.#bufferedBytes += bytes
     const settled: Delivered = (error, metadata) => {
@@ -95,10 +85,10 @@ export class Producer {
       this.#release(bytes, flushGroup)
       delivered(error, metadata)
     }
-    if (this.#topics.isKnown(topic)) this.#place(topic, record.partition, toWrite, bytes, settled)
+    if (this.#topics.isKnown(topic)) this.#place(topic, partition, toWrite, bytes, settled)
     else
       this.#topics.find(topic).then(
-        () => this.#place(topic, record.partition, toWrite, bytes, settled),
+        () => this.#place(topic, partition, toWrite, bytes, settled),
         (error: Error) => settled(error, null),
       )
   }
@@ -179,6 +169,12 @@ export class Producer {
     this.#closed = true
     this.#sender.close()
     this.client.close()
+  }
+
+  /** A transaction must not commit without one of its records. */
+  #reject(error: Error, delivered: Delivered): void {
+    this.#transactions?.fail(error)
+    delivered(error, null)
   }
 
   #place(topic: string, wanted: number | undefined, record: RecordToWrite, bytes: number, delivered: Delivered): void {

@@ -1,6 +1,7 @@
 /** The records of one partition that are sent together, with their delivery callbacks. */
 import { BATCH_HEADER_BYTES, sequenceAfter } from '@kavka/protocol'
 import type { RecordToWrite } from '@kavka/protocol'
+import type { ProducerRecord } from './producer-record.ts'
 
 /** The position and timestamp of a produced record. */
 export interface RecordMetadata {
@@ -22,7 +23,7 @@ interface Entry {
 const RECORD_OVERHEAD_BYTES = 21
 const HEADER_OVERHEAD_BYTES = 10
 
-export function recordBytes({ key, value, headers = [] }: RecordToWrite): number {
+export function recordBytes({ key, value, headers = [] }: Omit<ProducerRecord<Uint8Array>, 'topic'>): number {
   let bytes = RECORD_OVERHEAD_BYTES + (key?.length ?? 0) + (value?.length ?? 0)
   for (const header of headers) bytes += HEADER_OVERHEAD_BYTES + header.key.length * 3 + (header.value?.length ?? 0)
   return bytes
