@@ -268,3 +268,59 @@ test.each([
     `Invalid record.${name}: expected`,
   )
 })
+
+describe('buffer.memory', () => {
+  const sized = (bytes: number, fill = 'x') => ({ topic: 't', value: Buffer.alloc(bytes, fill) })
+  const open = (properties: object): void => {
+    producer = new Producer({ 'bootstrap.servers': broker.address, 'buffer.memory': 1_000, ...properties })
+  }
+
+  test('sends waiting records in order without lingering, and flush covers them', async () => {
+    open({ 'linger.ms': 60_000 })
+    const first = producer.send(sized(600, 'a'))
+    for (const record of [sized(600, 'b'), sized(1, 'c'), sized(600, 'd')]) void producer.send(record)
+    await first
+    await producer.flush()
+    expect(written.map(({ values }) => values.map((value) => value[0]).join(''))).toEqual(['a', 'bc', 'd'])
+  })
+
+  test('fails a record after max.block.ms, and admits a smaller record behind it', async () => {
+    broker.handlers = { ...broker.handlers, Produce: () => 'silence' }
+    open({ 'max.block.ms': 30 })
+    await producer.client.refresh(['t'])
+    const sends = [600, 600, 1].map((bytes) => producer.send(sized(bytes)).catch((error: Error) => error))
+    expect(await sends[1]).toMatchObject({ message: expect.stringMatching(/allocate 621 bytes .* 30 ms/) })
+    expect([producer.hasRoomFor(sized(300)), producer.hasRoomFor(sized(345))]).toEqual([true, false])
+  })
+
+  test('abort fails waiting records and resolves roomFor', async () => {
+    open({})
+    const sends = [600, 600].map((bytes) => producer.send(sized(bytes)).catch((error: Error) => error.name))
+    const room = producer.roomFor(sized(1))
+    producer.abort()
+    await room
+    expect(await Promise.all(sends)).toEqual(['ClientClosedError', 'ClientClosedError'])
+  })
+
+  test('a caller that awaits roomFor is not subject to max.block.ms', async () => {
+    open({ 'max.block.ms': 0, 'linger.ms': 60_000 })
+    await producer.client.refresh(['t'])
+    const first = producer.send(sized(600))
+    await producer.roomFor(sized(600))
+    const [{ offset }] = await Promise.all([producer.send(sized(600)), first, producer.close()])
+    expect(offset).toBe(1)
+  })
+
+  test('rejects a record larger than the buffer immediately', async () => {
+    open({})
+    await expect(producer.send(sized(1_000))).rejects.toThrow('buffer.memory')
+    expect(broker.asked).toEqual([])
+  })
+
+  test('lets max.request.size alone limit a record if buffer.memory is not set', async () => {
+    producer = new Producer({ 'bootstrap.servers': broker.address, 'max.request.size': 2 ** 26 })
+    await expect(producer.send({ ...sized(2 ** 25), topic: 'none' })).rejects.toMatchObject({
+      errorName: 'INVALID_TOPIC_EXCEPTION',
+    })
+  })
+})

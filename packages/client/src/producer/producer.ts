@@ -6,6 +6,7 @@ import type { ClientProperties } from '../config/load-config.ts'
 import { systemRandom } from '@kavka/kernel'
 import type { RecordToWrite } from '@kavka/protocol'
 import { ClientClosedError, ClientConfigError, ClientError } from '../errors.ts'
+import { BufferMemory } from './buffer-memory.ts'
 import { Partitioner } from './partitioner.ts'
 import { producerKeys } from './producer-keys.ts'
 import type { ProducerConfig } from './producer-keys.ts'
@@ -28,8 +29,9 @@ export class Producer {
   readonly #topics: TopicFinder
   readonly #sender: Sender
   readonly #transactions: Transactions | null
-  #bufferedBytes = 0
-  #waitingForRoom: (() => void)[] = []
+  readonly #memory: BufferMemory
+  /** The default `buffer.memory` does not limit the size of a record, so raising `max.request.size` is enough. */
+  readonly #bufferedRecordBytesMax: number
   readonly #undelivered = new Undelivered()
   #isEnding = false
   #closed = false
@@ -50,6 +52,8 @@ export class Producer {
       { ignoresKeys: this.config.partitionerIgnoreKeys, stickyBytes: stickyBytes ?? this.config.batchSize },
       deps.random ?? systemRandom,
     )
+    this.#memory = new BufferMemory(this.config, this.client.scheduler)
+    this.#bufferedRecordBytesMax = properties['buffer.memory'] === undefined ? Infinity : this.config.bufferMemory
     this.#topics = new TopicFinder(this.client, this.config.maxBlockMs)
     this.#sender = new Sender(
       { ...this.config, enableIdempotence: isIdempotent },
@@ -57,7 +61,10 @@ export class Producer {
     )
   }
 
-  /** Copies the record before it returns, so the caller can reuse its buffers. */
+  /**
+   * Copies the record before it returns, so the caller can reuse its buffers. While `buffer.memory` is exhausted, the
+   * copy waits behind earlier records and fails after `max.block.ms`.
+   */
   send(record: ProducerRecord<Uint8Array>): Promise<RecordMetadata> {
     return new Promise((resolve, reject) => {
       this.deliver(record, (error, metadata) => (error === null ? resolve(metadata!) : reject(error)))
@@ -75,34 +82,44 @@ export class Producer {
     const invalid = recordError(record)
     if (invalid !== null) return this.#reject(invalid, delivered)
     const bytes = recordBytes(record)
-    if (bytes > this.config.maxRequestSize) return this.#reject(tooLarge(bytes, this.config.maxRequestSize), delivered)
+    if (bytes > this.config.maxRequestSize)
+      return this.#reject(tooLarge(bytes, this.config.maxRequestSize, 'max.request.size'), delivered)
+    if (bytes > this.#bufferedRecordBytesMax)
+      return this.#reject(tooLarge(bytes, this.#bufferedRecordBytesMax, 'buffer.memory'), delivered)
     const { topic, partition } = record
     const toWrite = copyOf(record, this.client.scheduler.wallMs())
     const flushGroup = this.#undelivered.add()
-    this.#bufferedBytes += bytes
+    let reservedBytes = 0
     const settled: Delivered = (error, metadata) => {
       if (error !== null) this.#transactions?.fail(error)
-      this.#release(bytes, flushGroup)
+      this.#release(reservedBytes, flushGroup)
       delivered(error, metadata)
     }
-    if (this.#topics.isKnown(topic)) this.#place(topic, partition, toWrite, bytes, settled)
-    else
+    this.#memory.reserve(bytes, (memoryError) => {
+      if (memoryError !== null) return settled(memoryError, null)
+      reservedBytes = bytes
+      if (this.#topics.isKnown(topic)) return this.#place(topic, partition, toWrite, bytes, settled)
       this.#topics.find(topic).then(
         () => this.#place(topic, partition, toWrite, bytes, settled),
         (error: Error) => settled(error, null),
       )
-  }
-
-  /** False while `buffer.memory` is exhausted. Callers with a large input should then await `room`. */
-  get hasRoom(): boolean {
-    return this.#bufferedBytes < this.config.bufferMemory
-  }
-
-  room(): Promise<void> {
-    if (this.hasRoom) return Promise.resolve()
-    return new Promise((resolve) => {
-      this.#waitingForRoom.push(resolve)
     })
+    if (this.#memory.isExhausted) this.#sender.hurry(true)
+  }
+
+  /**
+   * False if the record would wait for `buffer.memory`. `send` cannot block its caller, so a caller with a large input
+   * must then await `roomFor` to keep its memory bounded.
+   */
+  hasRoomFor(record: ProducerRecord<Uint8Array>): boolean {
+    return this.#memory.hasRoomFor(recordBytes(record))
+  }
+
+  /** Resolves when the record fits, without a timeout. It does not reserve the room. */
+  roomFor(record: ProducerRecord<Uint8Array>): Promise<void> {
+    const room = this.#memory.roomFor(recordBytes(record))
+    if (this.#memory.isExhausted) this.#sender.hurry(true)
+    return room
   }
 
   /** Sends buffered records regardless of `linger.ms`. Resolves when every earlier record has succeeded or failed. */
@@ -167,6 +184,7 @@ export class Producer {
   /** Closes immediately. Pending records fail with ClientClosedError. */
   abort(): void {
     this.#closed = true
+    this.#memory.close()
     this.#sender.close()
     this.client.close()
   }
@@ -192,10 +210,9 @@ export class Producer {
   }
 
   #release(bytes: number, flushGroup: FlushGroup): void {
-    this.#bufferedBytes -= bytes
-    if (this.hasRoom && this.#waitingForRoom.length > 0) for (const resolve of this.#waitingForRoom.splice(0)) resolve()
+    this.#memory.release(bytes)
     this.#undelivered.settle(flushGroup)
-    if (!this.#undelivered.isFlushing) this.#sender.hurry(false)
+    if (!this.#undelivered.isFlushing && !this.#memory.isExhausted) this.#sender.hurry(false)
   }
 }
 
@@ -203,8 +220,8 @@ function transactionEndingError(): ClientError {
   return new ClientError('The transaction is being committed or aborted')
 }
 
-function tooLarge(bytes: number, bytesMax: number): ClientError {
+function tooLarge(bytes: number, bytesMax: number, setting: string): ClientError {
   return new ClientError(
-    `The message is ${bytes} bytes when serialized which is larger than ${bytesMax}, which is the value of the max.request.size configuration.`,
+    `The message is ${bytes} bytes when serialized which is larger than ${bytesMax}, which is the value of the ${setting} configuration.`,
   )
 }

@@ -231,3 +231,11 @@ test('retries adding a partition after a timeout', async () => {
   await producer.commitTransaction()
   expect(events.slice(-3)).toEqual(['add at 0', 'write tx true', 'commit at 0'])
 })
+
+test('a commit includes the records that wait for buffer.memory', async () => {
+  producer = new Producer({ 'bootstrap.servers': broker.address, 'transactional.id': 'tx', 'buffer.memory': 30 })
+  await producer.initTransactions()
+  producer.beginTransaction()
+  await Promise.all([send('one'), send('two'), producer.commitTransaction()])
+  expect(events.slice(-3)).toEqual(['write tx true', 'write tx true', 'commit at 0'])
+})

@@ -187,10 +187,13 @@ async function writeAll(
   const failures: { readonly record: number; readonly error: Error }[] = []
   let records = 0
   for await (const line of lines) {
-    if (!producer.hasRoom) await producer.room()
     if (failures.length > 0) break
     const parsed = line instanceof InvalidInput ? line : recordOf(line)
     if (parsed === null) continue
+    if (!(parsed instanceof InvalidInput) && !producer.hasRoomFor(parsed)) {
+      await producer.roomFor(parsed)
+      if (failures.length > 0) break
+    }
     const record = ++records
     if (parsed instanceof InvalidInput) {
       failures.push({ record, error: parsed })

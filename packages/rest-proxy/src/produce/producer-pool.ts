@@ -100,6 +100,8 @@ export class ProducerPool {
       ...this.#deps.clients.argumentsFor(client, 'produce', {
         acks: 'all',
         'batch.size': String(BATCH_BYTES),
+        // kavka.rest.proxy.buffer.bytes already bounds the memory of all requests.
+        'buffer.memory': String(Number.MAX_SAFE_INTEGER),
         'delivery.timeout.ms': String(DELIVERY_TIMEOUT_MS),
         // The topic's max.message.bytes decides.
         'max.request.size': String(Math.min(2 * this.#deps.options.requestBytesMax, 2 ** 31 - 1)),

@@ -129,7 +129,7 @@ export class BatchSender {
   async #deliver(records: readonly ProducerRecord[]): Promise<void> {
     const failures: Error[] = []
     for (const record of records) {
-      if (!this.#producer.hasRoom) await this.#producer.room()
+      if (!this.#producer.hasRoomFor(record)) await this.#producer.roomFor(record)
       this.#producer.deliver(record, (error) => {
         if (error !== null) failures.push(error)
       })

@@ -85,9 +85,9 @@ async function writeLines(
     prompt(terminal)
     for await (const line of linesOf(recordTextOf(terminal.input, 'The input'))) {
       const record = reader.read(line)
+      if (!producer.hasRoomFor(record)) await producer.roomFor(record)
       if (isSync) await producer.send(record)
       else producer.deliver(record, (error) => error !== null && log(terminal, 'ERROR', failureText(record, error)))
-      if (!producer.hasRoom) await producer.room()
       prompt(terminal)
     }
     return 0

@@ -34,6 +34,8 @@ export function producerProperties(options: ConsoleProducerOptions): ClientPrope
   }
   properties['client.id'] ??= 'console-producer'
   for (const [option, property] of Object.entries(PROPERTIES) as [keyof typeof PROPERTIES, string][]) {
+    // The client has the same default, and applies it without limiting the size of a record.
+    if (property === 'buffer.memory' && !options.has(option)) continue
     if (options.has(option) || properties[property] === undefined) properties[property] = options.value(option)
   }
   return properties

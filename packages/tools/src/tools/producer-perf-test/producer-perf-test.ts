@@ -70,16 +70,17 @@ async function writeAll(
       stats.silence()
     }
     const value = payloads(index)
+    const record = { topic, value }
+    if (!producer.hasRoomFor(record)) await producer.roomFor(record)
     transactions?.beginUnlessOpen()
     const [sentMs, steady] = [systemScheduler.wallMs(), steadyStats]
-    producer.deliver({ topic, value }, (error) => {
+    producer.deliver(record, (error) => {
       if (error !== null) return terminal.err(`${exceptionText(error)}\n`)
       const latencyMs = systemScheduler.wallMs() - sentMs
       stats.record(latencyMs, value.length)
       steady?.record(latencyMs, value.length)
     })
     await transactions?.commitWhenDue()
-    if (!producer.hasRoom) await producer.room()
     if (index % RECORDS_PER_TICK === 0) await new Promise<void>((resolve) => systemScheduler.soon(resolve))
     await throttle.wait(index + 1)
   }

@@ -84,9 +84,8 @@ class Run {
     const throttle = new Throttle(perSecond)
     const end = countMax < 0 ? Infinity : countMax
     while (!this.#isStopped && this.#sent < end) {
-      this.#send(this.#sent++)
+      await this.#send(this.#sent++)
       await throttle.wait(this.#sent)
-      if (!this.#producer.hasRoom) await this.#producer.room()
       // Yield to the event loop, so that responses and Ctrl-C are handled.
       if (this.#sent % 100 === 0) await new Promise<void>((resolve) => systemScheduler.soon(resolve))
     }
@@ -102,34 +101,33 @@ class Run {
     return this.#exitCode
   }
 
-  #send(index: number): void {
+  async #send(index: number): Promise<void> {
     const { topic, prefix, keys, createTimeMs } = this.#options
     const value = prefix === null ? String(index) : `${prefix}.${index}`
     const key = keys === null ? null : String(index % keys)
     const timestamp =
       createTimeMs === null ? {} : { timestamp: createTimeMs + systemScheduler.wallMs() - this.#startMs }
-    this.#producer.deliver(
-      { topic, key: key === null ? null : Buffer.from(key), value: Buffer.from(value), ...timestamp },
-      (error, written) => {
-        if (error !== null) {
-          printEvent(this.#terminal, 'producer_send_error', {
-            key,
-            value,
-            topic,
-            exception: `class ${exceptionClass(error)}`,
-            message: messageOf(error),
-          })
-          return
-        }
-        this.#acked++
-        printEvent(this.#terminal, 'producer_send_success', {
+    const record = { topic, key: key === null ? null : Buffer.from(key), value: Buffer.from(value), ...timestamp }
+    if (!this.#producer.hasRoomFor(record)) await this.#producer.roomFor(record)
+    this.#producer.deliver(record, (error, written) => {
+      if (error !== null) {
+        printEvent(this.#terminal, 'producer_send_error', {
           key,
           value,
           topic,
-          partition: written!.partition,
-          offset: written!.offset,
+          exception: `class ${exceptionClass(error)}`,
+          message: messageOf(error),
         })
-      },
-    )
+        return
+      }
+      this.#acked++
+      printEvent(this.#terminal, 'producer_send_success', {
+        key,
+        value,
+        topic,
+        partition: written!.partition,
+        offset: written!.offset,
+      })
+    })
   }
 }
