@@ -7,6 +7,18 @@ export interface Departure {
 }
 
 export const departures: readonly Departure[] = [
+  ...['alone/perf-tests', 'alone/share-groups', 'alone/streams-groups'].map((session) => ({
+    session,
+    kafka: '4.4.0',
+    kavka: '4.3.1',
+    why: 'all tools report the release that most of them match',
+  })),
+  {
+    session: 'alone/share-groups',
+    kafka: 'Dead, Stable, Empty',
+    kavka: 'Empty, Dead, Stable',
+    why: 'Kafka prints an unordered set',
+  },
   {
     session: 'alone/topics',
     kafka: 'Failed to create new KafkaAdminClient',

@@ -5,9 +5,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { KafkaCluster } from '../../support/apache-kafka/kafka-cluster.ts'
+import { kafkaVersion, RECORDED_KAFKA_VERSION } from '../../support/apache-kafka/kafka-tools.ts'
 import type { KafkaTool } from '../../support/apache-kafka/kafka-tools.ts'
 import { ToolHost } from '../../support/apache-kafka/tool-host.ts'
-import { propertiesOf, sessions } from './sessions.ts'
+import { KAFKA_4_4_SESSIONS, propertiesOf, sessions } from './sessions.ts'
 import { formatTranscript, parseTranscript, replay } from './transcript.ts'
 
 const { values, positionals: words } = parseArgs({ allowPositionals: true, options: { bootstrap: { type: 'string' } } })
@@ -17,6 +18,10 @@ const directory = mkdtempSync(join(tmpdir(), 'kafka-tools-'))
 const clusters = new Map<string, KafkaCluster>()
 try {
   for (const { name, file, cluster } of chosen) {
+    if (kafkaVersion === RECORDED_KAFKA_VERSION && KAFKA_4_4_SESSIONS.includes(name)) {
+      console.log(`${name}: skipped; record it with KAFKA_VERSION=4.4.0`)
+      continue
+    }
     if (cluster !== 'none' && values.bootstrap === undefined && !clusters.has(cluster)) {
       clusters.set(cluster, await KafkaCluster.start({ properties: propertiesOf[cluster] }))
     }

@@ -10,6 +10,9 @@ export interface Session {
   readonly needsApis: readonly string[]
 }
 
+/** Sessions of commands that follow Kafka 4.4. Record them with `KAFKA_VERSION=4.4.0`. */
+export const KAFKA_4_4_SESSIONS = ['alone/cluster', 'alone/perf-tests', 'alone/share-groups', 'alone/streams-groups']
+
 const clusters = { alone: 'none', cluster: 'open', guarded: 'guarded' } as const
 
 /** Additional broker settings for both sides. Unauthenticated clients have full access. */

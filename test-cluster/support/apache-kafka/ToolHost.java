@@ -23,8 +23,7 @@ public class ToolHost {
   public static void main(String[] argv) throws Exception {
     PrintStream realOut = System.out, nowhere = new PrintStream(OutputStream.nullOutputStream());
     InputStream realIn = System.in;
-    org.apache.kafka.common.utils.Exit.setExitProcedure((c, m) -> park(c));
-    org.apache.kafka.common.utils.Exit.setHaltProcedure((c, m) -> park(c));
+    interceptExits();
     java.security.Policy.setPolicy(new java.security.Policy() {
       public boolean implies(java.security.ProtectionDomain domain, java.security.Permission permission) { return true; }
     });
@@ -70,5 +69,18 @@ public class ToolHost {
       b.append(c == 'n' ? '\n' : c == 'r' ? '\r' : c == 'u' ? '\u001f' : c);
     }
     return b.toString();
+  }
+
+  /** Uses reflection, because Kafka 4.4 moved the class `Exit`. */
+  static void interceptExits() throws Exception {
+    String name = "org.apache.kafka.common.utils.internals.Exit";
+    if (ClassLoader.getSystemResource(name.replace('.', '/') + ".class") == null) name = "org.apache.kafka.common.utils.Exit";
+    Class<?> exit = Class.forName(name), type = Class.forName(name + "$Procedure");
+    Object procedure = java.lang.reflect.Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> {
+      park((Integer) args[0]);
+      return null;
+    });
+    exit.getMethod("setExitProcedure", type).invoke(null, procedure);
+    exit.getMethod("setHaltProcedure", type).invoke(null, procedure);
   }
 }

@@ -256,4 +256,5 @@ export const kafkaExceptions: Readonly<Record<number, Row>> = {
   131: ['StreamsInvalidTopologyEpochException', 'The supplied topology epoch is invalid.'],
   132: ['StreamsTopologyFencedException', 'The supplied topology epoch is outdated.'],
   133: ['ShareSessionLimitReachedException', 'The limit of share sessions has been reached.'],
+  136: ['ControllerIdNotRegisteredException', 'The given controller ID was not registered.'],
 }

@@ -1,14 +1,16 @@
 import { describeCluster, UnsupportedVersionError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
+import { apiVersionsSection, describeApiVersions, printBrokerApiVersions } from '../../admin/describe-api-versions.ts'
 import { messageOf } from '../../errors/java-exception.ts'
 import { withClient } from '../../connection/with-client.ts'
+import type { Connection } from '../../connection/with-client.ts'
 import type { ParsedCommand } from '../../subcommands/parse-command.ts'
 import { readCommand } from '../../subcommands/read-command.ts'
 import { Exit } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 import { clusterCommands } from './options.ts'
 
-/** `kafka-cluster`: prints the cluster ID, lists endpoints and unregisters brokers. */
+/** `kafka-cluster`: prints the cluster ID, lists endpoints and API versions, and unregisters nodes. */
 export async function cluster(args: readonly string[], terminal: Terminal): Promise<number> {
   const command = readCommand(clusterCommands, args, terminal, 1)
   const [oldConfig, commandConfig] = [command.text('config'), command.text('command_config')]
@@ -26,7 +28,11 @@ export async function cluster(args: readonly string[], terminal: Terminal): Prom
   await withClient(connection, terminal, async (client) => {
     if (command.subcommand === 'cluster-id') await printClusterId(client, terminal)
     else if (command.subcommand === 'unregister') await unregister(client, command.number('id')!, terminal)
-    else await listEndpoints(client, command, terminal)
+    else if (command.subcommand === 'unregister-controller')
+      await unregisterController(client, command.number('id')!, terminal)
+    else if (command.subcommand === 'list-endpoints') await listEndpoints(client, command, terminal)
+    else if (command.text('bootstrap_controller') === undefined) await printBrokerApiVersions(client, terminal)
+    else await printControllerApiVersions(client, connection, terminal)
   })
   return 0
 }
@@ -47,6 +53,30 @@ async function unregister(client: KafkaClient, brokerId: number, terminal: Termi
   } catch (error) {
     if (!(error instanceof UnsupportedVersionError)) throw error
     terminal.out('The target cluster does not support the broker unregistration API.\n')
+  }
+}
+
+async function unregisterController(client: KafkaClient, controllerId: number, terminal: Terminal): Promise<void> {
+  try {
+    await client.toController('UnregisterController', { controllerId })
+    terminal.out(`Controller ${controllerId} is no longer registered.\n`)
+  } catch (error) {
+    if (!(error instanceof UnsupportedVersionError)) throw error
+    terminal.out('The target cluster does not support the controller unregistration API.\n')
+  }
+}
+
+/** Controllers are not in the client's metadata, so each needs its own client. */
+async function printControllerApiVersions(
+  client: KafkaClient,
+  connection: Connection,
+  terminal: Terminal,
+): Promise<void> {
+  const controllers = await describeCluster(client, { endpoints: 'controller', includeFencedBrokers: false })
+  for (const { brokerId: nodeId, host, port, rack } of controllers.toSorted((a, b) => a.brokerId - b.brokerId)) {
+    const bootstrapServers = `${host.includes(':') ? `[${host}]` : host}:${port}`
+    const versions = await withClient({ ...connection, bootstrapServers }, terminal, describeApiVersions)
+    terminal.out(apiVersionsSection({ nodeId, host, port, rack }, versions))
   }
 }
 

@@ -38,6 +38,13 @@ export const clusterCommands: CommandTable = {
         { flags: ['--id', '-i'], type: 'Integer', required: true, help: 'The ID of the broker to unregister.' },
       ],
     },
+    'unregister-controller': {
+      help: 'Unregister a controller.',
+      arguments: [
+        ...connection,
+        { flags: ['--id', '-i'], type: 'Integer', required: true, help: 'The ID of the controller to unregister.' },
+      ],
+    },
     'list-endpoints': {
       help: 'List endpoints',
       arguments: [
@@ -48,6 +55,10 @@ export const clusterCommands: CommandTable = {
           help: 'Whether to include fenced brokers when listing broker endpoints',
         },
       ],
+    },
+    'api-versions': {
+      help: 'Get information about the api versions of the brokers or controllers.',
+      arguments: connection,
     },
   },
 }

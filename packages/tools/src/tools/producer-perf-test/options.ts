@@ -147,5 +147,34 @@ export const producerPerfTestCommand: CommandTable = {
       defaultsTo: 5000,
       help: 'Interval in milliseconds at which to print progress info.',
     },
+    {
+      flags: ['--record-key-range'],
+      named: 'recordKeyRange',
+      type: 'Integer',
+      called: 'KEY-RANGE',
+      help:
+        "The range of keys to use when --key-distribution is 'range' or 'random'. Keys will be integers in [0, KEY-RANGE). " +
+        'Required for range and random distributions.',
+    },
+    {
+      flags: ['--key-distribution'],
+      named: 'keyDistribution',
+      called: 'KEY-DISTRIBUTION',
+      choices: ['none', 'range', 'random'],
+      defaultsTo: 'none',
+      help:
+        "The key distribution to use: 'none' for null keys, 'range' for round-robin keys in [0, KEY-RANGE), or 'random' for " +
+        "random keys in [0, KEY-RANGE). Requires --record-key-range when set to 'range' or 'random'.",
+    },
+    {
+      flags: ['--random-seed'],
+      named: 'randomSeed',
+      type: 'Long',
+      called: 'RANDOM-SEED',
+      defaultsTo: 0,
+      help:
+        'Seed for the pseudo-random number generator used by --key-distribution random and random payload generation. The default ' +
+        'value of 0 ensures deterministic, reproducible benchmark runs. Set to a different value when non-repeating sequences are required.',
+    },
   ],
 }

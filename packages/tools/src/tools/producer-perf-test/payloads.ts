@@ -2,7 +2,8 @@
 import { isUtf8 } from 'node:buffer'
 import { existsSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { recordTextIn, seededRandom } from '@kavka/kernel'
+import { recordTextIn } from '@kavka/kernel'
+import type { Random } from '@kavka/kernel'
 import type { ParsedCommand } from '../../subcommands/parse-command.ts'
 import type { Terminal } from '../../tool.ts'
 
@@ -13,8 +14,7 @@ const A = 65
 export type Payloads = (index: number) => Buffer
 
 /** Throws if the payload file is missing or empty. */
-export function payloadsOf(command: ParsedCommand, terminal: Terminal): Payloads {
-  const random = seededRandom(0)
+export function payloadsOf(command: ParsedCommand, random: Random, terminal: Terminal): Payloads {
   const [size, file] = [command.number('recordSize'), command.text('payloadFile')]
   if (file !== undefined) {
     const payloads = readPayloads(file, command.text('payloadDelimiter')!, terminal)

@@ -1,5 +1,5 @@
 import { Producer } from '@kavka/client'
-import { systemScheduler } from '@kavka/kernel'
+import { seededRandom, systemScheduler } from '@kavka/kernel'
 import { exceptionText } from '../../errors/java-exception.ts'
 import { log, NO_METRICS, warningsTo } from '../../log-line.ts'
 import { commandHelpOf, readCommand } from '../../subcommands/read-command.ts'
@@ -11,6 +11,8 @@ import { LatencyStats } from './latency-stats.ts'
 import { producerPerfTestCommand } from './options.ts'
 import { payloadsOf } from './payloads.ts'
 import type { Payloads } from './payloads.ts'
+import { recordKeysOf } from './record-keys.ts'
+import type { RecordKeys } from './record-keys.ts'
 import { checkArguments, producerProperties } from './settings.ts'
 import { TimedTransactions } from './timed-transactions.ts'
 
@@ -26,9 +28,10 @@ export async function producerPerfTest(args: readonly string[], terminal: Termin
   const command = readCommand(producerPerfTestCommand, args, terminal, 1)
   checkArguments(command, terminal)
   try {
-    const payloads = payloadsOf(command, terminal)
+    const random = seededRandom(command.number('randomSeed')!)
+    const payloads = payloadsOf(command, random, terminal)
     const producer = new Producer(producerProperties(command, terminal), warningsTo(terminal))
-    await writeAll(producer, payloads, command, terminal)
+    await writeAll(producer, { payloads, keys: recordKeysOf(command, random) }, command, terminal)
     return 0
   } catch (error) {
     if (error instanceof Exit) throw error
@@ -39,7 +42,7 @@ export async function producerPerfTest(args: readonly string[], terminal: Termin
 
 async function writeAll(
   producer: Producer,
-  payloads: Payloads,
+  { payloads, keys }: { readonly payloads: Payloads; readonly keys: RecordKeys },
   command: ParsedCommand,
   terminal: Terminal,
 ): Promise<void> {
@@ -70,7 +73,7 @@ async function writeAll(
       stats.silence()
     }
     const value = payloads(index)
-    const record = { topic, value }
+    const record = { topic, key: keys(index), value }
     if (!producer.hasRoomFor(record)) await producer.roomFor(record)
     transactions?.beginUnlessOpen()
     const [sentMs, steady] = [systemScheduler.wallMs(), steadyStats]

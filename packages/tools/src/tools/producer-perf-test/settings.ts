@@ -32,6 +32,13 @@ export function checkArguments(command: ParsedCommand, terminal: Terminal): void
   if ((command.number('transactionDurationMs') ?? 1) <= 0)
     refuse('--transaction-duration-ms should be greater than zero.')
   if (command.number('reportingInterval')! <= 0) refuse('--reporting-interval should be greater than zero.')
+  const keyRange = command.number('recordKeyRange')
+  const hasKeys = command.text('keyDistribution') !== 'none'
+  if ((keyRange ?? 1) <= 0) refuse('--record-key-range should be greater than zero.')
+  if (hasKeys && keyRange === undefined)
+    refuse("--record-key-range is required when --key-distribution is 'range' or 'random'.")
+  if (!hasKeys && keyRange !== undefined)
+    refuse("--key-distribution must be 'range' or 'random' when --record-key-range is specified.")
 }
 
 /** Throws for a property without a value. */

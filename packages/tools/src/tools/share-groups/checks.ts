@@ -7,23 +7,23 @@ export type ShareGroupsOptions = ParsedOptions<typeof shareGroupsOptions>
 type Name = Extract<keyof typeof shareGroupsOptions, string>
 
 const ACTIONS: readonly Name[] = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets']
-const SCENARIOS: readonly Name[] = ['to-datetime', 'to-earliest', 'to-latest']
+const SCENARIOS: readonly Name[] = ['to-offset', 'to-datetime', 'to-earliest', 'to-latest', 'to-current', 'from-file']
 
 export function readShareGroupsOptions(args: readonly string[]): ShareGroupsOptions {
   const options = readOptions(
     shareGroupsOptions,
     args,
-    'This tool helps to list, describe, reset and delete share groups.',
+    'This tool helps to list, describe, delete and manage the offsets of share groups.',
     'alone',
   )
   requireOptions(options, 'bootstrap-server')
   if (options.has('describe')) checkDescribe(options)
   if (options.has('delete')) {
     if (!options.has('group') && !options.has('all-groups'))
-      options.refuse('Option [delete] takes the options [group] or [all-groups]')
+      options.refuse('Option [delete] takes the options [group] or [all-groups].')
     if (options.has('group') && options.has('all-groups'))
       options.refuse('Option [delete] takes either [group] or [all-groups], not both.')
-    if (options.has('topic')) options.refuse('Option [delete] does not take the option: [topic]')
+    if (options.has('topic')) options.refuse('Option [delete] does not take the options [topic] or [all-topics].')
   }
   if (options.has('delete-offsets') && !(options.has('group') && options.has('topic'))) {
     options.refuse('Option [delete-offsets] takes the following options: [group], [topic]')
@@ -54,10 +54,12 @@ function checkReset(options: ShareGroupsOptions): void {
   if (!options.has('dry-run') && !options.has('execute'))
     options.refuse('Option [reset-offsets] takes the option: [execute] or [dry-run]')
   if (!options.has('group')) options.refuse('Option [reset-offsets] takes the option: [group]')
-  if (!options.has('topic') && !options.has('all-topics'))
-    options.refuse('Option [reset-offsets] takes one of these options: [all-topics], [topic]')
+  if (!options.has('topic') && !options.has('all-topics') && !options.has('from-file'))
+    options.refuse('Option [reset-offsets] takes one of these options: [all-topics], [from-file], [topic]')
+  forbidWith(options, 'topic', 'from-file')
+  forbidWith(options, 'all-topics', 'from-file')
   if (SCENARIOS.every((scenario) => !options.has(scenario)))
-    options.refuse(`Option [reset-offsets] takes one of these options: ${inBrackets(SCENARIOS)}`)
+    options.refuse(`Option [reset-offsets] takes one of these options: ${inBrackets(SCENARIOS.toSorted())}`)
   for (const scenario of SCENARIOS) forbidWith(options, scenario, ...SCENARIOS.filter((other) => other !== scenario))
 }
 

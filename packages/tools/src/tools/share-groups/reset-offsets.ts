@@ -11,9 +11,16 @@ import type { TopicPartition } from '@kavka/protocol'
 import { inHashOrder, topicPartitionHash } from '../../text/java-hash-order.ts'
 import { Exit } from '../../tool.ts'
 import { parseDateTime } from '../consumer-groups/reset/date-time.ts'
-import { checkPartitions, offsetsAt, offsetsSince } from '../consumer-groups/reset/new-offsets.ts'
+import {
+  checkPartitions,
+  offsetsAt,
+  offsetsInFile,
+  offsetsSince,
+  withinRange,
+} from '../consumer-groups/reset/new-offsets.ts'
 import type { NewOffset } from '../consumer-groups/reset/new-offsets.ts'
 import { printNewOffsets } from '../consumer-groups/reset/print-new-offsets.ts'
+import { csvOf } from '../consumer-groups/reset/reset-plan.ts'
 import { partitionsIn } from '../consumer-groups/topic-arguments.ts'
 import type { Context } from './context.ts'
 
@@ -21,14 +28,11 @@ export async function resetOffsets(context: Context): Promise<void> {
   const { client, options, terminal, timeoutMs } = context
   const group = options.value('group')!
   if (!(await isInactive(context, group))) throw new Exit(1, `Share group '${group}' is not empty.\n`)
-  const partitions = await partitionsToReset(context, group)
-  await checkPartitions(context, partitions)
-  const offsets = inHashOrder(await newOffsetsOf(context, partitions), topicPartitionHash)
+  const offsets = inHashOrder(await newOffsetsOf(context, group), topicPartitionHash)
   if (options.has('execute')) await alterShareGroupOffsets(client, group, offsets, { timeoutMs })
-  printNewOffsets(
-    offsets.map((one) => ({ group, ...one })),
-    terminal,
-  )
+  const rows = offsets.map((one) => ({ group, ...one }))
+  if (options.has('export')) terminal.out(`${csvOf(rows, true)}\n`)
+  else printNewOffsets(rows, terminal)
 }
 
 /** A missing group counts as inactive, because setting its offsets creates it. */
@@ -51,8 +55,37 @@ async function partitionsToReset(
   return partitions
 }
 
-async function newOffsetsOf(context: Context, partitions: readonly TopicPartition[]): Promise<readonly NewOffset[]> {
+async function newOffsetsOf(context: Context, group: string): Promise<readonly NewOffset[]> {
+  const file = context.options.value('from-file')
+  if (file !== undefined) return offsetsInFile(context, group, file, true)
+  const partitions = await partitionsToReset(context, group)
+  await checkPartitions(context, partitions)
+  const offset = context.options.value('to-offset')
+  if (offset !== undefined)
+    return withinRange(
+      context,
+      partitions.map((one) => ({ ...one, offset })),
+    )
+  if (context.options.has('to-current')) return currentOffsets(context, group, partitions)
   const dateTime = context.options.value('to-datetime')
   if (dateTime !== undefined) return offsetsSince(context, partitions, parseDateTime(dateTime))
   return offsetsAt(context, partitions, context.options.has('to-earliest') ? OffsetTime.EARLIEST : OffsetTime.LATEST)
+}
+
+/** A partition without a start offset is reset to its end. */
+async function currentOffsets(
+  context: Context,
+  group: string,
+  partitions: readonly TopicPartition[],
+): Promise<readonly NewOffset[]> {
+  const described = await describeShareGroupOffsets(context.client, group, {
+    timeoutMs: context.timeoutMs,
+    isComplete: true,
+  }).catch((error: unknown) => {
+    if (error instanceof BrokerError && error.code === ErrorCode.GROUP_ID_NOT_FOUND) return []
+    throw error
+  })
+  const starts = new Map(described.map(({ topic, partition, startOffset }) => [`${topic}-${partition}`, startOffset]))
+  const ends = await offsetsAt(context, partitions, OffsetTime.LATEST)
+  return ends.map((end) => ({ ...end, offset: starts.get(`${end.topic}-${end.partition}`) ?? end.offset }))
 }

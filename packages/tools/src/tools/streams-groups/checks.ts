@@ -11,7 +11,12 @@ const ACTIONS: readonly Name[] = ['list', 'describe', 'delete', 'reset-offsets',
 const SCENARIOS = Object.keys(resetScenarios) as readonly (keyof typeof resetScenarios)[]
 
 export function readStreamsGroupsOptions(args: readonly string[]): StreamsGroupsOptions {
-  const options = readOptions(streamsGroupsOptions, args, 'This tool helps to list, or describe streams groups.')
+  const options = readOptions(
+    streamsGroupsOptions,
+    args,
+    'This tool helps to list, describe, delete and manage the offsets of streams groups.',
+    'alone',
+  )
   requireOptions(options, 'bootstrap-server')
   if (options.has('describe')) checkDescribe(options)
   if (options.has('delete')) {
@@ -42,7 +47,7 @@ function requireGroups(options: StreamsGroupsOptions, action: Name): void {
 
 function checkDescribe(options: StreamsGroupsOptions): void {
   requireGroups(options, 'describe')
-  const views: readonly Name[] = ['members', 'offsets', 'state']
+  const views: readonly Name[] = ['members', 'offsets', 'state', 'topology']
   if (views.filter((view) => options.has(view)).length > 1) {
     options.refuse(
       `Option [describe] takes at most one of these options: ${views.map((view) => `[${view}]`).join(', ')}`,

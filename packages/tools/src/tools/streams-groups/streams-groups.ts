@@ -9,6 +9,7 @@ import { deleteStreamsGroups } from './delete-groups.ts'
 import { describeMembers } from './describe-members.ts'
 import { describeOffsets } from './describe-offsets.ts'
 import { describeStates } from './describe-states.ts'
+import { describeTopologies } from './describe-topology.ts'
 import { listStreamsGroups } from './list-groups.ts'
 import { printError } from './print-error.ts'
 import { resetOffsets } from './reset-offsets.ts'
@@ -21,10 +22,12 @@ export async function streamsGroups(args: readonly string[], terminal: Terminal)
     const properties = clientProperties(options.value('command-config'), {
       'bootstrap.servers': options.value('bootstrap-server')!,
     })
-    await useClient(properties, terminal, (client) =>
-      act({ client, options, terminal, timeoutMs: options.value('timeout') }),
-    )
-    return 0
+    return await useClient(properties, terminal, async (client) => {
+      const context = { client, options, terminal, timeoutMs: options.value('timeout') }
+      if (options.has('topology')) return describeTopologies(context)
+      await act(context)
+      return 0
+    })
   } catch (error) {
     if (error instanceof Exit) throw error
     if (error instanceof IllegalArgument) options.refuse(error.message)

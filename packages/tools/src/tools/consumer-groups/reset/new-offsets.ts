@@ -54,7 +54,7 @@ export async function offsetsByScenario(
   if (duration !== undefined)
     return offsetsSince(context, partitions, context.client.scheduler.wallMs() - spanOf(duration))
   const file = options.value('from-file')
-  if (file !== undefined) return offsetsInFile(context, group, file)
+  if (file !== undefined) return offsetsInFile(context, group, file, options.values('group').length === 1)
   if (options.has('to-current')) return currentOffsets(context, group, partitions)
   return options.refuse(
     "Option '[reset-offsets]' requires one of the following scenarios: [[to-offset], [shift-by], [to-datetime], [by-duration], [to-earliest], " +
@@ -174,17 +174,23 @@ async function committedByName(
   return new Map((await fetchCommitted(client, group, null, { timeoutMs })).map((one) => [nameOf(one), one.offset]))
 }
 
-async function offsetsInFile(context: ResetContext, group: string, file: string): Promise<readonly NewOffset[]> {
-  const groups = context.options.values('group')
-  const plan = parsePlan(readTextFile(file), groups.length === 1 ? groups[0]! : null).filter(
-    (one) => one.group === group,
-  )
+/** The file's group column is optional if the command names only one group. */
+export async function offsetsInFile(
+  context: OffsetLookupContext,
+  group: string,
+  file: string,
+  isOnlyGroup: boolean,
+): Promise<readonly NewOffset[]> {
+  const plan = parsePlan(readTextFile(file), isOnlyGroup ? group : null).filter((one) => one.group === group)
   if (plan.length === 0) context.terminal.out(`\nError: No reset plan for group ${group} found\n`)
   return withinRange(context, plan)
 }
 
 /** Clamps each offset to the partition's range. */
-async function withinRange(context: ResetContext, wanted: readonly NewOffset[]): Promise<readonly NewOffset[]> {
+export async function withinRange(
+  context: OffsetLookupContext,
+  wanted: readonly NewOffset[],
+): Promise<readonly NewOffset[]> {
   const [starts, ends] = [
     await offsetsAt(context, wanted, OffsetTime.EARLIEST),
     await offsetsAt(context, wanted, OffsetTime.LATEST),

@@ -1,0 +1,13 @@
+/** The record keys of `kafka-producer-perf-test`. */
+import type { Random } from '@kavka/kernel'
+import type { ParsedCommand } from '../../subcommands/parse-command.ts'
+
+/** Returns the key of the record with this index. */
+export type RecordKeys = (index: number) => Buffer | null
+
+export function recordKeysOf(command: ParsedCommand, random: Random): RecordKeys {
+  const range = command.number('recordKeyRange')
+  if (range === undefined) return () => null
+  const isRandom = command.text('keyDistribution') === 'random'
+  return (index) => Buffer.from(String(isRandom ? random.below(range) : index % range))
+}
