@@ -55,3 +55,11 @@ test.each([
   )
   expect(reassignment).toEqual({ exitCode: 1, text: expect.stringContaining(ofReassignment) })
 })
+
+test('a misspelled setting causes a warning and does not change the exit code', async () => {
+  const { exitCode, text } = await said(
+    'kafka-console-producer --bootstrap-server localhost:1 --topic a --command-property linger.sm=1',
+  )
+  expect(text).toContain('WARN Ignoring the unknown client setting linger.sm. Did you mean linger.ms?\n')
+  expect(exitCode).toBe(0)
+})

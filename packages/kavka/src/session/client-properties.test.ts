@@ -41,3 +41,14 @@ test("a profile reads its properties file for each command, below the profile's 
     'security.protocol': 'SASL_SSL',
   })
 })
+
+test('warns once about a misspelled setting', () => {
+  const write = jest.spyOn(process.stderr, 'write').mockImplementation(() => true)
+  const options = { property: ['linger.sm=1', 'sasl.mechanisms=PLAIN'] }
+  const empty = { XDG_CONFIG_HOME: join(home, 'empty') }
+  clientPropertiesOf(options, empty)
+  clientPropertiesOf(options, empty)
+  const lines = write.mock.calls.map(([line]) => line)
+  write.mockRestore()
+  expect(lines).toEqual(['kavka: warning: Ignoring the unknown client setting linger.sm. Did you mean linger.ms?\n'])
+})

@@ -1,5 +1,6 @@
-import { readPropertiesFile } from '@kavka/client'
+import { misspellingWarnings, readPropertiesFile } from '@kavka/client'
 import type { ClientProperties } from '@kavka/client'
+import { visibleText } from '@kavka/kernel'
 import { expandUnits } from '../units.ts'
 import type { ClientOptions } from './client-options.ts'
 import { pairsOf } from './client-options.ts'
@@ -8,6 +9,9 @@ import { asUsageError } from './failures.ts'
 import { profileNamed, profilesFile, readProfiles } from './profiles.ts'
 
 type Environment = Readonly<Record<string, string | undefined>>
+
+/** A command can build its properties several times. */
+const printedWarnings = new Set<string>()
 
 /** Builds the client properties. Precedence: options, environment, profile, defaults. */
 export function clientPropertiesOf(options: ClientOptions, environment: Environment = process.env): ClientProperties {
@@ -24,6 +28,10 @@ export function clientPropertiesOf(options: ClientOptions, environment: Environm
     ...file,
     'bootstrap.servers': brokers || file['bootstrap.servers'] || profile?.brokers || DEFAULT_BROKERS,
     ...expandUnits(pairsOf(options.property, '--property')),
+  }
+  for (const warning of misspellingWarnings(properties)) {
+    if (!printedWarnings.has(warning)) process.stderr.write(visibleText(`kavka: warning: ${warning}\n`))
+    printedWarnings.add(warning)
   }
   return { ...properties, 'bootstrap.servers': withDefaultPort(String(properties['bootstrap.servers'])) }
 }

@@ -2,6 +2,7 @@ import { KafkaClient, readPropertiesFile } from '@kavka/client'
 import type { ClientProperties } from '@kavka/client'
 import { warningsTo } from '../log-line.ts'
 import type { Terminal } from '../tool.ts'
+import { checkedProperties } from './checked-properties.ts'
 
 /** Builds a tool's client properties. Command-line values override the `--command-config` file. */
 export function clientProperties(file: string | undefined, own: ClientProperties): ClientProperties {
@@ -17,7 +18,7 @@ export async function useClient<Result>(
   terminal: Terminal,
   use: (client: KafkaClient) => Promise<Result>,
 ): Promise<Result> {
-  const client = new KafkaClient(properties, warningsTo(terminal))
+  const client = new KafkaClient(checkedProperties(properties, terminal), warningsTo(terminal))
   try {
     return await use(client)
   } finally {

@@ -1,5 +1,6 @@
 import { Consumer, OffsetTime } from '@kavka/client'
 import type { ConsumerRecord } from '@kavka/client'
+import { checkedProperties } from '../../connection/checked-properties.ts'
 import { exceptionText } from '../../errors/java-exception.ts'
 import { log, warningsTo } from '../../log-line.ts'
 import { Exit } from '../../tool.ts'
@@ -15,7 +16,7 @@ export async function consoleConsumer(args: readonly string[], terminal: Termina
   const settings = readConsoleConsumerOptions(args, terminal)
   let consumer: Consumer
   try {
-    consumer = new Consumer(settings.properties, warningsTo(terminal))
+    consumer = new Consumer(checkedProperties(settings.properties, terminal), warningsTo(terminal))
   } catch (error) {
     terminal.err(`${(error as Error).message}\n`)
     return 1

@@ -1,5 +1,6 @@
 import { Producer, readPropertiesFile } from '@kavka/client'
 import type { ProducerRecord } from '@kavka/client'
+import { checkedProperties } from '../../connection/checked-properties.ts'
 import { exceptionText } from '../../errors/java-exception.ts'
 import { log, warningsTo } from '../../log-line.ts'
 import { bootstrapProblem } from '../../options/bootstrap-server.ts'
@@ -28,7 +29,7 @@ export async function consoleProducer(args: readonly string[], terminal: Termina
     if (!LINE_READERS.includes(readerClass))
       throw new Error(`${readerClass} is a Java class: only LineMessageReader can be used here`)
     const reader = new LineReader(options.value('topic')!, readerProperties(options))
-    const producer = new Producer(producerProperties(options), warningsTo(terminal))
+    const producer = new Producer(checkedProperties(producerProperties(options), terminal), warningsTo(terminal))
     return await writeLines(producer, reader, { terminal, isSync: options.has('sync') })
   } catch (error) {
     if (error instanceof Exit) throw error

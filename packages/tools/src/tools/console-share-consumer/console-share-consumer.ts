@@ -1,5 +1,6 @@
 import { AcknowledgeType, ShareConsumer } from '@kavka/client'
 import type { ShareRecord } from '@kavka/client'
+import { checkedProperties } from '../../connection/checked-properties.ts'
 import { exceptionText } from '../../errors/java-exception.ts'
 import { log, warningsTo } from '../../log-line.ts'
 import type { Terminal } from '../../tool.ts'
@@ -17,7 +18,11 @@ export async function consoleShareConsumer(args: readonly string[], terminal: Te
   let consumer: ShareConsumer | null = null
   let exitCode = 0
   try {
-    consumer = new ShareConsumer(settings.properties, [settings.topic], warningsTo(terminal))
+    consumer = new ShareConsumer(
+      checkedProperties(settings.properties, terminal),
+      [settings.topic],
+      warningsTo(terminal),
+    )
     const reading = new Reading(consumer, settings, terminal)
     terminal.onInterrupt((code) => {
       exitCode = code

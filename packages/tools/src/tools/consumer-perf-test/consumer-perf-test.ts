@@ -1,5 +1,6 @@
 import { Consumer } from '@kavka/client'
 import { systemRandom, systemScheduler } from '@kavka/kernel'
+import { checkedProperties } from '../../connection/checked-properties.ts'
 import { messageOf } from '../../errors/java-exception.ts'
 import { log, NO_METRICS, warningsTo } from '../../log-line.ts'
 import { readOptions, requireOneOf, requireOptions } from '../../options/option-checks.ts'
@@ -45,7 +46,7 @@ export async function consumerPerfTest(args: readonly string[], terminal: Termin
 async function readAll(options: Options, terminal: Terminal): Promise<void> {
   const wanted = wantedCount(options)
   const [timeoutMs, pattern] = [options.value('timeout'), options.value('include')]
-  const consumer = new Consumer(propertiesOf(options), warningsTo(terminal))
+  const consumer = new Consumer(checkedProperties(propertiesOf(options), terminal), warningsTo(terminal))
   const stats = new ReadingStats(systemScheduler, {
     reportingIntervalMs: options.value('reporting-interval'),
     formatTime: timeFormat(options),

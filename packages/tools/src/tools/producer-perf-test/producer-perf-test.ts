@@ -1,5 +1,6 @@
 import { Producer } from '@kavka/client'
 import { seededRandom, systemScheduler } from '@kavka/kernel'
+import { checkedProperties } from '../../connection/checked-properties.ts'
 import { exceptionText } from '../../errors/java-exception.ts'
 import { log, NO_METRICS, warningsTo } from '../../log-line.ts'
 import { commandHelpOf, readCommand } from '../../subcommands/read-command.ts'
@@ -30,7 +31,10 @@ export async function producerPerfTest(args: readonly string[], terminal: Termin
   try {
     const random = seededRandom(command.number('randomSeed')!)
     const payloads = payloadsOf(command, random, terminal)
-    const producer = new Producer(producerProperties(command, terminal), warningsTo(terminal))
+    const producer = new Producer(
+      checkedProperties(producerProperties(command, terminal), terminal),
+      warningsTo(terminal),
+    )
     await writeAll(producer, { payloads, keys: recordKeysOf(command, random) }, command, terminal)
     return 0
   } catch (error) {

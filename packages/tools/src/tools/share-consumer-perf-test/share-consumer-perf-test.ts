@@ -1,6 +1,7 @@
 import { ShareConsumer } from '@kavka/client'
 import type { ClientProperties } from '@kavka/client'
 import { systemScheduler } from '@kavka/kernel'
+import { checkedProperties } from '../../connection/checked-properties.ts'
 import { messageOf } from '../../errors/java-exception.ts'
 import { log, NO_METRICS, warningsTo } from '../../log-line.ts'
 import { readOptions, requireOptions } from '../../options/option-checks.ts'
@@ -68,7 +69,7 @@ class Run {
       return {
         clientId,
         consumer: new ShareConsumer(
-          { ...properties, 'client.id': clientId },
+          checkedProperties({ ...properties, 'client.id': clientId }, terminal),
           [options.value('topic')!],
           warningsTo(terminal),
         ),

@@ -1,5 +1,6 @@
 import { Consumer, readPropertiesFile } from '@kavka/client'
 import type { ConsumerRecord, OffsetToCommit } from '@kavka/client'
+import { checkedProperties } from '../../connection/checked-properties.ts'
 import { messageOf } from '../../errors/java-exception.ts'
 import { printEvent } from '../../event-line.ts'
 import { warningsTo } from '../../log-line.ts'
@@ -18,7 +19,7 @@ export async function verifiableConsumer(args: readonly string[], terminal: Term
     return 0
   }
   const command = readCommand(verifiableConsumerCommand, args, terminal, 1)
-  const consumer = new Consumer(propertiesOf(command, terminal), warningsTo(terminal))
+  const consumer = new Consumer(checkedProperties(propertiesOf(command, terminal), terminal), warningsTo(terminal))
   return new Reading(consumer, command, terminal).runToCompletion()
 }
 

@@ -1,5 +1,6 @@
 import { Producer, readPropertiesFile } from '@kavka/client'
 import { systemScheduler } from '@kavka/kernel'
+import { checkedProperties } from '../../connection/checked-properties.ts'
 import { exceptionClass, messageOf } from '../../errors/java-exception.ts'
 import { printEvent } from '../../event-line.ts'
 import { warningsTo } from '../../log-line.ts'
@@ -34,7 +35,7 @@ export async function verifiableProducer(args: readonly string[], terminal: Term
       'bootstrap.servers': command.text('bootstrapServer')!,
       acks: command.number('acks')!,
       retries: 0,
-      ...(configFile === undefined ? {} : readPropertiesFile(configFile)),
+      ...(configFile === undefined ? {} : checkedProperties(readPropertiesFile(configFile), terminal)),
     },
     warningsTo(terminal),
   )

@@ -1,6 +1,7 @@
 import { alterConfigs, readPropertiesFile, ShareConsumer } from '@kavka/client'
 import type { ClientProperties, ShareRecord } from '@kavka/client'
 import { ConfigResourceType } from '@kavka/protocol'
+import { checkedProperties } from '../../connection/checked-properties.ts'
 import { messageOf } from '../../errors/java-exception.ts'
 import { printEvent } from '../../event-line.ts'
 import { warningsTo } from '../../log-line.ts'
@@ -30,7 +31,11 @@ export async function verifiableShareConsumer(args: readonly string[], terminal:
     )
   }
   return new Reading(
-    new ShareConsumer(propertiesOf(command), [command.text('topic')!], warningsTo(terminal)),
+    new ShareConsumer(
+      checkedProperties(propertiesOf(command), terminal),
+      [command.text('topic')!],
+      warningsTo(terminal),
+    ),
     command,
     terminal,
   ).runToCompletion()

@@ -1,0 +1,18 @@
+import { misspellingWarnings } from '@kavka/client'
+import type { ClientProperties } from '@kavka/client'
+import { log } from '../log-line.ts'
+import type { Terminal } from '../tool.ts'
+
+/** A tool can open several clients with the same properties. */
+const printed = new WeakMap<Terminal, Set<string>>()
+
+/** Warns once about each probable misspelling, and returns the properties unchanged. */
+export function checkedProperties(properties: ClientProperties, terminal: Terminal): ClientProperties {
+  const warnings = printed.get(terminal) ?? new Set<string>()
+  printed.set(terminal, warnings)
+  for (const warning of misspellingWarnings(properties)) {
+    if (!warnings.has(warning)) log(terminal, 'WARN', warning)
+    warnings.add(warning)
+  }
+  return properties
+}
