@@ -95,7 +95,7 @@ export class GroupSync {
       groups.filter((one) => !isShareGroup(one) || relevant.includes(one)).map(({ groupId }) => groupId),
     )
     if (link.groupPattern !== '')
-      problems.push(...(await settings.copyPrepared(handled, (id) => this.#isUnstarted(localGroups.get(id)))))
+      problems.push(...(await settings.copyPrepared(handled, (id) => this.#isUnstarted(round, localGroups.get(id)))))
     problems.push(...unlisted.problems, ...groupProblems(results, 'Failed to copy the group'))
     const failed = new Set(problems.map(({ name }) => name))
     const unchecked = [...this.differentSettings].filter(([id]) => failed.has(id) || failed.has(null))
@@ -127,8 +127,10 @@ export class GroupSync {
   }
 
   /** A group remains after the deletion of its last offset. */
-  async #isUnstarted(group: ListedGroup | undefined): Promise<boolean> {
+  async #isUnstarted({ unused }: GroupRound, group: ListedGroup | undefined): Promise<boolean> {
     if (group === undefined) return true
+    // A share group keeps its copied offsets after the source has deleted it.
+    if (isShareGroup(group) && (await unused.check(group))) return true
     const { local } = this.#ports
     return !(await hasMembers(local, group)) && (await offsetsOf(local, group, false)).length === 0
   }
