@@ -27,7 +27,7 @@ export type { ClientConfig } from './config/client-keys.ts'
 export { loadClientConfig } from './config/load-config.ts'
 export type { ClientProperties } from './config/load-config.ts'
 export { readPropertiesFile } from './config/read-properties-file.ts'
-export { misspellingWarnings } from './config/unknown-settings.ts'
+export { misspellingWarnings } from './settings-check/unknown-settings.ts'
 export {
   AuthenticationError,
   BrokerError,

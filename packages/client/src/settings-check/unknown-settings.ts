@@ -2,9 +2,9 @@
 import { rowsOf, similarNames } from '@kavka/kernel'
 import { producerKeys } from '../producer/producer-keys.ts'
 import { shareConsumerKeys } from '../share-consumer/share-consumer-keys.ts'
-import { clientKeys } from './client-keys.ts'
-import { consumerKeys } from './consumer-keys.ts'
-import type { ClientProperties } from './load-config.ts'
+import { clientKeys } from '../config/client-keys.ts'
+import { consumerKeys } from '../config/consumer-keys.ts'
+import type { ClientProperties } from '../config/load-config.ts'
 
 export interface UnknownSetting {
   readonly name: string
