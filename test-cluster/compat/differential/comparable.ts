@@ -53,6 +53,7 @@ const ARBITRARY = new Map<string, readonly (string | number)[]>([
 
 /** Kavka's own tagged fields. The decoder supplies a default for an absent one, but Kafka's recordings lack it. */
 const OWN_TAGGED_FIELDS = new Set([
+  'gaps',
   'reclaimableBytes',
   'staticCredentials',
   'directoryId',
