@@ -127,12 +127,14 @@ export class GroupSync {
   }
 
   /** A group remains after the deletion of its last offset. */
-  async #isUnstarted({ unused }: GroupRound, group: ListedGroup | undefined): Promise<boolean> {
+  async #isUnstarted(round: GroupRound, group: ListedGroup | undefined): Promise<boolean> {
     if (group === undefined) return true
-    // A share group keeps its copied offsets after the source has deleted it.
-    if (isShareGroup(group) && (await unused.check(group))) return true
     const { local } = this.#ports
-    return !(await hasMembers(local, group)) && (await offsetsOf(local, group, false)).length === 0
+    if (await hasMembers(local, group)) return false
+    const offsets = await offsetsOf(local, group, false)
+    // A share group keeps its copied offsets after the source has deleted it.
+    const readsOnlyCopies = isShareGroup(group) && offsets.every((one) => recordOf(round, one) !== undefined)
+    return offsets.length === 0 || (readsOnlyCopies && round.unused.check(group))
   }
 }
 
