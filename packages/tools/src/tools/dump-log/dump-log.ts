@@ -8,6 +8,7 @@ import type { DumpContext } from './dump-context.ts'
 import { dumpOffsetIndex, dumpTimeIndex } from './dump-indexes.ts'
 import { dumpProducerSnapshot, dumpTransactionIndex } from './dump-producers.ts'
 import { IndexFaults } from './index-faults.ts'
+import { journalWarnings } from './journal-warning.ts'
 import { dumpLogOptions } from './options.ts'
 import { parseMetadata, parseOffsets, parseShareState, parseTransactions, plainParser } from './record-parser.ts'
 import type { RecordParser } from './record-parser.ts'
@@ -32,7 +33,9 @@ export function dumpLog(args: readonly string[], terminal: Terminal): number {
   requireOptions(options, 'files')
   const given = contextOf(options, terminal)
   try {
-    for (const file of options.value('files')!.split(',')) dumpFile(normalize(file), given)
+    const files = options.value('files')!.split(',')
+    for (const warning of journalWarnings(files)) terminal.err(warning)
+    for (const file of files) dumpFile(normalize(file), given)
   } catch (error) {
     const { code, path, message } = error as NodeJS.ErrnoException
     throw new Exit(1, `${code === 'ENOENT' ? path : message}\n`)
