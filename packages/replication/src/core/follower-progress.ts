@@ -37,6 +37,8 @@ export class FollowerProgress {
   acknowledge(durableEnd: number, logStart: number, brokerEpoch: number, leaderEnd: number, nowMs: number): void {
     assert(durableEnd >= 0, 'acknowledged a negative offset', { durableEnd })
     assert(durableEnd <= leaderEnd, 'acknowledged beyond the leader', { follower: this.id, durableEnd, leaderEnd })
+    // A replica that restarts with fewer records, or on a full disk, must not hold back the high watermark.
+    if (brokerEpoch !== this.brokerEpoch && durableEnd < this.durableEnd) this.caughtUpMs = Number.NEGATIVE_INFINITY
     if (durableEnd > this.durableEnd) this.hasAdvanced = true
     this.durableEnd = durableEnd
     this.logStart = logStart
