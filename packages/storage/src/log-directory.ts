@@ -6,6 +6,8 @@ import type { Uuid } from '@kavka/protocol'
 export class LogDirectory {
   readonly path: string
   readonly directoryId: Uuid
+  /** Why the directory takes no new records although it is online, or null. Only `SpaceReserve` sets it. */
+  spaceShortage: string | null = null
   readonly #logger: Logger
   #failure: Error | null = null
   readonly #listeners = new Set<(cause: Error) => void>()

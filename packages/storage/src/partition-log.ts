@@ -143,6 +143,11 @@ export interface PartitionLog {
    * duplicate.
    */
   readonly hasProducerGap: boolean
+  /**
+   * Why the log must get no new records from producers or from its leader, or null. Markers, deletions and the internal
+   * topics still have room.
+   */
+  readonly spaceShortage: string | null
 }
 
 /** The cleaner interface that replication uses to ensure that no replica misses a tombstone or a transaction marker. */

@@ -2,7 +2,7 @@
 import { afterLeaderTransition, changedFields } from '@kavka/controller'
 import type { CopyProof, LeaderTransition, LinkedPartition, LinkedTopic } from '@kavka/controller'
 import { assert, exponentialBackoffMs } from '@kavka/kernel'
-import { topicPartitionName } from '@kavka/protocol'
+import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { LinkStopReason } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
 import { attempt } from '../attempts.ts'
@@ -135,6 +135,8 @@ export class LedPartition {
   }
 
   append(batches: Buffer): ReturnType<PartitionView['appendCopied']> {
+    const { spaceShortage: message } = this.view.log
+    if (message !== null) return { kind: 'refused', errorCode: ErrorCode.KAFKA_STORAGE_ERROR, message }
     const offset = this.position
     const outcome = this.view.appendCopied(batches)
     if (outcome.kind === 'appended') this.#lastAppend = { offset, timeMs: this.ports.scheduler.monotonicMs() }

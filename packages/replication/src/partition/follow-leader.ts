@@ -44,6 +44,11 @@ export function applyLeaderFrame(
     log.truncateFullyAndStartAt(frame.logStartOffset as Offset, 'compacted-log-reset')
     return 'restarted'
   }
+  // A follower on a full disk still learns which records it may delete.
+  if (log.spaceShortage !== null && ['append', 'observe', 'start-at-batch'].includes(action.kind)) {
+    observe(frame, state, log, parts)
+    return 'back-off'
+  }
   switch (action.kind) {
     case 'append':
       return append(action.records, frame, state, log, parts)

@@ -122,6 +122,8 @@ export class ProducePath {
         null,
       )
     }
+    const shortage = request.origin === 'client' ? partition.log.spaceShortage : null
+    if (shortage !== null) return refusal(ErrorCode.KAFKA_STORAGE_ERROR, shortage, null)
     if (request.acks === -1 && state.isUnderMinIsr) {
       return refusal(ErrorCode.NOT_ENOUGH_REPLICAS, messageOf(ErrorCode.NOT_ENOUGH_REPLICAS), null)
     }

@@ -398,7 +398,8 @@ function positionOf(followed: Followed): FollowerPosition | null {
     currentLeaderEpoch: current.state.leaderEpoch,
     fetchOffset: from.fetchOffset,
     lastFetchedEpoch: from.lastFetchedEpoch,
-    durableEndOffset: log.durableEndOffset,
+    // A replica on a full disk acknowledges nothing, so that it stays out of the ISR and is not elected.
+    durableEndOffset: hosted.hasLog && hosted.log.spaceShortage !== null ? 0 : log.durableEndOffset,
     logStartOffset: hosted.hasLog ? hosted.log.durableLogStartOffset : log.logStartOffset,
     highWatermark: log.highWatermark,
     intent,

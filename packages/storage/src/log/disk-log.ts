@@ -3,7 +3,7 @@
  * the files, and `log-file-reads.ts` reads them.
  */
 import { assert, expiryTimeMs } from '@kavka/kernel'
-import { ErrorCode } from '@kavka/protocol'
+import { ErrorCode, isInternalTopic } from '@kavka/protocol'
 import type { LeaderEpoch, Offset, TopicPartition, Uuid } from '@kavka/protocol'
 import type { CheckedRecords } from './batches/record-check.ts'
 import type { LogConfig } from '../log-config.ts'
@@ -159,6 +159,11 @@ export class DiskLog implements PartitionLog {
 
   get quietestTransactionMs(): number | null {
     return this.#state.producers.quietestTransactionMs
+  }
+
+  get spaceShortage(): string | null {
+    const { spaceShortage } = this.#state.ports.logDirectory
+    return spaceShortage === null || isInternalTopic(this.topicPartition.topic) ? null : spaceShortage
   }
 
   get hasProducerGap(): boolean {

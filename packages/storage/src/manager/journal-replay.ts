@@ -1,11 +1,13 @@
 /**
  * Replays the journal of a log directory into its segment files, before any log is loaded. The segments are then synced
  * and the journal is removed, so the recovery of a log sees only ordinary segments. A replay can be repeated.
+ *
+ * A replay only fills gaps. It never replaces an intact batch, and skips a log that has another history.
  */
-import { replaceFileDurably } from '@kavka/kernel'
+import { assert, replaceFileDurably } from '@kavka/kernel'
 import type { FileSystem, Logger, Random } from '@kavka/kernel'
 import type { Uuid } from '@kavka/protocol'
-import { offsetFileName, parsePartitionDirectory } from '../files/log-directory-names.ts'
+import { offsetFileName, parsePartitionDirectory, parseSegmentFile } from '../files/log-directory-names.ts'
 import { isMarkedAsJournaled } from '../files/meta-properties.ts'
 import type { OpenFiles } from '../files/open-files.ts'
 import { isCorruptTopicId } from '../files/partition-metadata.ts'
@@ -13,13 +15,17 @@ import { trashedDirectoryName } from '../files/trash-manifest.ts'
 import { listJournalFiles, removeJournal } from '../log/journal/journal-files.ts'
 import { decodeAddress, logKey, matchesChecksum } from '../log/journal/journal-frame.ts'
 import type { JournalEntry, SegmentAddress } from '../log/journal/journal-frame.ts'
-import { readJournal } from '../log/journal/journal-reader.ts'
+import { journalFilesIn, readJournal } from '../log/journal/journal-reader.ts'
 import {
   formatReplayCheckpoint,
   NOTHING_TO_REPLAY,
   readReplayCheckpoint,
   REPLAY_CHECKPOINT_FILE,
 } from '../log/journal/replay-checkpoint.ts'
+import { conflictWith } from '../log/journal/segment-history.ts'
+import type { SegmentFacts } from '../log/journal/segment-history.ts'
+import { readIfReadable } from '../log/index/index-files.ts'
+import { OffsetIndex } from '../log/index/offset-index.ts'
 import { syncOpenFile } from '../log/sync/background-sync.ts'
 import { forEachConcurrently } from './for-each-concurrently.ts'
 import { findLogs, readTopicId } from './found-logs.ts'
@@ -34,10 +40,12 @@ export interface ReplayPorts {
   readonly logger: Logger
 }
 
-interface Target {
+interface Target extends SegmentFacts {
   readonly log: string
   readonly path: string
   sizeBytes: number
+  knownEnd: number | null
+  /** The end offset of the last replayed entry, or 0. */
   endOffset: number
 }
 
@@ -45,25 +53,34 @@ interface Target {
 export async function replayJournal(store: LogDirectoryStore, ports: ReplayPorts): Promise<void> {
   const { fs, logger } = ports
   const { path: directory } = store.directory
-  const stored = readReplayCheckpoint(fs, directory)
+  const read = journalFilesIn(fs, directory)
+  const stored = readReplayCheckpoint(read)
   const hadJournal = isMarkedAsJournaled(fs, directory) || listJournalFiles(fs, directory).length > 0
   if (stored === 'missing' && !hadJournal) return
   const checkpoint = typeof stored === 'string' ? NOTHING_TO_REPLAY : stored
-  const journal = readJournal(fs, directory, checkpoint)
+  const journal = readJournal(read, checkpoint)
   const gaps = typeof stored === 'string' ? [`${REPLAY_CHECKPOINT_FILE} is ${stored}`] : journal.gaps
   const replay = new Replay(store, ports)
   if (gaps.length > 0) replay.distrustAllLogs()
   for (const { entry, mayBeTorn } of journal.entries()) replay.apply(entry, mayBeTorn)
   await replay.sync()
   const incomplete = new Map([...checkpoint.incomplete, ...replay.incomplete()])
-  if (gaps.length > 0 || replay.distrusted.size > 0) {
+  const isCorrupt = gaps.length > 0 || replay.distrusted.size > 0
+  if (isCorrupt || replay.conflicts.size > 0) {
     const suffix = `.${Buffer.from(ports.random.bytes(4)).toString('hex')}.corrupt`
-    logger.error(
-      { event: 'journal-corrupt', directory, partitions: replay.distrusted.size },
-      `The journal of log directory ${directory} is corrupt: ${gaps.join('; ') || 'records have a checksum mismatch'}. ` +
-        `Replicas that may lack acknowledged records: ${replay.distrusted.size}. Other replicas repair them if possible. ` +
-        `Any journal files are renamed to *${suffix}, and may hold the only copy of records that are reported as lost`,
-    )
+    for (const { path, problem } of replay.conflicts.values())
+      logger.warn(
+        { event: 'journal-entries-skipped', path },
+        `Skipping journal entries that were not written for ${path}: ${problem}. The partition's directory was ` +
+          `probably replaced. The journal files in ${directory} are renamed to *${suffix}`,
+      )
+    if (isCorrupt)
+      logger.error(
+        { event: 'journal-corrupt', directory, partitions: replay.distrusted.size },
+        `The journal of log directory ${directory} is corrupt: ${gaps.join('; ') || 'records have a checksum mismatch'}. ` +
+          `Replicas that may lack acknowledged records: ${replay.distrusted.size}. Other replicas repair them if possible. ` +
+          `Any journal files are renamed to *${suffix}, and may hold the only copy of records that are reported as lost`,
+      )
     const replayed = formatReplayCheckpoint({ ...NOTHING_TO_REPLAY, incomplete: [...incomplete] })
     replaceFileDurably(fs, `${directory}/${REPLAY_CHECKPOINT_FILE}`, replayed)
     for (const name of listJournalFiles(fs, directory))
@@ -76,6 +93,8 @@ export async function replayJournal(store: LogDirectoryStore, ports: ReplayPorts
 class Replay {
   /** The logs that may lack records, by `logKey`. */
   readonly distrusted = new Set<string>()
+  /** The logs with another history, by `logKey`. They get no further entries, and may lack acknowledged records. */
+  readonly conflicts = new Map<string, { readonly path: string; readonly problem: string }>()
   readonly #store: LogDirectoryStore
   readonly #ports: ReplayPorts
   /** Null if the file has been deleted. */
@@ -99,22 +118,28 @@ class Replay {
     const { segmentId, position, crc } = entry
     if (!this.#bySegmentId.has(segmentId)) this.#bySegmentId.set(segmentId, this.#find(decodeAddress(entry.address)))
     const target = this.#bySegmentId.get(segmentId)!
-    if (target === null) return
+    if (target === null || this.conflicts.has(target.log)) return
     // The log was still syncing the bytes before this entry itself, so the entry was never acknowledged.
     if (position > target.sizeBytes && !this.distrusted.has(target.log)) return
     const file = this.#ports.files.file(target.path)
     let { records } = entry
-    if (!matchesChecksum(records, crc)) {
+    let isIntact = matchesChecksum(records, crc)
+    if (!isIntact) {
       const inSegment = Buffer.alloc(records.length)
       file.readSync(inSegment, 0, inSegment.length, position)
-      if (matchesChecksum(inSegment, crc)) records = inSegment
+      isIntact = matchesChecksum(inSegment, crc)
+      if (isIntact) records = inSegment
       else if (mayBeTorn) return
       // The recovery of the log finds out which batches are corrupt, and keeps the others.
       else this.distrusted.add(target.log)
     }
+    assert(position >= (target.knownEnd ?? 0), 'the entries of a segment do not overlap', { path: target.path })
+    const problem = conflictWith(file, { ...entry, records, isIntact }, target)
+    if (problem !== null) return void this.conflicts.set(target.log, { path: target.path, problem })
     // Bytes that the file already has are written too, because a failed sync leaves them only in the page cache.
     file.writevSync([records], position)
-    target.sizeBytes = Math.max(target.sizeBytes, position + records.length)
+    target.knownEnd = position + records.length
+    target.sizeBytes = Math.max(target.sizeBytes, target.knownEnd)
     target.endOffset = entry.endOffset
     this.#bytes += records.length
   }
@@ -135,7 +160,7 @@ class Replay {
 
   /** Returns the highest replayed offset of each distrusted log. */
   incomplete(): Map<string, number> {
-    const endOffsets = new Map(Array.from(this.distrusted, (log) => [log, 0]))
+    const endOffsets = new Map([...this.distrusted, ...this.conflicts.keys()].map((log) => [log, 0]))
     for (const { log, endOffset } of this.#byPath.values())
       if (endOffset > (endOffsets.get(log) ?? Infinity)) endOffsets.set(log, endOffset)
     return endOffsets
@@ -149,9 +174,22 @@ class Replay {
     const liveId = this.#topicId(name)
     const isLive = liveId !== null && (liveId === topicId || isCorruptTopicId(liveId, topicId))
     const directory = isLive ? name : trashedDirectoryName(topicId, parsed.topicPartition)
-    const path = `${this.#store.directory.path}/${directory}/${offsetFileName(baseOffset, '.log')}`
+    const logPath = `${this.#store.directory.path}/${directory}`
+    const path = `${logPath}/${offsetFileName(baseOffset, '.log')}`
     if (!fs.exists(path)) return null
-    const target = this.#byPath.get(path) ?? { log: logKey(address), path, sizeBytes: fs.sizeBytes(path), endOffset: 0 }
+    const target = this.#byPath.get(path) ?? {
+      log: logKey(address),
+      path,
+      sizeBytes: fs.sizeBytes(path),
+      knownEnd: null,
+      endOffset: 0,
+      nextBaseOffset: nextBaseOffsetIn(fs, logPath, baseOffset),
+      readIndex: () =>
+        new OffsetIndex(
+          baseOffset,
+          readIfReadable(fs, `${logPath}/${offsetFileName(baseOffset, '.index')}`) ?? undefined,
+        ),
+    }
     this.#byPath.set(path, target)
     return target
   }
@@ -163,4 +201,9 @@ class Replay {
     const read = readTopicId(path, 'unclean', topicIds.get(name) ?? null, this.#ports)
     return read.ok ? read.value : null
   }
+}
+
+function nextBaseOffsetIn(fs: FileSystem, logPath: string, baseOffset: number): number {
+  const segments = fs.list(logPath).filter((name) => name.endsWith('.log'))
+  return segments.map((name) => parseSegmentFile(name)?.offset ?? -1).find((base) => base > baseOffset) ?? Infinity
 }

@@ -19,6 +19,7 @@ import { Journal } from '../log/journal/journal.ts'
 import type { TickEnd } from '../log/sync/tick-end.ts'
 import { LogDirectory } from '../log-directory.ts'
 import { forEachConcurrently } from './for-each-concurrently.ts'
+import { releaseReserveIfFull, SpaceReserve } from './space-reserve.ts'
 import type { LogCheckpoints } from '../files/log-checkpoints.ts'
 
 /** Kept low, so that checkpoints do not delay record syncs. */
@@ -76,6 +77,7 @@ export class LogDirectoryStore {
   readonly directory: LogDirectory
   readonly logs = new Set<DiskLog>()
   readonly journal: Journal
+  readonly reserve: SpaceReserve
   readonly shutdown: 'clean' | 'unclean'
   /** The previous process ended uncleanly, and the host has not rebooted since. */
   readonly wasKilled: boolean
@@ -106,6 +108,7 @@ export class LogDirectoryStore {
     const { fs, logger } = ports
     this.directory = directory
     this.journal = new Journal(options.journal, { ...ports, logDirectory: directory })
+    this.reserve = new SpaceReserve(directory, { unitBytes: options.journal.fileBytes }, ports)
     this.#checkpointQueue = new CheckpointQueue(this.logs, options.unsaved)
     this.#unlock = lock.unlock
     this.wasKilled = lock.wasKilled
@@ -129,6 +132,7 @@ export class LogDirectoryStore {
   static open(path: string, options: LogManagerOptions, ports: StorePorts): Result<LogDirectoryStore, string> {
     const { fs, logger } = ports
     makeDirectoryDurably(fs, path)
+    const isFull = releaseReserveIfFull(fs, path, options.journal.fileBytes)
     const wasKilled = wasKilledSinceBoot(path, ports)
     const locked = lockDirectory(path, ports)
     if (!locked.ok) return locked
@@ -141,7 +145,9 @@ export class LogDirectoryStore {
     // or a power failure could restore the old files.
     if (!hasCleanShutdown(fs, path)) fs.syncDirectory(path)
     const directory = new LogDirectory({ path, directoryId: identified.value }, { logger })
-    return success(new LogDirectoryStore(directory, { unlock: locked.value, wasKilled }, options, ports))
+    const store = new LogDirectoryStore(directory, { unlock: locked.value, wasKilled }, options, ports)
+    if (isFull) store.reserve.rejectRecords()
+    return success(store)
   }
 
   /** -1 after an unclean shutdown, or if startup has found records missing. The controller then trusts no replica. */
@@ -256,7 +262,6 @@ export class LogDirectoryStore {
 
   release(log: DiskLog): void {
     this.logs.delete(log)
-    this.journal.erase(log)
     this.noteDeparted(topicPartitionName(log.topicPartition))
   }
 

@@ -31,6 +31,7 @@ export function startUpkeep(
     }
   }
   const continueCheckpoints = onStores((store) => store.continueCheckpoints())
+  const reviewReserves = onStores(async (store) => store.reserve.review(store.logs.size))
   return [
     every(scheduler, options.retentionCheckIntervalMs, applyRetention),
     every(
@@ -41,6 +42,7 @@ export function startUpkeep(
     every(scheduler, BOUNDS_CHECK_INTERVAL_MS, () => {
       boundProducers(logs(), options.producersMax)
       continueCheckpoints()
+      reviewReserves()
     }),
     every(
       scheduler,

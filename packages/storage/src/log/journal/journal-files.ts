@@ -1,6 +1,11 @@
 /**
  * The files of one journal. Each is written to its full length before its first use and then reused, so that a sync
  * changes no file metadata. A file starts with the journal ID. The methods throw file system errors.
+ *
+ *     created ──▶ free ──▶ current ──▶ filled ──▶ free ...
+ *
+ * A file is in exactly one of these states. A recovery replays the current and the filled files. All other records in
+ * the files are stale, and are overwritten with new frames or with zeros.
  */
 import { assert, isDiskError, replaceFileDurably } from '@kavka/kernel'
 import type { File, FileSystem } from '@kavka/kernel'
@@ -26,8 +31,10 @@ export interface JournalFile {
   readonly file: File
   /** The last frame that was written to it, or -1. */
   lastFrame: number
-  /** The file may hold records of a log that has left the log directory. */
-  mustBeErased: boolean
+  /** The end of the frames of its latest use. It returns to `JOURNAL_ID_BYTES` when they are to be erased. */
+  framesEnd: number
+  /** The file has only zeros from here on. `JOURNAL_ID_BYTES <= framesEnd <= usedEnd <= fileBytes` */
+  usedEnd: number
 }
 
 export function journalFileName(index: number): string {
@@ -41,9 +48,20 @@ export function listJournalFiles(fs: FileSystem, directory: string): string[] {
 /** Call this when the segments hold everything durably. */
 export function removeJournal(fs: FileSystem, directory: string, incomplete: ReplayCheckpoint['incomplete']): void {
   const checkpoint = `${directory}/${REPLAY_CHECKPOINT_FILE}`
-  replaceFileDurably(fs, checkpoint, formatReplayCheckpoint({ ...NOTHING_TO_REPLAY, incomplete }))
-  for (const name of listJournalFiles(fs, directory)) removeAuxiliaryFile(fs, `${directory}/${name}`)
-  fs.syncDirectory(directory)
+  const replayed = formatReplayCheckpoint({ ...NOTHING_TO_REPLAY, incomplete })
+  const removeFiles = (): void => {
+    for (const name of listJournalFiles(fs, directory)) removeAuxiliaryFile(fs, `${directory}/${name}`)
+    fs.syncDirectory(directory)
+  }
+  try {
+    replaceFileDurably(fs, checkpoint, replayed)
+  } catch (error) {
+    if (!isDiskError(error) || error.code !== 'ENOSPC') throw error
+    // On a full disk, the files go first. A crash in between then looks like a missing journal, which is safe.
+    removeFiles()
+    replaceFileDurably(fs, checkpoint, replayed)
+  }
+  removeFiles()
   markAsJournaled(fs, directory, false)
   if (incomplete.length === 0) removeAuxiliaryFile(fs, checkpoint)
 }
@@ -52,13 +70,19 @@ export class JournalFiles {
   readonly #directory: string
   readonly #size: JournalSize
   readonly #fs: FileSystem
+  /** In the order of their names. */
   readonly #all: JournalFile[] = []
-  #free: JournalFile[] = []
-  /** Files with frames that a recovery would replay, oldest first. */
-  #filled: JournalFile[] = []
+  /** The last one is used next. Reusing the latest file lets the surplus ones stay erased. */
+  readonly #free: JournalFile[] = []
   #current: JournalFile | null = null
-  #position = 0
-  #eraseThroughFrame = -1
+  /** Oldest first. Their frames precede those of the current file. */
+  #filled: JournalFile[] = []
+  /** The size of the next frame, or 0. These bytes fit in the current file. */
+  #reservedBytes = 0
+  /** The current file takes only the reserved frame. */
+  #isLeaving = false
+  /** Frames are numbered without gaps, so a recovery notices a missing one. */
+  #nextFrame = 0
 
   constructor(directory: string, size: JournalSize, fs: FileSystem) {
     this.#directory = directory
@@ -70,17 +94,21 @@ export class JournalFiles {
     return this.#all.length
   }
 
+  get nextFrame(): number {
+    return this.#nextFrame
+  }
+
   get sizeBytes(): number {
     return this.count * this.#size.fileBytes
   }
 
   get freeBytes(): number {
     const { fileBytes } = this.#size
-    return this.#free.length * fileBytes + (this.#current?.mustBeErased === false ? fileBytes - this.#position : 0)
+    return this.#free.length * fileBytes + fileBytes - (this.#current?.framesEnd ?? fileBytes)
   }
 
-  get needsErasure(): boolean {
-    return this.#all.some(({ mustBeErased }) => mustBeErased)
+  get holdsFrames(): boolean {
+    return this.#all.some(({ usedEnd }) => usedEnd > JOURNAL_ID_BYTES)
   }
 
   /** The size that the journal can reach on this disk. */
@@ -90,43 +118,69 @@ export class JournalFiles {
     return Math.max(this.count, Math.min(filesMax, Math.floor(affordable / fileBytes))) * fileBytes
   }
 
-  /** Makes room for the next frame. Returns false if there is none. */
+  /** Makes room for the next frame, which has grown to `frameBytes`. Returns false if there is none. */
   reserve(frameBytes: number): boolean {
     const { fileBytes } = this.#size
-    const fits = this.#current !== null && this.#position + frameBytes <= fileBytes
-    if (fits) return true
-    if (this.#free.length === 0 || JOURNAL_ID_BYTES + frameBytes > fileBytes) return false
-    this.#leaveCurrent()
-    this.#current = this.#free.pop()!
-    this.#position = JOURNAL_ID_BYTES
+    if (this.#current === null || this.#current.framesEnd + frameBytes > fileBytes) {
+      if (this.#free.length === 0 || JOURNAL_ID_BYTES + frameBytes > fileBytes) return false
+      this.#leaveCurrent()
+      this.#current = this.#free.pop()!
+      this.#current.framesEnd = JOURNAL_ID_BYTES
+    }
+    this.#reservedBytes = frameBytes
     return true
   }
 
-  /** Writes the frame for which room has been reserved. Returns the file to sync. */
-  write(frame: readonly Buffer[], frameNumber: number): File {
+  /** Writes the frame `nextFrame`, for which room has been reserved. Returns the file to sync. */
+  write(frame: readonly Buffer[]): File {
     const current = this.#current
-    assert(current !== null, 'a frame needs reserved room')
-    current.file.writevSync(frame, this.#position)
-    for (const { length } of frame) this.#position += length
-    current.lastFrame = frameNumber
-    if (frameNumber <= this.#eraseThroughFrame) current.mustBeErased = true
+    const frameBytes = frame.reduce((sum, { length }) => sum + length, 0)
+    assert(current !== null && frameBytes === this.#reservedBytes, 'a frame has the size of its reserved room')
+    assert(current.framesEnd + frameBytes <= this.#size.fileBytes, 'a frame never extends its file')
+    current.file.writevSync(frame, current.framesEnd)
+    current.framesEnd += frameBytes
+    current.usedEnd = Math.max(current.usedEnd, current.framesEnd)
+    current.lastFrame = this.#nextFrame++
+    this.#reservedBytes = 0
+    if (this.#isLeaving) this.#leaveCurrent()
     return current.file
   }
 
-  /** Frees the files that hold only frames below `firstFrame`. */
+  /** Stops writing to the current file before it is full, so that it can become free. */
+  leaveEarly(): void {
+    const reservedBytes = this.#reservedBytes
+    if (reservedBytes > 0 && this.#free.length === 0) {
+      this.#isLeaving = true
+      return
+    }
+    this.#leaveCurrent()
+    if (reservedBytes > 0) this.reserve(reservedBytes)
+  }
+
+  /**
+   * Frees the files that hold only frames below `firstFrame`, which must be durable in the replay checkpoint. Files that
+   * have stayed free since the previous call are surplus, so their frames are to be erased.
+   */
   freeBelow(firstFrame: number): void {
-    this.#free.unshift(...this.#filled.filter(({ lastFrame }) => lastFrame < firstFrame))
+    assert(firstFrame <= this.#nextFrame, 'only written frames are given up')
+    for (const surplus of this.#free) surplus.framesEnd = JOURNAL_ID_BYTES
+    this.#free.push(...this.#filled.filter(({ lastFrame }) => lastFrame < firstFrame))
     this.#filled = this.#filled.filter(({ lastFrame }) => lastFrame >= firstFrame)
   }
 
   /** Adds a file, which `offer` makes usable. Returns null if disk space or file descriptors are short. */
   async create(journalId: Buffer): Promise<JournalFile | null> {
+    const { fileBytes, filesMax } = this.#size
+    assert(this.count < filesMax, 'the journal stays within its size')
     const path = `${this.#directory}/${journalFileName(this.count)}`
     let file: File | null = null
     try {
       file = this.#fs.open(path, 'create')
       file.writevSync([journalId], 0)
-      await this.#fill(file)
+      for (let start = 0; start < fileBytes; start += FILL_STEP_BYTES) {
+        writeZeros(file, Math.max(start, JOURNAL_ID_BYTES), Math.min(start + FILL_STEP_BYTES, fileBytes))
+        await file.sync()
+      }
       await this.#fs.syncDirectoryInBackground(this.#directory)
     } catch (error) {
       file?.close()
@@ -134,36 +188,31 @@ export class JournalFiles {
       if (file !== null) removeAuxiliaryFile(this.#fs, path)
       return null
     }
-    const created = { file, lastFrame: -1, mustBeErased: false }
+    const created = { file, lastFrame: -1, framesEnd: JOURNAL_ID_BYTES, usedEnd: JOURNAL_ID_BYTES }
     this.#all.push(created)
     return created
   }
 
   offer(file: JournalFile): void {
-    this.#free.push(file)
+    assert(file.lastFrame < 0 && !this.#free.includes(file), 'a new file is offered once')
+    this.#free.unshift(file)
   }
 
-  /** Marks the files that hold, or will hold, the frames up to `frameNumber`. They stay usable meanwhile. */
-  markForErasure(frameNumber: number): void {
-    this.#eraseThroughFrame = frameNumber
-    for (const file of this.#all) file.mustBeErased ||= file.lastFrame >= 0
+  /** Erases what the latest use of each file has left of earlier uses. Returns the paths to sync. */
+  eraseTails(): string[] {
+    const reused = this.#all.filter(
+      (one) => one !== this.#current && one.framesEnd > JOURNAL_ID_BYTES && one.framesEnd < one.usedEnd,
+    )
+    for (const one of reused) eraseFrom(one, one.framesEnd)
+    return reused.map(({ file }) => file.path)
   }
 
-  /** Stops writing to a file that must be erased. No room may be reserved. */
-  leaveMarkedFile(): void {
-    if (this.#current?.mustBeErased === true) this.#leaveCurrent()
-  }
-
-  /** Overwrites one free file that is marked. Returns false if there is none. */
-  async eraseOne(): Promise<boolean> {
-    const marked = this.#free.find(({ mustBeErased }) => mustBeErased)
-    if (marked === undefined) return false
-    this.#free = this.#free.filter((file) => file !== marked)
-    await this.#fill(marked.file)
-    marked.lastFrame = -1
-    marked.mustBeErased = false
-    this.offer(marked)
-    return true
+  /** Erases the next piece of a surplus file. Returns the path to sync, or null if nothing is left. */
+  eraseSurplus(): string | null {
+    const surplus = this.#free.find(({ framesEnd, usedEnd }) => framesEnd < usedEnd)
+    if (surplus === undefined) return null
+    eraseFrom(surplus, Math.max(surplus.framesEnd, surplus.usedEnd - FILL_STEP_BYTES))
+    return surplus.file.path
   }
 
   close(): void {
@@ -173,15 +222,20 @@ export class JournalFiles {
   #leaveCurrent(): void {
     if (this.#current !== null) this.#filled.push(this.#current)
     this.#current = null
+    this.#isLeaving = false
   }
+}
 
-  async #fill(file: File): Promise<void> {
-    const { fileBytes } = this.#size
-    for (let position = JOURNAL_ID_BYTES; position < fileBytes;) {
-      const length = Math.min(ZEROS.length - (position % ZEROS.length), fileBytes - position)
-      file.writevSync([ZEROS.subarray(0, length)], position)
-      position += length
-      if (position % FILL_STEP_BYTES === 0 || position === fileBytes) await file.sync()
-    }
+function eraseFrom(one: JournalFile, position: number): void {
+  assert(one.framesEnd <= position && position <= one.usedEnd, 'only stale bytes are erased')
+  writeZeros(one.file, position, one.usedEnd)
+  one.usedEnd = position
+}
+
+function writeZeros(file: File, start: number, end: number): void {
+  for (let position = start; position < end;) {
+    const length = Math.min(ZEROS.length - (position % ZEROS.length), end - position)
+    file.writevSync([ZEROS.subarray(0, length)], position)
+    position += length
   }
 }

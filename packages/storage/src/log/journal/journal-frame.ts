@@ -8,6 +8,7 @@
  * The table has its own checksum, so corrupt records can still be attributed to their partition. The journal ID is
  * random, so the records of a client cannot imitate a frame.
  */
+import { assert } from '@kavka/kernel'
 import { batchesIn, batchSizeBytes, crc32c, verifyBatchCrc } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import type { LogAddress } from '../sync/writer-journal.ts'
@@ -27,6 +28,7 @@ export interface WrittenBytes {
   readonly position: number
   readonly buffers: readonly Buffer[]
   readonly sizeBytes: number
+  readonly endOffset: number
 }
 
 export interface JournalEntry {
@@ -70,7 +72,7 @@ export class FrameBuilder {
     return this.#headBytes + this.#recordBytes
   }
 
-  add(segmentId: number, address: Buffer, written: WrittenBytes, endOffset: number): void {
+  add(segmentId: number, address: Buffer, written: WrittenBytes): void {
     const at = this.#headBytes
     const start = this.#recordBytes
     this.#headBytes += ENTRY.address + address.length
@@ -80,9 +82,10 @@ export class FrameBuilder {
       records.set(buffer, this.#recordBytes)
       this.#recordBytes += buffer.length
     }
+    assert(this.#recordBytes - start === written.sizeBytes, 'a run has the size of its buffers')
     head.writeUIntBE(segmentId, at + ENTRY.segmentId, 6)
     head.writeUIntBE(written.position, at + ENTRY.position, 6)
-    head.writeDoubleBE(endOffset, at + ENTRY.endOffset)
+    head.writeDoubleBE(written.endOffset, at + ENTRY.endOffset)
     head.writeUInt32BE(written.sizeBytes, at + ENTRY.length)
     head.writeUInt32BE(prefixChecksum(records, start, this.#recordBytes), at + ENTRY.crc)
     head.writeUInt16BE(address.length, at + ENTRY.addressBytes)

@@ -1,7 +1,11 @@
 /**
- * Keeps room in the journal, and owns the replay checkpoint. It adds files up to the journal's size, flushes the
- * segments so that files can be reused, and erases the records of departed logs. An idle journal has no work.
+ * Keeps room in the journal, and owns the replay checkpoint. It adds files up to the journal's size, and flushes the
+ * segments so that files can be reused. An idle journal has no work.
+ *
+ * The flushes also bound the life of a record in the journal. Its file is left when the next flush starts, and is free
+ * when that flush ends. One flush later, the file has either been reused or is being erased.
  */
+import { assert } from '@kavka/kernel'
 import type { FileSystem, Random, Scheduler } from '@kavka/kernel'
 import { markAsJournaled } from '../../files/meta-properties.ts'
 import { ReplacedFile } from '../../files/replaced-file.ts'
@@ -9,7 +13,7 @@ import type { LogDirectory } from '../../log-directory.ts'
 import { syncFile } from '../sync/background-sync.ts'
 import { dueShare } from './flush-plan.ts'
 import { JournalFiles, removeJournal } from './journal-files.ts'
-import type { JournalSize } from './journal-files.ts'
+import type { JournalFile, JournalSize } from './journal-files.ts'
 import { JOURNAL_ID_BYTES } from './journal-frame.ts'
 import { JournaledSegments } from './journaled-segments.ts'
 import type { JournaledSegment } from './journaled-segments.ts'
@@ -21,23 +25,18 @@ const SYNCS_AT_ONCE = 8
 /** The journal grows while less than this share of it is free. */
 const FREE_SHARE_MIN = 1 / 4
 const GROWTH_RETRY_MS = 10_000
+/** One file takes new frames while the other is flushed. */
+const FILES_MIN = 2
+/** Leaving a file early wastes its rest. Under load, flushes are shorter than this, and the files fill up by themselves. */
+const LEAVE_INTERVAL_MS = 1_000
+
+type Job = 'growth' | 'flush'
 
 export interface JournalSpacePorts {
   readonly fs: FileSystem
   readonly scheduler: Scheduler
   readonly random: Random
   readonly logDirectory: LogDirectory
-}
-
-/** The writing side of the journal. */
-export interface FrameSource {
-  /** The number of the frame that takes new entries. */
-  readonly nextFrame: number
-  readonly offeredBytes: number
-  /** Runs `action` as soon as no entry is waiting to be written. */
-  betweenFrames(action: () => void): void
-  /** Called in each step of a flush. */
-  confirmIfIdle(): void
 }
 
 export class JournalSpace {
@@ -47,20 +46,23 @@ export class JournalSpace {
   readonly incomplete = new Map<string, number>()
   readonly #size: JournalSize
   readonly #ports: JournalSpacePorts
-  readonly #frames: FrameSource
   readonly #checkpoint: ReplacedFile
   #checkpointWrite: Promise<void> = Promise.resolve()
   #journalId: Buffer | null = null
+  /** The segments hold the records of all earlier frames durably. It only rises, and never passes `files.nextFrame`. */
   #firstFrame = 0
-  readonly #running = new Map<'growth' | 'flush' | 'erasure', Promise<void>>()
+  /** The bytes that logs have offered since the running flush began, including those that found no room. */
+  #offeredBytes = 0
+  /** At most one job of each kind runs. */
+  readonly #running = new Map<Job, Promise<void>>()
   #growthDueMs = 0
+  #leaveDueMs = 0
   #endPause: () => void = () => {}
   #isClosing = false
 
-  constructor(size: JournalSize, frames: FrameSource, ports: JournalSpacePorts) {
+  constructor(size: JournalSize, ports: JournalSpacePorts) {
     const { fs, logDirectory } = ports
     this.#size = size
-    this.#frames = frames
     this.#ports = ports
     this.files = new JournalFiles(logDirectory.path, size, fs)
     this.#checkpoint = new ReplacedFile(`${logDirectory.path}/${REPLAY_CHECKPOINT_FILE}`, { fs })
@@ -79,10 +81,16 @@ export class JournalSpace {
       this.#run('growth', () => this.#grow())
   }
 
+  /** Makes room for an entry of `entryBytes` in the next frame, which has `frameBytes` without it. */
+  reserve(frameBytes: number, entryBytes: number): boolean {
+    this.#offeredBytes += entryBytes
+    return this.files.reserve(frameBytes + entryBytes)
+  }
+
   startFlushing(): void {
     this.#run('flush', async () => {
       do await this.#flush()
-      while (this.isActive && (this.#firstFrame < this.#frames.nextFrame || this.files.needsErasure))
+      while (this.isActive && this.files.holdsFrames)
     })
   }
 
@@ -114,7 +122,7 @@ export class JournalSpace {
     return count < filesMax && freeBytes < Math.max(fileBytes / 2, sizeBytes * FREE_SHARE_MIN)
   }
 
-  #run(job: 'growth' | 'flush' | 'erasure', work: () => Promise<void>): void {
+  #run(job: Job, work: () => Promise<void>): void {
     if (this.#running.has(job) || !this.isActive) return
     const done = work().catch((error: unknown) => this.#ports.logDirectory.fail(error))
     this.#running.set(
@@ -125,45 +133,54 @@ export class JournalSpace {
 
   async #grow(): Promise<void> {
     const { files } = this
-    const fits = files.sizeBytes < files.capacityBytes()
-    if (fits && files.count === 0) {
-      await this.#recordInBackground()
-      markAsJournaled(this.#ports.fs, this.#ports.logDirectory.path, true)
+    const { fs, logDirectory, scheduler } = this.#ports
+    const created: JournalFile[] = []
+    while (created.length === 0 || files.count < FILES_MIN) {
+      const fits = files.sizeBytes < files.capacityBytes()
+      if (fits && files.count === 0) {
+        await this.#recordInBackground()
+        markAsJournaled(fs, logDirectory.path, true)
+      }
+      const file = fits && this.isActive ? await files.create(this.journalId) : null
+      if (file === null) {
+        this.#growthDueMs = scheduler.monotonicMs() + GROWTH_RETRY_MS
+        break
+      }
+      created.push(file)
     }
-    const file = fits && this.isActive ? await files.create(this.journalId) : null
-    if (file === null) {
-      this.#growthDueMs = this.#ports.scheduler.monotonicMs() + GROWTH_RETRY_MS
-      return
-    }
-    await this.#recordInBackground()
-    files.offer(file)
+    // A recovery reads only the files that the checkpoint counts.
+    if (created.length > 0) await this.#recordInBackground()
+    for (const file of created) files.offer(file)
   }
 
   async #flush(): Promise<void> {
-    const { scheduler } = this.#ports
+    const { scheduler, fs } = this.#ports
     const { files, segments } = this
-    const frames = this.#frames
-    frames.betweenFrames(() => files.leaveMarkedFile())
-    const { nextFrame, offeredBytes: offeredBefore } = frames
+    const startMs = scheduler.monotonicMs()
+    if (startMs >= this.#leaveDueMs) {
+      this.#leaveDueMs = startMs + LEAVE_INTERVAL_MS
+      files.leaveEarly()
+    }
+    this.#offeredBytes = 0
+    const { nextFrame } = files
     const left = segments.all
     const facts = { segmentCount: left.length, capacityBytes: files.capacityBytes() }
-    const startMs = scheduler.monotonicMs()
+    for (const path of files.eraseTails()) await syncFile(fs, path)
     for (let share = 0; share < 1;) {
       await this.#pause()
-      if (this.isActive) frames.confirmIfIdle()
-      const elapsedMs = scheduler.monotonicMs() - startMs
-      share = dueShare({ ...facts, elapsedMs, offeredBytes: frames.offeredBytes - offeredBefore })
+      const erased = this.isActive ? files.eraseSurplus() : null
+      if (erased !== null) await syncFile(fs, erased)
+      share = dueShare({ ...facts, elapsedMs: scheduler.monotonicMs() - startMs, offeredBytes: this.#offeredBytes })
       while (this.isActive && left.length > facts.segmentCount * (1 - share))
         await this.#sync(left.splice(0, SYNCS_AT_ONCE))
       if (!this.isActive) return
     }
+    assert(left.length === 0, 'frames are given up only after all their segments are synced')
+    assert(nextFrame >= this.#firstFrame, 'the first frame only rises')
     this.#firstFrame = nextFrame
     await this.#recordInBackground()
     segments.forgetBelow(nextFrame)
     files.freeBelow(nextFrame)
-    this.#run('erasure', async () => {
-      while (this.isActive && (await files.eraseOne()));
-    })
   }
 
   /** Uses its own descriptors. Linux reports a failed write once per descriptor, and the log must see it too. */

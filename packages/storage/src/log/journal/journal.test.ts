@@ -201,7 +201,7 @@ describe('replay', () => {
 })
 
 describe('corruption', () => {
-  /** Partition 0 has three journaled records, each in its own frame. */
+  /** Partition 0 has three journaled records, each in its own frame. The last two are in `01.journal`. */
   async function crashed(): Promise<JournalFixture> {
     const fixture = await JournalFixture.start()
     for (const value of ['one', 'two', 'three']) await fixture.write(fixture.logOf(0), value)
@@ -236,7 +236,7 @@ describe('corruption', () => {
     await fixture.open()
     expect(findings(fixture)).toEqual(['at-start', ofOthers, ofOthers])
     expect(fixture.logOf(0)).toMatchObject({ logEndOffset: 5, corruption: { offset: 3 } })
-    expect(fixture.fs.list(LOG_DIR).filter((name) => name.endsWith('.corrupt'))).toHaveLength(1)
+    expect(fixture.fs.list(LOG_DIR).filter((name) => name.endsWith('.corrupt'))).toHaveLength(2)
   })
 
   test.each([TO_RECORD, TO_TABLE])(
@@ -287,7 +287,26 @@ describe('corruption', () => {
     expect([fixture.logOf(0).logEndOffset, fixture.errors]).toEqual([5, []])
   })
 
-  test.each(['00.journal', 'replay-checkpoint'])(
+  test.each([0, 4_096])('the replay checkpoint survives an unreadable block at byte %i', async (position) => {
+    const fixture = await crashed()
+    fixture.fs.makeUnreadable(`${LOG_DIR}/replay-checkpoint`, position)
+    await fixture.open()
+    expect([fixture.logOf(0).logEndOffset, fixture.errors]).toEqual([5, []])
+  })
+
+  test.each([
+    ['the oldest frame', '00.journal', 0, { logEndOffset: 5, corruption: { offset: 2 } }],
+    ['the newest frames', '01.journal', 0, { logEndOffset: 3, corruption: { found: 'missing-tail' } }],
+    ['no frame', '01.journal', 8_192, { logEndOffset: 5 }],
+  ])('a node starts with an unreadable block that holds %s, and names the file', async (_, name, position, log) => {
+    const fixture = await crashed()
+    fixture.fs.makeUnreadable(`${LOG_DIR}/${name}`, position)
+    await fixture.open()
+    expect(fixture.errors[0]).toContain(`${name} has an unreadable block at byte ${position}`)
+    expect(fixture.logOf(0)).toMatchObject(log)
+  })
+
+  test.each(['01.journal', 'replay-checkpoint'])(
     'without %s, each log is incomplete until it leads or follows, across restarts',
     async (name) => {
       const fixture = await crashed()

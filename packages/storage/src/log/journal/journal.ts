@@ -4,6 +4,8 @@
  *
  * A frame is written only after the previous one is synced. A recovery therefore knows that only the last can be torn.
  */
+import { assert } from '@kavka/kernel'
+import type { TimerHandle } from '@kavka/kernel'
 import type { Segment } from '../segment/segment.ts'
 import type { JournaledWriter, LogAddress, StagedRun, WriterJournal } from '../sync/writer-journal.ts'
 import { syncFileNow } from '../sync/background-sync.ts'
@@ -13,7 +15,7 @@ import type { TickEnd } from '../sync/tick-end.ts'
 import type { JournalSize } from './journal-files.ts'
 import { entryBytes, FrameBuilder, logKey } from './journal-frame.ts'
 import { JournalSpace } from './journal-space.ts'
-import type { FrameSource, JournalSpacePorts } from './journal-space.ts'
+import type { JournalSpacePorts } from './journal-space.ts'
 
 export interface JournalOptions extends JournalSize {
   /** False while the cluster can still be rolled back to a release that would not replay the journal. */
@@ -43,72 +45,65 @@ interface Waiter {
   readonly endOffset: number
 }
 
-export class Journal implements WriterJournal, SyncedLog, FrameSource {
+/** The journal counts as idle after one to two such intervals without a frame. */
+const IDLE_MS = 100
+
+/**
+ * The state of the frames. An entry moves from `#waiting` to `#syncing` when its frame is written.
+ *
+ *     idle ──▶ requested ──▶ syncing ──▶ idle, or requested if entries are waiting
+ */
+type SyncState = 'idle' | 'requested' | 'syncing'
+
+export class Journal implements WriterJournal, SyncedLog {
   /** Its own queue, so that a frame does not wait behind the syncs of segments. */
   readonly syncQueue: SyncQueue
   readonly #options: JournalOptions
   readonly #ports: JournalPorts
   readonly #space: JournalSpace
+  /** The next frame. It has one entry for each of `#waiting`, and the files have reserved room for it. */
   readonly #frame = new FrameBuilder()
-  #nextFrame = 0
+  #state: SyncState = 'idle'
+  /** Empty while idle. */
   #waiting: Waiter[] = []
+  /** The entries of the frame that is being synced. Empty in the other states. */
   #syncing: Waiter[] = []
-  #isSyncRequested = false
-  /** Room is reserved for a frame that is not written yet. */
-  #hasPendingFrame = false
-  #isConfirmed = true
-  #nextFrameAtCheck = 0
-  #afterWrite: (() => void) | null = null
+  /** Runs while the last frame has entries. See `#confirmWhenIdle`. */
+  #confirmation: TimerHandle | null = null
+  /** Set while `close` waits for the last sync. */
   #onIdle: (() => void) | null = null
+  /** The last writer, and how often it has written since another one did. The first writer counts as the only one. */
   #lastWriter: JournaledWriter | null = null
   #consecutiveWrites = Number.MAX_SAFE_INTEGER
-  #offeredBytes = 0
-  #writtenBytes = 0
-  #overflows = 0
-  #incompleteAtStartup = 0
+  readonly #counts = { writtenBytes: 0, overflows: 0, incompleteAtStartup: 0 }
 
   constructor(options: JournalOptions, ports: JournalPorts) {
     this.#options = options
     this.#ports = ports
-    this.#space = new JournalSpace(options, this, ports)
+    this.#space = new JournalSpace(options, ports)
     this.syncQueue = new SyncQueue({ logsAtOnceMax: 1 }, ports)
   }
 
-  get nextFrame(): number {
-    return this.#nextFrame
-  }
-
-  get offeredBytes(): number {
-    return this.#offeredBytes
-  }
-
   get statistics(): JournalStatistics {
-    return {
-      sizeBytes: this.#space.files.sizeBytes,
-      writtenBytes: this.#writtenBytes,
-      overflows: this.#overflows,
-      incompleteAtStartup: this.#incompleteAtStartup,
-    }
+    return { sizeBytes: this.#space.files.sizeBytes, ...this.#counts }
   }
 
-  append(log: LogAddress, run: StagedRun, endOffset: number, writer: JournaledWriter): boolean {
+  append(log: LogAddress, run: StagedRun, writer: JournaledWriter): boolean {
     const space = this.#space
     if (this.#isSoleWriter(writer) || run.sizeBytes > this.#options.writeBytesMax) return false
     if (!space.isActive || !this.#options.isEnabled()) return false
     space.growIfShort()
     if (space.files.count === 0) return false
     const segment = space.segments.obtain(log, run.segment)
-    const sizeBytes = entryBytes(segment.address, run)
-    this.#offeredBytes += sizeBytes
-    if (!space.files.reserve(this.#frame.sizeBytes + sizeBytes)) {
-      if (this.#writtenBytes > 0) this.#overflows++
+    if (!space.reserve(this.#frame.sizeBytes, entryBytes(segment.address, run))) {
+      if (this.#counts.writtenBytes > 0) this.#counts.overflows++
       return false
     }
-    this.#frame.add(segment.id, segment.address, run, endOffset)
-    this.#writtenBytes += run.sizeBytes
-    segment.lastFrame = this.#nextFrame
-    this.#waiting.push({ writer, generation: writer.generation, endOffset })
-    this.#requestSync()
+    this.#frame.add(segment.id, segment.address, run)
+    this.#counts.writtenBytes += run.sizeBytes
+    segment.lastFrame = space.files.nextFrame
+    this.#waiting.push({ writer, generation: writer.generation, endOffset: run.endOffset })
+    if (this.#state === 'idle') this.#requestSync()
     return true
   }
 
@@ -135,16 +130,9 @@ export class Journal implements WriterJournal, SyncedLog, FrameSource {
     this.#space.segments.renamed(log, directory)
   }
 
-  /** Overwrites the records of a log that has left, as soon as no recovery needs them. */
-  erase(log: LogAddress): void {
-    if (!this.#space.segments.departed(log)) return
-    this.#space.files.markForErasure(this.#frame.isEmpty ? this.#nextFrame - 1 : this.#nextFrame)
-    this.#space.startFlushing()
-  }
-
   /** Takes over the result of the replay at startup. */
   setIncomplete(incomplete: ReadonlyMap<string, number>): void {
-    this.#incompleteAtStartup = incomplete.size
+    this.#counts.incompleteAtStartup = incomplete.size
     for (const [key, endOffset] of incomplete) this.#space.incomplete.set(key, endOffset)
   }
 
@@ -165,8 +153,9 @@ export class Journal implements WriterJournal, SyncedLog, FrameSource {
 
   /** Removes the journal. Call it after closing the logs, which has synced the segments in `closedDirectories`. */
   async close(closedDirectories: ReadonlySet<string>): Promise<void> {
+    this.#confirmation?.cancel()
     await this.#space.stop()
-    if (this.#isSyncRequested)
+    if (this.#state !== 'idle')
       await new Promise<void>((resolve) => {
         this.#onIdle = resolve
       })
@@ -175,35 +164,20 @@ export class Journal implements WriterJournal, SyncedLog, FrameSource {
       .catch((error: unknown) => this.#ports.logDirectory.fail(error))
   }
 
-  /** For JournalSpace. */
-  betweenFrames(action: () => void): void {
-    if (this.#hasPendingFrame) this.#afterWrite = action
-    else action()
-  }
-
-  /** Follows the last frame with an empty one, so that a recovery cannot mistake its corruption for a torn write. */
-  confirmIfIdle(): void {
-    const isIdle = !this.#isSyncRequested && this.#nextFrameAtCheck === this.#nextFrame
-    this.#nextFrameAtCheck = this.#nextFrame
-    if (isIdle && !this.#isConfirmed && this.#space.files.reserve(this.#frame.sizeBytes)) this.#requestSync()
-  }
-
   /** For SyncQueue. */
   async beginSync(): Promise<void> {
     const { logDirectory, tickEnd } = this.#ports
     const space = this.#space
+    assert(this.#state === 'requested', 'a frame is written only after the previous one is synced')
     // Include this tick's appends, which would otherwise wait for one more sync.
     tickEnd.writeNow()
+    this.#state = 'syncing'
     this.#syncing = this.#waiting
     this.#waiting = []
-    this.#hasPendingFrame = false
-    this.#isConfirmed = this.#frame.isEmpty
     if (logDirectory.failure !== null) return
+    assert(this.#frame.isEmpty === (this.#syncing.length === 0), 'the frame has the entries of the waiting writers')
     try {
-      const frameNumber = this.#nextFrame++
-      const synced = space.files.write(this.#frame.finish(space.journalId, frameNumber), frameNumber).sync()
-      this.#afterWrite?.()
-      this.#afterWrite = null
+      const synced = space.files.write(this.#frame.finish(space.journalId, space.files.nextFrame)).sync()
       space.startFlushing()
       await synced
     } catch (error) {
@@ -213,21 +187,35 @@ export class Journal implements WriterJournal, SyncedLog, FrameSource {
 
   /** For SyncQueue. */
   endSync(): void {
+    assert(this.#state === 'syncing', 'only a running sync can end')
     const synced = this.#syncing
     this.#syncing = []
-    this.#isSyncRequested = false
+    this.#state = 'idle'
     if (this.#waiting.length > 0) this.#requestSync()
     else this.#onIdle?.()
     if (this.#ports.logDirectory.failure !== null) return
-    for (const { writer, generation, endOffset } of synced)
-      if (generation === writer.generation) writer.journaled(endOffset)
+    if (synced.length > 0 && this.#confirmation === null) this.#confirmWhenIdle()
+    for (const { writer, generation, endOffset } of synced) writer.journaled(endOffset, generation)
   }
 
   #requestSync(): void {
-    this.#hasPendingFrame = true
-    if (this.#isSyncRequested) return
-    this.#isSyncRequested = true
+    assert(this.#state === 'idle', 'the journal has one requested sync at a time')
+    this.#state = 'requested'
     this.syncQueue.request(this)
+  }
+
+  /** Follows the last frame with an empty one, so that a recovery cannot mistake its corruption for a torn write. */
+  #confirmWhenIdle(): void {
+    const space = this.#space
+    const { nextFrame } = space.files
+    this.#confirmation = null
+    if (!space.isActive) return
+    this.#confirmation = this.#ports.scheduler.after(IDLE_MS, () => {
+      const isIdle = space.isActive && this.#state === 'idle' && space.files.nextFrame === nextFrame
+      if (!isIdle || !space.reserve(this.#frame.sizeBytes, 0)) return this.#confirmWhenIdle()
+      this.#confirmation = null
+      this.#requestSync()
+    })
   }
 
   #isSoleWriter(writer: JournaledWriter): boolean {

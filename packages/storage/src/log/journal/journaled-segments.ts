@@ -1,4 +1,5 @@
 /** The segment files whose entries a recovery would find in the journal. */
+import { assert } from '@kavka/kernel'
 import { offsetFileName } from '../../files/log-directory-names.ts'
 import type { Segment } from '../segment/segment.ts'
 import { encodeAddress, logKey } from './journal-frame.ts'
@@ -16,10 +17,10 @@ export interface JournaledSegment {
 }
 
 export class JournaledSegments {
-  /** The segments by `logKey`. A log stays here until it leaves, because free files can still hold its records. */
-  readonly #byLog = new Map<string, JournaledSegment[]>()
+  /** The unrevoked segments. `#byLog` groups the same segments by `logKey`, and has no empty list. */
   readonly #bySource = new Map<Segment, JournaledSegment>()
-  readonly #departed = new Set<string>()
+  readonly #byLog = new Map<string, JournaledSegment[]>()
+  /** A revoked segment stays here, and in the replay checkpoint, until a recovery would no longer read its entries. */
   #revoked: JournaledSegment[] = []
   #nextId = 0
 
@@ -45,7 +46,6 @@ export class JournaledSegments {
     }
     this.#bySource.set(source, added)
     this.#byLog.set(logKey(log), [...this.find(log), added])
-    this.#departed.delete(logKey(log))
     return added
   }
 
@@ -54,11 +54,8 @@ export class JournaledSegments {
   }
 
   revoke(log: LogAddress, segments: readonly JournaledSegment[]): void {
-    for (const { source } of segments) this.#bySource.delete(source)
-    this.#byLog.set(
-      logKey(log),
-      this.find(log).filter((segment) => !segments.includes(segment)),
-    )
+    for (const { source } of segments) assert(this.#bySource.delete(source), 'a segment is revoked once')
+    this.#dropForgotten(logKey(log))
     this.#revoked.push(...segments)
   }
 
@@ -66,21 +63,17 @@ export class JournaledSegments {
     for (const segment of this.find(log)) segment.path = `${directory}/${offsetFileName(segment.baseOffset, '.log')}`
   }
 
-  /** Returns false if the log has never used the journal. */
-  departed(log: LogAddress): boolean {
-    const wasJournaled = this.#byLog.has(logKey(log))
-    if (wasJournaled) this.#departed.add(logKey(log))
-    return wasJournaled
-  }
-
   /** Call this when `firstFrame` is durable in the replay checkpoint. */
   forgetBelow(firstFrame: number): void {
     const isReplayed = ({ lastFrame }: JournaledSegment): boolean => lastFrame >= firstFrame
     this.#revoked = this.#revoked.filter(isReplayed)
     for (const [source, segment] of this.#bySource) if (!isReplayed(segment)) this.#bySource.delete(source)
-    for (const [key, segments] of this.#byLog) {
-      if (!segments.some(isReplayed) && this.#departed.delete(key)) this.#byLog.delete(key)
-      else if (!segments.every(isReplayed)) this.#byLog.set(key, segments.filter(isReplayed))
-    }
+    for (const key of this.#byLog.keys()) this.#dropForgotten(key)
+  }
+
+  #dropForgotten(key: string): void {
+    const kept = this.#byLog.get(key)!.filter((segment) => this.#bySource.get(segment.source) === segment)
+    if (kept.length > 0) this.#byLog.set(key, kept)
+    else this.#byLog.delete(key)
   }
 }

@@ -13,6 +13,7 @@ import type { LogDirectory } from '../../log-directory.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { SyncedLog, SyncQueue } from './sync-queue.ts'
 import type { TickEnd } from './tick-end.ts'
+import { WriteProgress } from './write-progress.ts'
 import { writeRun } from './write-run.ts'
 import type { JournaledWriter, LogAddress, StagedRun, WriterJournal } from './writer-journal.ts'
 
@@ -51,75 +52,62 @@ interface SyncInFlight {
 export class LogWriter implements SyncedLog, JournaledWriter {
   #ports: LogWriterPorts
   readonly #log: WrittenLog
+  readonly #progress: WriteProgress
+  /** Appended but not written. The runs follow the written end offset, and no two neighbors share a segment. */
   #staged: StagedRun[] = []
+  /** True while `tickEnd` holds this writer, which is at least as long as anything is staged. */
   #isWriteScheduled = false
-  #stagedEndOffset: number
-  #writtenEndOffset: number
-  #syncedEndOffset: number
-  #pacedEndOffset: number
-  /** The end of the last write that the journal has not taken. */
-  #unjournaledEndOffset: number
-  /** The end of the last write that is durable in the journal. */
-  #journaledEndOffset = 0
-  #durableEndOffset: number
   /** Log files written since the last sync began. */
   #dirtySegments: Segment[] = []
   /** Sealed indexes and snapshots that the next sync must cover. */
   #dirtyPaths: string[] = []
   /** Directories that the next sync must cover. */
   #dirtyDirectories: string[] = []
+  /** True from the request of a sync until its end, so the queue holds this writer at most once. */
   #isSyncRequested = false
+  /** Another sync was requested after the one in flight began. */
   #syncAgain = false
+  /** Set only while `#isSyncRequested`. */
   #syncInFlight: SyncInFlight | null = null
   /** Callbacks for the end of the next sync. */
   #onSyncEnded: (() => void)[] = []
-  /** Incremented by truncations. A sync that started before a truncation does not cover the data written after it. */
-  #generation = 0
   #lastSyncMs: number
   /** The syncs of an abandoned log cover no files, so they make nothing durable. */
   #isAbandoned = false
 
   constructor(options: LogWriterOptions, ports: LogWriterPorts, log: WrittenLog) {
     this.#log = log
-    this.#stagedEndOffset = options.endOffset
-    this.#writtenEndOffset = options.endOffset
-    this.#pacedEndOffset = options.endOffset
-    this.#syncedEndOffset = options.syncedEndOffset
-    this.#unjournaledEndOffset = options.endOffset
-    this.#durableEndOffset = options.syncedEndOffset
+    this.#progress = new WriteProgress(options.endOffset, options.syncedEndOffset)
     this.#ports = ports
     this.#lastSyncMs = ports.scheduler.monotonicMs()
   }
 
   /** The log is written to the page cache up to this offset. */
   get writtenEndOffset(): number {
-    return this.#writtenEndOffset
+    return this.#progress.writtenEndOffset
   }
 
-  /**
-   * Follows the written end, but waits while twice `flush.messages` records are unsynced. Producers then cannot outrun
-   * the disk, which would make the kernel block the writes of the event loop.
-   */
+  /** Follows the written end, but waits while twice `flush.messages` records are unsynced. */
   get pacedEndOffset(): number {
-    return Math.max(this.#pacedEndOffset, this.#durableEndOffset)
+    return this.#progress.pacedEndOffset
   }
 
   /** The records below this offset survive a power failure, in their segments or in the journal. */
   get durableEndOffset(): number {
-    return this.#durableEndOffset
+    return this.#progress.durableEndOffset
   }
 
   get generation(): number {
-    return this.#generation
+    return this.#progress.generation
   }
 
   /** The log's own files are synced up to this offset, including the indexes and snapshots of all earlier segments. */
   get syncedEndOffset(): number {
-    return this.#syncedEndOffset
+    return this.#progress.syncedEndOffset
   }
 
   get hasUnsynced(): boolean {
-    const isBehind = this.#syncedEndOffset < this.#stagedEndOffset
+    const isBehind = this.#staged.length > 0 || this.syncedEndOffset < this.writtenEndOffset
     return isBehind || this.#dirtySegments.length > 0 || this.hasDirtyNames || this.#syncInFlight !== null
   }
 
@@ -134,7 +122,7 @@ export class LogWriter implements SyncedLog, JournaledWriter {
   }
 
   get #isSyncDue(): boolean {
-    return this.#unjournaledEndOffset - this.#syncedEndOffset >= this.#log.config.flushMessages
+    return this.#progress.unjournaledEndOffset - this.#progress.syncedEndOffset >= this.#log.config.flushMessages
   }
 
   get #awaitsNames(): boolean {
@@ -144,7 +132,7 @@ export class LogWriter implements SyncedLog, JournaledWriter {
   /** True if the in-flight sync covers everything that the journal has not taken. */
   get #isCovered(): boolean {
     const syncing = this.#syncInFlight
-    return syncing !== null && syncing.generation === this.#generation && syncing.target >= this.#unjournaledEndOffset
+    return syncing?.generation === this.generation && syncing.target >= this.#progress.unjournaledEndOffset
   }
 
   /** How long ago the last sync began. */
@@ -159,10 +147,10 @@ export class LogWriter implements SyncedLog, JournaledWriter {
       assert(last.position + last.sizeBytes === position, 'staged bytes must be contiguous', { position })
       last.buffers.push(records)
       last.sizeBytes += records.length
+      last.endOffset = nextOffset
     } else {
-      this.#staged.push({ segment, position, buffers: [records], sizeBytes: records.length })
+      this.#staged.push({ segment, position, buffers: [records], sizeBytes: records.length, endOffset: nextOffset })
     }
-    this.#stagedEndOffset = nextOffset
     if (this.#isWriteScheduled) return
     this.#isWriteScheduled = true
     this.#ports.tickEnd.add(this)
@@ -213,8 +201,7 @@ export class LogWriter implements SyncedLog, JournaledWriter {
       logDirectory.fail(error)
       return false
     }
-    this.#writtenEndOffset = this.#stagedEndOffset
-    if (!this.#offerToJournal(staged)) this.#unjournaledEndOffset = this.#writtenEndOffset
+    this.#progress.wrote(staged.at(-1)!.endOffset, this.#offerToJournal(staged))
     this.#pace()
     this.#log.notifyDurable()
     return true
@@ -235,12 +222,12 @@ export class LogWriter implements SyncedLog, JournaledWriter {
   /** Resolves when the segments are synced, or with false if the log has failed or is abandoned. */
   async sync(): Promise<boolean> {
     if (!this.write()) return false
-    const target = this.#writtenEndOffset
+    const target = this.#progress.writtenEndOffset
     const { logDirectory } = this.#ports
     const canSync = (): boolean => logDirectory.failure === null && !this.#isAbandoned
     // Wait only for the target offset, because ongoing appends keep segments dirty. A concurrent truncation can lower
     // the target.
-    const isBehind = (): boolean => this.#syncedEndOffset < Math.min(target, this.#writtenEndOffset)
+    const isBehind = (): boolean => this.#progress.syncedEndOffset < Math.min(target, this.#progress.writtenEndOffset)
     while (canSync() && (isBehind() || this.#awaitsNames)) {
       await new Promise<void>((resolve) => {
         this.#onSyncEnded.push(resolve)
@@ -256,14 +243,7 @@ export class LogWriter implements SyncedLog, JournaledWriter {
    */
   truncated(endOffset: number): void {
     assert(this.#staged.length === 0, 'truncated with staged writes')
-    this.#generation++
-    this.#stagedEndOffset = endOffset
-    this.#writtenEndOffset = endOffset
-    this.#pacedEndOffset = endOffset
-    this.#syncedEndOffset = Math.min(this.#syncedEndOffset, endOffset)
-    this.#unjournaledEndOffset = endOffset
-    this.#journaledEndOffset = 0
-    this.#durableEndOffset = Math.min(this.#durableEndOffset, endOffset)
+    this.#progress.truncated(endOffset)
     // An in-flight sync does not count after a truncation, and no further append may arrive to trigger another.
     if (this.#isSyncDue) this.requestSync()
   }
@@ -286,26 +266,25 @@ export class LogWriter implements SyncedLog, JournaledWriter {
     assert(this.#staged.length === 0, 'moved with staged writes')
     this.#discardPending()
     this.#ports = ports
-    this.#syncedEndOffset = this.#writtenEndOffset
-    this.#advanceDurable()
+    this.#progress.synced(this.writtenEndOffset, this.generation)
   }
 
   /** For the journal. */
-  journaled(endOffset: number): void {
+  journaled(endOffset: number, generation: number): void {
     if (this.#isAbandoned) return
-    this.#journaledEndOffset = Math.max(this.#journaledEndOffset, endOffset)
-    this.#advanceDurable()
+    this.#progress.journaled(endOffset, generation)
     this.#log.notifyDurable()
   }
 
   /** For SyncQueue. */
   async beginSync(): Promise<void> {
+    assert(this.#isSyncRequested && this.#syncInFlight === null, 'a log has one requested sync at a time')
     const { logDirectory } = this.#ports
     // Include this tick's appends, which would otherwise wait for one more sync.
     this.write()
     this.#syncInFlight = {
-      generation: this.#generation,
-      target: this.#writtenEndOffset,
+      generation: this.#progress.generation,
+      target: this.#progress.writtenEndOffset,
       coversNames: this.hasDirtyNames,
     }
     this.#syncAgain = false
@@ -326,8 +305,7 @@ export class LogWriter implements SyncedLog, JournaledWriter {
     this.#isSyncRequested = false
     const isSynced = this.#ports.logDirectory.failure === null && !this.#isAbandoned
     if (isSynced) {
-      if (generation === this.#generation && target > this.#syncedEndOffset) this.#syncedEndOffset = target
-      this.#advanceDurable()
+      this.#progress.synced(target, generation)
       this.#pace()
       this.#log.notifyDurable()
       if (this.#syncAgain) this.requestSync()
@@ -338,18 +316,11 @@ export class LogWriter implements SyncedLog, JournaledWriter {
   /** A replay only writes to existing files, so the log itself syncs a new segment or directory. */
   #offerToJournal(runs: readonly StagedRun[]): boolean {
     if (this.#log.config.flushMessages > 1 || runs.length > 1 || this.#awaitsNames) return false
-    return this.#ports.journal.append(this.#log, runs[0]!, this.#writtenEndOffset, this)
-  }
-
-  /** A journaled write counts only when the writes before it are durable too. */
-  #advanceDurable(): void {
-    const journaled = this.#syncedEndOffset >= this.#unjournaledEndOffset ? this.#journaledEndOffset : 0
-    this.#durableEndOffset = Math.max(this.#durableEndOffset, this.#syncedEndOffset, journaled)
+    return this.#ports.journal.append(this.#log, runs[0]!, this)
   }
 
   #pace(): void {
-    if (this.#writtenEndOffset - this.#syncedEndOffset < 2 * this.#log.config.flushMessages)
-      this.#pacedEndOffset = this.#writtenEndOffset
+    this.#progress.pace(2 * this.#log.config.flushMessages)
   }
 
   /** Syncs everything that is dirty. Later changes are left for the next sync. */

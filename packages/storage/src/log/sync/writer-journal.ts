@@ -8,6 +8,8 @@ export interface StagedRun {
   readonly position: number
   readonly buffers: Buffer[]
   sizeBytes: number
+  /** The offset after its last record. */
+  endOffset: number
 }
 
 export interface LogAddress {
@@ -17,15 +19,15 @@ export interface LogAddress {
 }
 
 export interface JournaledWriter {
-  /** An append of an earlier generation is not reported. */
+  /** Changes with each truncation. */
   readonly generation: number
-  /** The run that ends at `endOffset` is durable in the journal. */
-  journaled(endOffset: number): void
+  /** The run that ended at `endOffset` in `generation` is durable in the journal. */
+  journaled(endOffset: number, generation: number): void
 }
 
 export interface WriterJournal {
   /** Offers a run that is written to its segment. Returns false if the log must sync the segment itself. */
-  append(log: LogAddress, run: StagedRun, endOffset: number, writer: JournaledWriter): boolean
+  append(log: LogAddress, run: StagedRun, writer: JournaledWriter): boolean
   /**
    * Syncs the segment and durably revokes its entries, if it has any. This must precede a truncation, replacement or
    * deletion of the file, which a replay would otherwise undo. Throws file system errors.
