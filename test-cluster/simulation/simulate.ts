@@ -22,6 +22,7 @@ import type { Plan, PlannedFault } from './faults/fault-plan.ts'
 import { unhealthy } from './invariants/cluster-health.ts'
 import { judgeCleanedLogs } from './invariants/storage/cleaned-logs.ts'
 import { judgeDirectories, judgeIndexes } from './invariants/storage/files-of-topics.ts'
+import { watchJournals } from './invariants/storage/journal-life.ts'
 import { planLink } from './link/link-load.ts'
 import { LinkRun } from './link/link-run.ts'
 import { planSteps } from './operator/operator-load.ts'
@@ -145,6 +146,7 @@ class Run {
     for (const id of this.#cluster.nodeIds) this.#cluster.processes.start(id)
     this.#createClients(swarm)
     this.#createTopics()
+    watchJournals(this.#cluster)
     await this.#phase('L1 ClusterComesUp', () => this.#world.nowMs >= FAULTS_FROM_MS && this.#isUp(), START_MS_MAX)
     this.#applications?.start()
     this.#injector.schedule(this.#plan as readonly PlannedFault[])

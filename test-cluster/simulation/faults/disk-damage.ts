@@ -10,6 +10,7 @@ import type { MemoryFileSystem } from '@kavka/testkit'
 import type { Cluster } from '../cluster.ts'
 import { damageStore, loseSynced, restoreStore, wipe } from '../node/lost-data.ts'
 import type { ObservedReplica } from '../node/observed-logs.ts'
+import { copyPartitions, judgeCopiesWhenOpen } from './copy-partitions.ts'
 import { corruptJournal } from './corrupt-journal.ts'
 import type { PlannedFault } from './fault-plan.ts'
 import { restoreHiddenEnds } from './hidden-ends.ts'
@@ -17,6 +18,10 @@ import { createsValidBatch } from './unseen-batches.ts'
 
 const SECTOR_BYTES = 512
 const CATCH_UP_MS = 15_000
+/** Long enough for a leader to journal records that no follower gets, and too short for an ISR change. */
+const UNREPLICATED_MS = 150
+/** Long enough for a failover and new records. */
+const COPY_AFTER_MS = 5_000
 const RECOVERY_POINTS = '/data/recovery-point-offset-checkpoint'
 
 interface Sector {
@@ -85,6 +90,29 @@ export class DiskDamage {
       this.#cluster.world.note(`${path} of node ${id} is corrupt or missing`)
     }
     this.#returns(id, durationMs)
+  }
+
+  /** The node crashes with unreplicated records in its journal, and returns with the partitions of the new leaders. */
+  copiedPartitions(id: NodeId): void {
+    const cluster = this.#cluster
+    const { world, network, processes } = cluster
+    if (cluster.machine(id).stopLosing !== null || !this.#othersHaveEverything(id)) return
+    this.#quietUntilMs = world.nowMs + UNREPLICATED_MS + COPY_AFTER_MS + CATCH_UP_MS
+    const others = cluster.nodeIds.filter((other) => other !== id)
+    for (const other of others) network.block(id, other, 'cut')
+    world.scheduler.after(UNREPLICATED_MS, () => {
+      processes.kill(id, 'kill')
+      for (const other of others) network.unblock(id, other)
+    })
+    world.scheduler.after(UNREPLICATED_MS + COPY_AFTER_MS, () => {
+      if (cluster.node(id) !== null) return
+      cluster.replication.disks.damaged(id)
+      cluster.metaFiles.damaged(id)
+      const segments = copyPartitions(cluster, id)
+      world.note(`${segments.size} segments are copied to node ${id}`)
+      processes.start(id)
+      judgeCopiesWhenOpen(cluster, id, segments)
+    })
   }
 
   /** The disk acknowledges syncs without persisting them for a while, then loses power. */

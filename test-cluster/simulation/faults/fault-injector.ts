@@ -125,6 +125,8 @@ export class FaultInjector {
         return this.#damage.wipe(id, fault)
       case 'corrupt-journal':
         return this.#damage.journal(id, fault)
+      case 'copied-partitions':
+        return this.#damage.copiedPartitions(id)
       case 'bit-flip':
         return this.#damage.bitFlip(id, fault)
       case 'rot':
@@ -495,6 +497,7 @@ function isDestructive({ kind }: PlannedFault): boolean {
     'wipe',
     'bit-flip',
     'corrupt-journal',
+    'copied-partitions',
     'rot',
     'write-error',
     'sync-error',

@@ -107,6 +107,8 @@ export const predicateNames = [
   'S12 DeletedLeavesTheDisk',
   'S13 TornJournalIsNotCorrupt',
   'S14 OneClockExpiresNothing',
+  'S15 JournalIsShortLived',
+  'S16 ReplayOnlyFillsGaps',
   'B1 ObjectIsImmutable',
   'B2 CommittedObjectExists',
   'B3 ChunksDoNotOverlap',

@@ -78,6 +78,10 @@ export class NodeSurroundings {
       },
       journalCorrupt: () =>
         world.judge('S13 TornJournalIsNotCorrupt', replication.disks.wasEverDamaged(id), { node: id }),
+      journalSkipped: () => {
+        world.probes.hit('journal entries of another history skipped')
+        world.judge('S16 ReplayOnlyFillsGaps', replication.disks.wasEverDamaged(id), { node: id, skipped: true })
+      },
       onFatal: (cause) => ends(machine, process, cause),
       ...(logger === undefined ? {} : { logger }),
     }

@@ -27,6 +27,7 @@ export interface NodeDependencies {
   readonly diskEvents: DiskEvents
   readonly rot: Rot
   readonly journalCorrupt: () => void
+  readonly journalSkipped: () => void
   readonly random: Random
   /** Null if the run is judged only from outside. */
   readonly observer: (ReplicaObserver & QuorumObserver) | null
@@ -130,6 +131,7 @@ export class SimulatedNode {
       ({ event, reason, brokerId }) => {
         if (process.isAlive && event === 'broker-fenced' && reason === 'host-silent')
           this.#deps.earlyFencing.fenced(brokerId as NodeId)
+        if (event === 'journal-entries-skipped') this.#deps.journalSkipped()
         if (event === 'journal-corrupt') this.#deps.journalCorrupt()
       },
     )

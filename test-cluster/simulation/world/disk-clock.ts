@@ -37,6 +37,10 @@ export class DiskClock implements Scheduler {
     })
   }
 
+  get isHung(): boolean {
+    return this.#withheld !== null
+  }
+
   setHung(isHung: boolean): void {
     const withheld = this.#withheld ?? []
     this.#withheld = isHung ? withheld : null

@@ -14,6 +14,7 @@ export const probeNames = [
   'bit flipped',
   'unreadable block',
   'journal corrupted',
+  'journal entries of another history skipped',
   'metadata store write lost',
   'node stopped itself',
   'link cut one way',
