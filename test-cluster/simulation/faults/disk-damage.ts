@@ -18,8 +18,9 @@ import { createsValidBatch } from './unseen-batches.ts'
 
 const SECTOR_BYTES = 512
 const CATCH_UP_MS = 15_000
-/** Long enough for a leader to journal records that no follower gets, and too short for an ISR change. */
-const UNREPLICATED_MS = 150
+/** The longest wait for a leader to store records that no follower gets. It is too short for an ISR change. */
+const UNREPLICATED_MS = 700
+const POLL_MS = 10
 /** Long enough for a failover and new records. */
 const COPY_AFTER_MS = 5_000
 const RECOVERY_POINTS = '/data/recovery-point-offset-checkpoint'
@@ -100,10 +101,14 @@ export class DiskDamage {
     this.#quietUntilMs = world.nowMs + UNREPLICATED_MS + COPY_AFTER_MS + CATCH_UP_MS
     const others = cluster.nodeIds.filter((other) => other !== id)
     for (const other of others) network.block(id, other, 'cut')
-    world.scheduler.after(UNREPLICATED_MS, () => {
+    const ends = Array.from(cluster.node(id)!.logs!.replicas, ({ log }) => [log, log.logEndOffset] as const)
+    const killWhenAhead = (leftMs: number): void => {
+      const isAhead = ends.some(([log, end]) => log.durableEndOffset > Math.max(end, log.highWatermark))
+      if (!isAhead && leftMs > 0) return void world.scheduler.after(POLL_MS, () => killWhenAhead(leftMs - POLL_MS))
       processes.kill(id, 'kill')
       for (const other of others) network.unblock(id, other)
-    })
+    }
+    killWhenAhead(UNREPLICATED_MS)
     world.scheduler.after(UNREPLICATED_MS + COPY_AFTER_MS, () => {
       if (cluster.node(id) !== null) return
       cluster.replication.disks.damaged(id)
