@@ -21,8 +21,8 @@ interface ExpectedPartition {
   readonly start?: number
   readonly records?: number
   readonly sha256?: string
-  /** The latest value of each key, for compacted partitions. */
-  readonly latest?: Readonly<Record<string, string>>
+  /** The latest value of each key, for compacted partitions. A binary value is given as its offset and short digest. */
+  readonly latest?: Readonly<Record<string, string | readonly [number, string]>>
 }
 
 interface ExpectedTopic {
@@ -49,6 +49,8 @@ interface Expected {
   }
   /** The record count and digest of each partition of `payments` at a restore point. */
   readonly format4?: { readonly point: string; readonly restored: Readonly<Record<string, readonly [number, string]>> }
+  /** The counts of the application `tally` after four more records of each key. */
+  readonly format5?: Readonly<Record<string, number>>
 }
 
 const [TOPIC, BROKER] = [2, 4]
@@ -68,7 +70,7 @@ const WITH_ACLS = {
 /** The registry adds this setting in the background once it has loaded the schemas of an earlier release. */
 const RESERVED_IDS = 'kavka.schema.registry.reserved.ids'
 const WITH_REGISTRY = { 'kavka.schema.registry.enable': 'true', 'kavka.schema.registry.allow.anonymous': 'true' }
-/** The dynamic quorum of formats 3 and 4 has these ports in its metadata log. */
+/** The dynamic quorum of format 3 and later has these ports in its metadata log. */
 const CONTROLLER_PORTS = [46_593, 46_594, 46_595]
 
 let folder: string
@@ -182,6 +184,11 @@ function digestOf(records: readonly ConsumerRecord[]): string {
   return digest.digest('hex')
 }
 
+function latestEntry({ offset, key, value }: ConsumerRecord, isBinary: boolean): readonly [string, unknown] {
+  if (!isBinary) return [String(key), String(value)]
+  return [pythonText(key), [offset, createHash('sha256').update(value!).digest('hex').slice(0, 12)]]
+}
+
 async function endOf(topic: string, partition: number): Promise<number> {
   const leaders = new ClusterClient(cluster.bootstrap)
   return leaders.listOffset(topic, partition, -1).finally(() => leaders.close())
@@ -222,10 +229,11 @@ async function expectRecords(topic: string, { partitions }: ExpectedTopic): Prom
   for (const [partition, { end, start, records: count, sha256, latest }] of Object.entries(partitions)) {
     const records = await recordsOf(topic, Number(partition), end)
     expect([topic, partition, await endOf(topic, Number(partition))]).toEqual([topic, partition, end])
+    const isBinary = Object.values(latest ?? {}).some(Array.isArray)
     const found =
       latest === undefined
         ? { start: records[0]?.offset, records: records.length, sha256: digestOf(records) }
-        : { latest: Object.fromEntries(records.map(({ key, value }) => [String(key), String(value)])) }
+        : { latest: Object.fromEntries(records.map((record) => latestEntry(record, isBinary))) }
     expect([topic, partition, found]).toEqual([
       topic,
       partition,
@@ -305,9 +313,12 @@ function testsSinceFormat3(): void {
   }, 60_000)
 
   test('the registry reserves the IDs that the release has assigned', async () => {
-    const reserved = await eventually(async () => (await setAtRunTime(BROKER, '1'))[RESERVED_IDS], {
-      what: RESERVED_IDS,
-    })
+    // At format level 5, the setting is returned only by name.
+    const request = { resources: [{ resourceType: BROKER, resourceName: '1', configurationKeys: [RESERVED_IDS] }] }
+    const reserved = await eventually(
+      async () => (await client.toBroker(1, 'DescribeConfigs', request)).results[0]!.configs[0]?.value,
+      { what: RESERVED_IDS },
+    )
     expect(reserved).toMatch(/:0:1000$/)
   })
 
@@ -328,6 +339,41 @@ function testsSinceFormat3(): void {
     kavka('topic restore gone')
     expect(await setAtRunTime(TOPIC, 'gone')).toEqual(trashed.configs)
     await expectRecords('gone', trashed)
+  }, 60_000)
+}
+
+function testsSinceFormat4(): void {
+  test('the linked topic is still read-only', () => {
+    expect(() => kavka('produce linked', 'record\n')).toThrow(/read-only/)
+  }, 60_000)
+
+  test('a restore point is restored with its records', async () => {
+    const { point, restored } = expected.format4!
+    kavka(`restore --topic payments --as again --at ${point}`)
+    for (const [partition, content] of Object.values(restored).entries()) {
+      const records = await recordsOf('again', partition, await endOf('again', partition))
+      expect([records.length, digestOf(records)]).toEqual(content)
+    }
+  }, 60_000)
+}
+
+function testsAtFormatLevel5(): void {
+  test('at format level 5, the reserved schema IDs are no broker setting, and they outlive their topic', async () => {
+    expect(Object.keys(await setAtRunTime(BROKER, '1'))).not.toContain(RESERVED_IDS)
+    kavka('topic delete _schemas --purge --yes')
+    const registered = await eventually(
+      async () => {
+        const request = {
+          method: 'POST',
+          headers: { 'content-type': 'application/json' },
+          body: JSON.stringify({ schema: '"long"' }),
+        }
+        const response = await fetch(`${cluster.httpAddress(1)}/subjects/later/versions`, request)
+        return response.ok && response.json()
+      },
+      { what: 'a schema is registered in a new topic' },
+    )
+    expect(registered).toMatchObject({ id: 1_001 })
   }, 60_000)
 }
 
@@ -358,19 +404,7 @@ describe('format 4 (c79fe36f)', () => {
   testsOfEveryFormat()
   testsSinceFormat2()
   testsSinceFormat3()
-
-  test('the linked topic is still read-only', () => {
-    expect(() => kavka('produce linked', 'record\n')).toThrow(/read-only/)
-  }, 60_000)
-
-  test('a restore point is restored with its records', async () => {
-    const { point, restored } = expected.format4!
-    kavka(`restore --topic payments --as again --at ${point}`)
-    for (const [partition, content] of Object.values(restored).entries()) {
-      const records = await recordsOf('again', partition, await endOf('again', partition))
-      expect([records.length, digestOf(records)]).toEqual(content)
-    }
-  }, 60_000)
+  testsSinceFormat4()
 
   test('the cluster stays at its format level until finalization, which keeps every record', async () => {
     expect(kavka('cluster upgrade')).toContain('A rollback to 0.4 is possible')
@@ -379,21 +413,33 @@ describe('format 4 (c79fe36f)', () => {
     for (const [topic, content] of Object.entries(expected.topics)) await expectRecords(topic, content)
   }, 60_000)
 
-  test('after finalization, the reserved schema IDs are no broker setting, and they outlive their topic', async () => {
-    expect(Object.keys(await setAtRunTime(BROKER, '1'))).not.toContain(RESERVED_IDS)
-    kavka('topic delete _schemas --purge --yes')
-    const registered = await eventually(
-      async () => {
-        const request = {
-          method: 'POST',
-          headers: { 'content-type': 'application/json' },
-          body: JSON.stringify({ schema: '"long"' }),
-        }
-        const response = await fetch(`${cluster.httpAddress(1)}/subjects/later/versions`, request)
-        return response.ok && response.json()
-      },
-      { what: 'a schema is registered in a new topic' },
-    )
-    expect(registered).toMatchObject({ id: 1_001 })
+  testsAtFormatLevel5()
+})
+
+// The newest records of the topic `journaled` exist only in the journals, so the check of every record needs a replay.
+describe('format 5 (999d13e7)', () => {
+  beforeAll(() => openWithDynamicQuorum('999d13e7'), 60_000)
+  afterAll(close, 30_000)
+  testsOfEveryFormat()
+  testsSinceFormat2()
+  testsSinceFormat3()
+  testsSinceFormat4()
+  testsAtFormatLevel5()
+
+  test('the upgrade has nothing to finalize', () => {
+    expect(JSON.parse(kavka('cluster upgrade --json'))).toMatchObject({ formatLevel: 5, targetFormatLevel: 5 })
+  }, 60_000)
+
+  test('a streams application continues with its state directory, and restores nothing', () => {
+    const counts = expected.format5!
+    const args = [
+      join(__dirname, 'tally.mjs'),
+      cluster.bootstrap,
+      join(folder, 'streams-state'),
+      ...Object.keys(counts),
+    ]
+    const env = { ...process.env, ...archiveEnvironment([]) }
+    const output = execFileSync(process.execPath, args, { encoding: 'utf8', env, timeout: 50_000 })
+    expect(JSON.parse(output)).toEqual({ counts, restoredRecords: 0 })
   }, 60_000)
 })

@@ -20,9 +20,11 @@ interface Surface {
   readonly bins?: readonly string[]
   /** The routes of the HTTP API, as `METHOD /path`. */
   readonly routes?: readonly string[]
+  /** The exports of the package and the members of a test cluster, as `OWNER.NAME`. */
+  readonly exports?: readonly string[]
 }
 
-const releases = ['631f5cc', '549924f9', 'ea825fa4', 'c79fe36f'].map((commit) => {
+const releases = ['631f5cc', '549924f9', 'ea825fa4', 'c79fe36f', '999d13e7'].map((commit) => {
   const text = readFileSync(join(__dirname, `./testdata/released/${commit}.surface.json`), 'utf8')
   return [commit, JSON.parse(text) as Surface] as const
 })
@@ -61,6 +63,21 @@ test('every route of the HTTP API', async () => {
   )
   expect(releases.flatMap(([, { routes = [] }]) => routes).filter((route) => !served.includes(route))).toEqual([])
 })
+
+test('every export of the package', () => {
+  const script = `
+    const owners = { kavka: require('kavka') }
+    for (const name of ['client', 'streams', 'testing']) owners[name] = require('kavka/' + name)
+    owners.testing.startCluster({ clock: 'manual' }).then((cluster) => {
+      Object.assign(owners, { cluster, clock: cluster.clock, node: cluster.nodes[0] })
+      const paths = process.argv.slice(1).map((path) => path.split('.'))
+      console.log(JSON.stringify(paths.filter(([owner, name]) => !(name in owners[owner]))))
+      return cluster.stop()
+    })`
+  const names = new Set(releases.flatMap(([, surface]) => surface.exports ?? []))
+  const options = { cwd: join(__dirname, '../../..'), encoding: 'utf8' } as const
+  expect(JSON.parse(execFileSync(process.execPath, ['-e', script, ...names], options))).toEqual([])
+}, 60_000)
 
 describe.each(releases)('release %s', (_commit, surface) => {
   test('every version of every API', async () => {

@@ -7,14 +7,23 @@ import type { NodeProcess } from '../../support/process/node-process.ts'
 import type { ProcessCluster } from '../../support/process/process-cluster.ts'
 import { runKavka } from '../../support/process/run-kavka.ts'
 
+/** Requires a mixed cluster. Returns true if the earlier release lacks the newest format level. */
+export async function addsFormatLevel(cluster: ProcessCluster): Promise<boolean> {
+  const { nodes } = await upgradeState(cluster)
+  return new Set(nodes.map(({ formatLevelMax }) => formatLevelMax)).size > 1
+}
+
 /** Requires at least one upgraded node. */
-export async function checkUnfinalized(cluster: ProcessCluster): Promise<void> {
-  const outdated = cluster.nodes.filter(({ command }) => command !== kavkaCommand).map(({ nodeId }) => nodeId)
+export async function checkStatus(cluster: ProcessCluster, needsFinalization: boolean): Promise<void> {
+  const outdated = needsFinalization
+    ? cluster.nodes.filter(({ command }) => command !== kavkaCommand).map(({ nodeId }) => nodeId)
+    : []
   const { nodes, outdatedNodes, rollbackTo } = await upgradeState(cluster)
   assert.deepEqual(outdatedNodes, outdated)
-  assert.notEqual(rollbackTo, null)
+  assert.equal(rollbackTo !== null, needsFinalization)
   for (const { id, version } of nodes.filter((node) => !outdated.includes(node.id)))
     assert.ok(cluster.node(id).output.startsWith(`kavka ${version} node ${id} `), `node ${id} is shown as ${version}`)
+  if (!needsFinalization) return
   if (outdated.length > 0) {
     const { status, stderr } = await runKavka(cluster.bootstrap, 'cluster upgrade --finalize')
     assert.notEqual(status, 0)

@@ -5,7 +5,7 @@ import type { ClusterClient } from '../../support/client/cluster-client.ts'
 import { eventually } from '../../support/process/eventually.ts'
 import { kavkaCommand } from '../../support/process/node-process.ts'
 import { ProcessCluster } from '../../support/process/process-cluster.ts'
-import { checkRollbackFails, checkUnfinalized, finalize } from './finalize-upgrade.ts'
+import { addsFormatLevel, checkRollbackFails, checkStatus, finalize } from './finalize-upgrade.ts'
 import { allInSync } from '../../support/load/in-sync.ts'
 import type { Verdict } from '../../support/load/verdict.ts'
 import { WriteLoad } from '../../support/load/write-load.ts'
@@ -87,13 +87,19 @@ export async function rollingUpgrade({ from, restMs, log = () => {} }: UpgradeOp
         `node ${nodeId} runs the ${version} version: longest gap ${load.longestGapMs(startedMs, performance.now()).toFixed(0)} ms, ${load.acknowledgedCount()} batches acknowledged`,
       )
     }
-    for (const step of RESTARTS) {
-      await restart(step)
-      if (step === RESTARTS[0] || step === RESTARTS.at(-1)) await checkUnfinalized(cluster)
-    }
+    await restart(RESTARTS[0]!)
+    const needsFinalization = await addsFormatLevel(cluster)
+    await checkStatus(cluster, needsFinalization)
+    for (const step of RESTARTS.slice(1)) await restart(step)
+    await checkStatus(cluster, needsFinalization)
     await finalize(cluster)
-    await checkRollbackFails(cluster.node(2), from)
-    log(`the upgrade is finalized, and the old version exits: ${cluster.node(2).log().trim().split('\n').at(-1)}`)
+    if (needsFinalization) {
+      await checkRollbackFails(cluster.node(2), from)
+      log(`the upgrade is finalized, and the old version exits: ${cluster.node(2).log().trim().split('\n').at(-1)}`)
+    } else {
+      // Without a new format level, the finalization has changed nothing.
+      await restart([2, 'old', 'SIGKILL'])
+    }
     await restart([2, 'new'])
     // The old version must not have changed the replicas of node 2, which now become leaders.
     await restart([1, 'new', 'SIGKILL'])

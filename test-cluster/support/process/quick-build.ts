@@ -11,6 +11,7 @@ import { commandIn, extract, LATEST_RELEASE, repository } from './released-build
 type Locked = Readonly<Record<string, { readonly version?: string; readonly link?: true; readonly resolved?: string }>>
 
 const COMPILER = { parser: { syntax: 'typescript' }, target: 'es2024', rewriteRelativeImportExtensions: true } as const
+const DECLARATIONS = ['kavka/dist/index', 'kavka/dist/testing', 'streams/dist/index', 'client-api/dist/index']
 
 /** Returns the path of the `kavka` command, or null if the release needs other versions of its dependencies. */
 export function quickBuild(folder: string): string | null {
@@ -23,7 +24,7 @@ export function quickBuild(folder: string): string | null {
     writeFileSync(target, transformSync(readFileSync(join(folder, source), 'utf8'), { jsc: COMPILER }).code)
   }
   // The bundler copies these declarations, which a node does not need.
-  for (const name of ['index', 'testing']) writeFileSync(join(folder, `packages/kavka/dist/${name}.d.ts`), '')
+  for (const path of DECLARATIONS) writeFileSync(join(folder, `packages/${path}.d.ts`), '')
   execFileSync(process.execPath, ['scripts/bundle.mjs'], { cwd: folder, stdio: 'inherit' })
   return commandIn(folder)!
 }

@@ -7,9 +7,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
 spec:
   podSelector:
     matchLabels:
@@ -37,9 +37,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
 spec:
   maxUnavailable: 1
   selector:
@@ -56,8 +56,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: kavka-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
   name: shop-kavka-record
 ---
 # Source: kavka/templates/service-account.yaml
@@ -68,9 +68,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
 automountServiceAccountToken: false
 ---
 # Source: kavka/templates/configmap.yaml
@@ -81,9 +81,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
 data:
   controllers: "3"
   server.properties: |
@@ -204,8 +204,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: kavka-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
   name: shop-kavka-record
 data:
   scale.mjs: |
@@ -513,9 +513,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
 rules:
   - apiGroups: [""]
     resources: [nodes]
@@ -529,9 +529,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -550,8 +550,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: kavka-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
   name: shop-kavka-record
 rules:
   - apiGroups: [apps]
@@ -579,8 +579,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: kavka-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
   name: shop-kavka-record
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-record}
 subjects:
@@ -595,9 +595,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
     app.kubernetes.io/component: nodes
 spec:
   clusterIP: None
@@ -619,9 +619,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
 spec:
   selector:
     app.kubernetes.io/name: kavka
@@ -638,9 +638,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
   annotations:
     kavka/nodes: "3"
     kavka/controllers: "3"
@@ -696,7 +696,7 @@ spec:
           type: RuntimeDefault
       initContainers:
         - name: properties
-          image: kavka:0.5.0
+          image: kavka:0.6.0
           imagePullPolicy: IfNotPresent
           command: [node, /etc/kavka/cluster/node-properties.mjs, /etc/kavka/cluster/server.properties, /etc/kavka/node/server.properties]
           env:
@@ -725,7 +725,7 @@ spec:
             - {name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount}
       containers:
         - name: kavka
-          image: kavka:0.5.0
+          image: kavka:0.6.0
           imagePullPolicy: IfNotPresent
           command: [kavka, server, /etc/kavka/node/server.properties]
           ports:
@@ -800,9 +800,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
 spec:
   template:
     metadata:
@@ -825,7 +825,7 @@ spec:
       serviceAccountName: shop-kavka-record
       containers:
         - name: scale
-          image: kavka:0.5.0
+          image: kavka:0.6.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -867,8 +867,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: kavka-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
   name: shop-kavka-scale
 ---
 # Source: kavka/templates/scaling.yaml
@@ -883,8 +883,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: kavka-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
   name: shop-kavka-scale
 data:
   scale.mjs: |
@@ -1191,9 +1191,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-weight: "-3"
@@ -1341,8 +1341,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: kavka-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
   name: shop-kavka-scale
 rules:
   - apiGroups: [apps]
@@ -1374,8 +1374,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: kavka-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
   name: shop-kavka-scale
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-scale}
 subjects:
@@ -1388,7 +1388,7 @@ kind: Pod
 metadata:
   name: shop-kavka-test
   labels:
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1403,7 +1403,7 @@ spec:
       type: RuntimeDefault
   containers:
     - name: test
-      image: kavka:0.5.0
+      image: kavka:0.6.0
       imagePullPolicy: IfNotPresent
       command:
         - sh
@@ -1429,9 +1429,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
   annotations:
     helm.sh/hook: post-upgrade,post-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1460,7 +1460,7 @@ spec:
       serviceAccountName: shop-kavka-scale
       containers:
         - name: scale
-          image: kavka:0.5.0
+          image: kavka:0.6.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -1503,9 +1503,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1534,7 +1534,7 @@ spec:
       serviceAccountName: shop-kavka-scale
       containers:
         - name: scale
-          image: kavka:0.5.0
+          image: kavka:0.6.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -1578,9 +1578,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-weight: "-2"
@@ -1611,7 +1611,7 @@ spec:
       # The state is not mounted, because it lists the former voters until the scaling Job has run.
       initContainers:
         - name: properties-0
-          image: kavka:0.5.0
+          image: kavka:0.6.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -1640,7 +1640,7 @@ spec:
             - {name: node, mountPath: /etc/kavka/node}
       containers:
         - name: validate
-          image: kavka:0.5.0
+          image: kavka:0.6.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:

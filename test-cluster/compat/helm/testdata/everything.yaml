@@ -7,9 +7,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
 spec:
   podSelector:
     matchLabels:
@@ -42,9 +42,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
 spec:
   maxUnavailable: 1
   selector:
@@ -61,8 +61,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: kavka-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
   name: shop-kavka-record
 ---
 # Source: kavka/templates/service-account.yaml
@@ -73,9 +73,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
   annotations:
     eks.amazonaws.com/role-arn: arn:aws:iam::123456789012:role/kavka
 automountServiceAccountToken: false
@@ -88,9 +88,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
 data:
   controllers: "3"
   server.properties: |
@@ -232,8 +232,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: kavka-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
   name: shop-kavka-record
 data:
   scale.mjs: |
@@ -541,9 +541,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
 rules:
   - apiGroups: [""]
     resources: [nodes]
@@ -557,9 +557,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -578,8 +578,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: kavka-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
   name: shop-kavka-record
 rules:
   - apiGroups: [apps]
@@ -609,8 +609,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: kavka-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
   name: shop-kavka-record
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-record}
 subjects:
@@ -624,9 +624,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
 spec:
   selector:
     app.kubernetes.io/name: kavka
@@ -645,9 +645,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
 spec:
   selector:
     app.kubernetes.io/name: kavka
@@ -664,9 +664,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
 spec:
   selector:
     app.kubernetes.io/name: kavka
@@ -684,9 +684,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
     app.kubernetes.io/component: nodes
 spec:
   clusterIP: None
@@ -709,9 +709,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
 spec:
   selector:
     app.kubernetes.io/name: kavka
@@ -727,9 +727,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
   annotations:
     example.com/owner: shop
 spec:
@@ -758,9 +758,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
   annotations:
     example.com/owner: shop
 spec:
@@ -789,9 +789,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
   annotations:
     example.com/owner: shop
 spec:
@@ -820,9 +820,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
   annotations:
     example.com/owner: shop
 spec:
@@ -851,9 +851,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
   annotations:
     example.com/owner: shop
 spec:
@@ -883,9 +883,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
   annotations:
     kavka/nodes: "5"
     kavka/controllers: "3"
@@ -1086,9 +1086,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
 spec:
   template:
     metadata:
@@ -1159,9 +1159,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
     release: prometheus
 spec:
   # Sets the label `job` to the release name. Dashboards and alerts identify the cluster by `namespace` and `job`.
@@ -1190,8 +1190,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: kavka-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
   name: shop-kavka-scale
 ---
 # Source: kavka/templates/scaling.yaml
@@ -1206,8 +1206,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: kavka-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
   name: shop-kavka-scale
 data:
   scale.mjs: |
@@ -1514,9 +1514,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-weight: "-3"
@@ -1685,8 +1685,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: kavka-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
   name: shop-kavka-scale
 rules:
   - apiGroups: [apps]
@@ -1720,8 +1720,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: kavka-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
   name: shop-kavka-scale
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-scale}
 subjects:
@@ -1734,7 +1734,7 @@ kind: Pod
 metadata:
   name: shop-kavka-test
   labels:
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1795,9 +1795,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
   annotations:
     helm.sh/hook: post-upgrade,post-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1890,9 +1890,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1986,9 +1986,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.5.0
+    helm.sh/chart: kavka-0.6.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-weight: "-2"
