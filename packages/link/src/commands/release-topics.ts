@@ -3,6 +3,7 @@ import { cutEndOf, cutOffsetOf, isReadOnlyCopy } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import { linkFindings } from '@kavka/operations'
 import type { LinkCutover, LinkFinding, LinkPartitionProgress, LinkRecord } from '@kavka/protocol'
+import { countMissing } from '../copy/missing-records.ts'
 import { changeLink, partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import { awaitProgress } from '../status/cluster-progress.ts'
@@ -92,7 +93,7 @@ export async function release(
       partition: record.partition,
       isWritable: isWritable(after, record),
       cutOffset,
-      missingRecords: known?.sourceEndOffset == null ? null : Math.max(0, known.sourceEndOffset - cutOffset!),
+      missingRecords: known?.sourceEndOffset == null ? null : countMissing(record, cutOffset!, known.sourceEndOffset),
       lagMs: state === 'promoted' ? 0 : longestLagMs(known),
       abortedTransactions:
         record.state === 'writable' ? record.cut.nextOffset - cutEndOf(record.cut) : (known?.openTransactions ?? null),

@@ -25,6 +25,7 @@ export class LedPartition {
   #confirmedLeader: ConfirmedLeader | null = null
   #problem: string | null = null
   #fetchedMs: number | null = null
+  #listedEndOffset: number | null = null
   #lastAppend = { offset: 0, timeMs: -Infinity }
   #isBusy = false
   #failures = 0
@@ -52,8 +53,16 @@ export class LedPartition {
 
   /** Check it again after each `await`. */
   get isCopying(): boolean {
-    if (!this.isLeading || this.record.state !== 'copying') return false
-    return this.ports.image().links.byId.get(this.topic.linkId)?.state === 'active'
+    return this.#isActive && this.record.state === 'copying'
+  }
+
+  /** The link is active, but a stop or an error keeps this partition from fetching. */
+  get isStalled(): boolean {
+    return this.isCopying ? this.#problem !== null : this.#isActive && this.record.state === 'stopped'
+  }
+
+  get #isActive(): boolean {
+    return this.isLeading && this.ports.image().links.byId.get(this.topic.linkId)?.state === 'active'
   }
 
   get isIdle(): boolean {
@@ -110,6 +119,11 @@ export class LedPartition {
     return this.#fetchedMs
   }
 
+  /** The source's end according to ListOffsets. It is newer than the last successful fetch and than the stop. */
+  get listedEndOffset(): number | null {
+    return this.#listedEndOffset
+  }
+
   /** The next fetch waits until the ISR has the records below `offset`, so that the followers keep up. */
   get lastAppend(): { readonly offset: number; readonly timeMs: number } {
     return this.#lastAppend
@@ -127,6 +141,10 @@ export class LedPartition {
 
   confirmLeader(leader: ConfirmedLeader): void {
     this.#confirmedLeader = leader
+  }
+
+  noteListedEnd(endOffset: number): void {
+    this.#listedEndOffset = endOffset
   }
 
   /** Shows or clears a problem, and keeps the route. */
@@ -169,6 +187,7 @@ export class LedPartition {
 
   succeed(sentMs: number): void {
     this.#fetchedMs = sentMs
+    this.#listedEndOffset = null
     this.#problem = null
     this.#failures = 0
     this.#suspicion = null
@@ -192,6 +211,7 @@ export class LedPartition {
   async stop(reason: LinkStopReason, message: string, offset?: number): Promise<void> {
     this.fail(message)
     if (!(await this.update({ kind: 'stop', stop: { reason, message, offset: offset ?? null } }))) return
+    this.#listedEndOffset = null
     this.#problem = null
     const link = this.ports.image().links.byId.get(this.topic.linkId)?.name
     this.ports.logger.error(

@@ -5,6 +5,7 @@ import { attempt } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { Source } from '../source/source.ts'
 import { CopyRate } from './copy-rate.ts'
+import { EndPoll } from './end-poll.ts'
 import { FullDisks } from './full-disks.ts'
 import { LeaderAudit } from './leader-audit.ts'
 import { LedPartition } from './led-partition.ts'
@@ -22,6 +23,7 @@ interface Session {
   readonly source: Source
   readonly fetchers: Map<number, SourceFetcher>
   readonly audit: LeaderAudit
+  readonly ends: EndPoll
   isRouting: boolean
 }
 
@@ -60,10 +62,12 @@ export class LinkCopier {
       this.#disks.check(led)
       if (led.route === null && led.isIdle) unrouted.push(led)
     }
-    if (unrouted.length > 0) this.#session ??= this.#connect(link)
+    const stalled = [...this.#led.values()].filter(({ isStalled }) => isStalled)
+    if (unrouted.length + stalled.length > 0) this.#session ??= this.#connect(link)
     const session = this.#session
     if (session === null) return
     session.audit.tick(this.#led.values())
+    if (session.audit.hasRun) session.ends.tick(stalled)
     if (unrouted.length > 0 && session.audit.hasRun && !session.isRouting) void this.#route(session, unrouted)
   }
 
@@ -90,7 +94,8 @@ export class LinkCopier {
   #connect(link: LinkRecord): Session {
     const source = new Source(this.#ports, link)
     const audit = new LeaderAudit(this.#ports, source)
-    return { version: link.version, source, audit, fetchers: new Map(), isRouting: false }
+    const ends = new EndPoll(this.#ports, source)
+    return { version: link.version, source, audit, ends, fetchers: new Map(), isRouting: false }
   }
 
   async #route(session: Session, unrouted: readonly LedPartition[]): Promise<void> {

@@ -3,6 +3,7 @@ import { storedStop, tierOf, topicOverrides } from '@kavka/controller'
 import { openTransactionsOf } from '@kavka/lineage'
 import type { LinkPartitionProgress } from '@kavka/protocol'
 import type { LedPartition } from './led-partition.ts'
+import { divergenceOffset } from './missing-records.ts'
 
 export function progressOf(led: LedPartition, isThrottledBySource: boolean): LinkPartitionProgress {
   const { view, ports, fetchedMs, record } = led
@@ -15,8 +16,7 @@ export function progressOf(led: LedPartition, isThrottledBySource: boolean): Lin
     topicId: view.topicId,
     leaderEpoch: led.leaderEpoch,
     endOffset,
-    // After other stops, the last response can describe other records.
-    sourceEndOffset: led.lag.sourceEnd(stop === null || stop.reason === 'unreadable'),
+    sourceEndOffset: sourceEnd(led),
     lagRecords: lag.records,
     lagMs: lag.ms,
     lastFetchAgeMs: fetchedMs === null ? null : Math.ceil(ports.scheduler.monotonicMs() - fetchedMs),
@@ -30,6 +30,15 @@ export function progressOf(led: LedPartition, isThrottledBySource: boolean): Lin
     ...(isOverSizeLimit(led) && { isOverSizeLimit: true }),
     ...(stop?.reason === 'different' && { difference: stop.message }),
   }
+}
+
+function sourceEnd({ record, lag, listedEndOffset }: LedPartition): number | null {
+  // The fetches have seen the end of a log that the source no longer has.
+  if (divergenceOffset(record) !== null) return listedEndOffset
+  const stop = storedStop(record)
+  // After other stops, the last response can describe other records.
+  const fetchedEnd = lag.sourceEnd(stop === null || stop.reason === 'unreadable')
+  return listedEndOffset === null ? fetchedEnd : Math.max(listedEndOffset, fetchedEnd ?? 0)
 }
 
 /** Records that are both on the disk and in the bucket count twice. */

@@ -4,6 +4,7 @@ import {
   alterReassignments,
   BrokerConnection,
   commitOffsets,
+  createAcls,
   deleteRecords,
   deleteTopics,
   KafkaClient,
@@ -12,7 +13,7 @@ import { linkProblemsOf } from '@kavka/operations'
 import { buildBatch, ZERO_UUID } from '@kavka/protocol'
 import type { LinkChoice, LinkStopReason, NodeId } from '@kavka/protocol'
 import { Position } from '../../tiering/tiered-cluster.ts'
-import { SYNC_MS, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
+import { SYNC_MS, UNPRIVILEGED, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
 import type { LinkedCluster } from '../linked-cluster.ts'
 
 type Scenario = (source: LinkedCluster, target: LinkedCluster) => Promise<void>
@@ -64,6 +65,48 @@ function withStop(reason: keyof typeof causes, scenario: Scenario): Promise<void
     await scenario(source, target)
   })
 }
+
+describe('a failover counts the records that the source has received after the stop', () => {
+  test.each<[keyof typeof causes, number]>([
+    ['expired', 4],
+    ['truncated', 3],
+    ['recreated', 5],
+  ])('%s, with %d records missing at the stop', (reason, missing) =>
+    withStop(reason, async (source, target) => {
+      await source.produce('orders', 50)
+      await target.sleep(SYNC_MS)
+      target.disconnect(source)
+      await target.sleep(SYNC_MS)
+      expect((await target.link('failover')).partitions).toMatchObject([{ missingRecords: missing + 50 }])
+    }),
+  )
+
+  test('also if the leader has restarted since', () =>
+    withStop('expired', async (source, target) => {
+      await target.restart('kill')
+      await source.produce('orders', 50)
+      await target.sleep(SYNC_MS)
+      expect((await target.link('failover')).partitions).toMatchObject([{ missingRecords: 54 }])
+    }))
+
+  test('also if the fetches are denied', () =>
+    withTwoClusters({ source: UNPRIVILEGED }, async (source, target) => {
+      await source.fill('orders', 1)
+      await target.follow(source, 'orders', { copiesAcls: 0, copiesQuotas: 0 })
+      const acl = {
+        principal: 'User:*',
+        host: '*',
+        resourceType: 'TOPIC',
+        resourceName: 'orders',
+        patternType: 'LITERAL',
+      } as const
+      await createAcls(source.kafka, [{ ...acl, operation: 'WRITE', permission: 'ALLOW' }])
+      await target.sleep(SYNC_MS)
+      await source.produce('orders', 50)
+      await target.sleep(SYNC_MS)
+      expect((await target.link('failover')).partitions).toMatchObject([{ cutOffset: 1, missingRecords: 50 }])
+    }))
+})
 
 test.each<[keyof typeof causes, LinkChoice[]]>([
   ['truncated', ['skip']],
