@@ -41,7 +41,7 @@ export interface LinkPartitionProgress extends TopicPartition {
   readonly leaderEpoch: number
   /** The local high watermark. */
   readonly endOffset: number
-  /** The source's high watermark at the last successful fetch. */
+  /** The source's high watermark at the last successful fetch. While no fetch succeeds, ListOffsets updates it. */
   readonly sourceEndOffset: number | null
   readonly lagRecords: number | null
   /** The partition has all records that the source had this long ago. It grows while the source is unreachable. */
@@ -104,7 +104,7 @@ export interface LinkGroupStatus {
   readonly withheldTopics: readonly string[]
   /** The linked topics in which this idle group would start after its offsets in the source. */
   readonly aheadTopics: readonly string[]
-  /** The linked topics in which this moved group has higher offsets than in the source, but not from its members. */
+  /** The linked topics in which this moved group has higher offsets than in the source, from a copy or a trial. */
   readonly skippedTopics: readonly string[]
   /** The partitions in which its offset in the source is beyond its leader epoch, the log or a known truncation. */
   readonly truncatedPartitions: readonly TopicPartition[]

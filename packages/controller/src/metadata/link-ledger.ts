@@ -56,6 +56,8 @@ export type LedgerMark =
   | 'used-group'
   /** The link follows the settings of this share group. */
   | 'followed-group'
+  /** A group has its own higher offsets in a topic. The name also has the sum of its offsets in the source. */
+  | 'moved-offsets'
 
 export type LedgerKind = keyof LedgerValues
 export type LedgerEntry<Kind extends LedgerKind = LedgerKind> = {

@@ -22,7 +22,15 @@ export async function compareActiveGroup(round: GroupRound, group: SourceGroup):
     const isCopy = record !== undefined && one.leaderEpoch === copyEpochOf(record)
     return isCopy || (subscribed.length > 0 && !subscribed.includes(one.topic))
   })
-  return { behind: [], aheadTopics: [], withheldTopics: namesOf(later), skippedTopics: namesOf(skipped), isMoved: true }
+  return {
+    behind: [],
+    aheadTopics: [],
+    withheldTopics: namesOf(later),
+    skippedTopics: namesOf(skipped),
+    isMoved: true,
+    hasLocalMembers: true,
+    ownHigherTopics: namesOf(higher),
+  }
 }
 
 function above(offsets: readonly CommittedOffset[], others: readonly CommittedOffset[], absent: number) {

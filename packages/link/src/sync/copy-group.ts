@@ -32,6 +32,7 @@ export async function copyGroup(round: ConfirmedRound, group: SourceGroup): Prom
   const behind = new Set<string>()
   const ahead = new Set<string>()
   const withheld = new Set<string>()
+  const ownHigher = new Set(ownOnlyOffsets(round, group, [...locals.values()]).map(({ topic }) => topic))
   let isMoved = isShareGroup(group) && group.offsets.length === 0 && locals.size > 0 && !isCopiedShare
   const commits = group.offsets.flatMap((read) => {
     const record = recordOf(round, read)
@@ -62,6 +63,7 @@ export async function copyGroup(round: ConfirmedRound, group: SourceGroup): Prom
     // The offsets of a stopped partition can refer to other records.
     const isComparable = commit === null && local !== undefined && (isOwn || record.state === 'copying')
     if (isComparable && local.offset > source.offset) ahead.add(read.topic)
+    if (isOwn && local!.offset > read.offset) ownHigher.add(read.topic)
     if (isOwn && local!.offset < Math.min(source.offset, facts.endOffset)) withheld.add(read.topic)
     return commit ?? []
   })
@@ -80,7 +82,17 @@ export async function copyGroup(round: ConfirmedRound, group: SourceGroup): Prom
     withheldTopics: [...withheld],
     skippedTopics: isMoved ? leftovers : [],
     isMoved,
+    hasLocalMembers: false,
+    ownHigherTopics: [...ownHigher],
   }
+}
+
+/** The local commits in linked partitions for which the source has no offset. */
+function ownOnlyOffsets(round: ConfirmedRound, group: SourceGroup, locals: readonly CommittedOffset[]) {
+  const theirs = byPartition(group.offsets)
+  return locals
+    .filter((one) => one.offset > 0 && !theirs.has(topicPartitionName(one)))
+    .filter((one) => recordOf(round, one) !== undefined && !isInherited(round, group, one))
 }
 
 /** The coordinator would take these partitions for added ones, and start the group at offset 0 in them. */

@@ -19,6 +19,9 @@ export interface SyncedGroup extends LinkGroupStatus {
 
 export interface Comparison extends Pick<SyncedGroup, 'behind' | 'aheadTopics' | 'withheldTopics' | 'skippedTopics'> {
   readonly isMoved: boolean
+  readonly hasLocalMembers: boolean
+  /** The topics in which the group's local commits are above its offsets in the source. */
+  readonly ownHigherTopics: readonly string[]
 }
 
 export type UncommittedGroup = LinkSync['uncommittedGroups'][number]

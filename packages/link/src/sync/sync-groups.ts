@@ -19,6 +19,7 @@ import type { Comparison, SourceGroup, SyncedGroup, UncommittedGroup } from './g
 import { isBeyondItsEpoch } from './offset-rule.ts'
 import { ShareSettings } from './share-settings.ts'
 import { omittedTopics, readSourceGroups, readUnlistedGroups } from './source-groups.ts'
+import { TrialGroups } from './trial-groups.ts'
 import { TruncatedOffsets } from './truncated-offsets.ts'
 import { UnusedGroups } from './unused-groups.ts'
 
@@ -84,12 +85,14 @@ export class GroupSync {
       ...[...locals.values()].flat(),
     ])
     const settings = new ShareSettings(ports, link, source)
+    const trials = new TrialGroups(ports, link, this.#last === null ? null : this.#previous)
     const copies = new Map<SourceGroup, Comparison>()
     const results = await attemptEach(relevant, async (group) => {
       const copied = await copyGroup(round, group)
-      copies.set(group, copied)
+      copies.set(group, trials.review(group, copied))
       if (isShareGroup(group) && listed.has(group.groupId)) await settings.copyListed(group.groupId, copied.isMoved)
     })
+    await trials.store(localGroups)
     await new TruncatedOffsets(ports, link).prune(groups)
     const handled = new Set(
       groups.filter((one) => !isShareGroup(one) || relevant.includes(one)).map(({ groupId }) => groupId),

@@ -1,7 +1,7 @@
 /** Commands that the operator repeats, or that the client repeats because the runner has failed. */
 import { alterShareGroupOffsets, deleteTopics, describeShareGroupOffsets } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
-import { withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
+import { SYNC_MS, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
 import type { LinkedCluster } from '../linked-cluster.ts'
 
 const REPLICATED = { 'offsets.topic.replication.factor': '3', 'share.coordinator.state.topic.replication.factor': '3' }
@@ -15,26 +15,28 @@ async function withCrash<Result>(site: LinkedCluster, command: Promise<Result>, 
   return command
 }
 
-/** Group `trial` has read further in the target than in the source. */
-function withTrial(scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>): Promise<void> {
+/** Group `moved` has stopped in the source, and has then read further in the target. */
+function withMovedGroup(scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>): Promise<void> {
   return withTwoClusters({ target: THREE }, async (source, target) => {
     await source.fill('orders', 2)
     await target.follow(source, 'orders', { replicationFactor: 3 })
-    await target.commit('trial', 'orders', 2)
-    await source.commit('trial', 'orders', 1)
+    await source.commit('moved', 'orders', 1)
+    await target.sleep(SYNC_MS)
+    await target.commit('moved', 'orders', 2)
+    await target.sleep(SYNC_MS)
     await scenario(source, target)
   })
 }
 
 test('a promotion keeps its warnings if the runner crashes', () =>
-  withTrial(async (_, target) => {
+  withMovedGroup(async (_, target) => {
     const { warnings } = await withCrash(target, target.link('promote'), () => copyOf(target)?.state === 'promoted')
-    expect(warnings).toEqual([expect.stringMatching(/^From an earlier attempt: .* own offsets here: trial/)])
+    expect(warnings).toEqual([expect.stringMatching(/^From an earlier attempt: .* own offsets here: moved/)])
     expect((await target.link('promote')).warnings).toEqual(warnings)
   }))
 
 test('a failover moves groups back and names them if the runner crashes', () =>
-  withTrial(async (_, target) => {
+  withMovedGroup(async (_, target) => {
     await target.link('pause')
     await target.commit('ahead', 'orders', 4)
     await alterShareGroupOffsets(target.kafka, 'workers', [{ topic: 'orders', partition: 0, offset: 4 }])
@@ -129,7 +131,7 @@ test('a failover omits the warnings of a drill with another topic', () =>
   }))
 
 test('a recopy of a deleted topic succeeds if the runner crashes', () =>
-  withTrial(async (source, target) => {
+  withMovedGroup(async (source, target) => {
     await deleteTopics(source.kafka, ['orders'])
     await target.untilStopped('orders')
     const command = target.link('resolve', { choice: 'recopy', topics: ['orders'] })
@@ -138,7 +140,7 @@ test('a recopy of a deleted topic succeeds if the runner crashes', () =>
   }))
 
 test.each(['promote', 'failover'] as const)('%s continues if the active controller crashes', (action) =>
-  withTrial(async (_, target) => {
+  withMovedGroup(async (_, target) => {
     // Node 1 is the runner, and must survive.
     while (target.cluster.activeController!.id === 1) {
       await target.hosts.stop(nodeId(1), 'clean')
