@@ -9,20 +9,27 @@ const byId = (value: object, id: string = ZERO_UUID) => new Map([[id, value]])
 const backup = (progress: [number, object][]) => ({
   restores: { topics: byId({ partitions: [{ startOffset: 10, endOffset: 20 }], progress: new Map(progress) }) },
 })
-const link = (isPending: boolean, state: object = { state: 'copying' }, topicId: string = ZERO_UUID) => {
+const link = (
+  isPending: boolean,
+  state: object = { state: 'copying' },
+  topicId: string = ZERO_UUID,
+  replacedEpoch = 6,
+) => {
   const reversal = { epoch: 1, endOffset: 7, earlier: [] }
-  const history = { reversal, rewind: { epoch: 6, offset: 50, isPending }, replacedEpoch: 6, rewoundEnds: [] }
+  const history = { reversal, rewind: { epoch: 6, offset: 50, isPending }, replacedEpoch, rewoundEnds: [] }
   const partitions = new Map([[0, { topicId, copyEpoch: 3, startOffset: 5, groupStartOffset: 8, history, ...state }]])
   return { links: { byId: new Map(), topics: byId({ state: 'linked', partitions }, topicId) } }
 }
 const closing = { isComplete: true, logStartOffset: 15, endOffset: 40, lastEpoch: 4, restoreEpoch: 5, nextOffset: 42 }
+const WRITABLE = { state: 'writable', cut: { offset: 50, gapEndOffset: null, nextOffset: 52 } }
 const IMAGE_PARTS: Record<string, object> = {
   loading: backup([]),
   backup: backup([[0, { nextOffset: 30 }]]),
   trash: { restoredTopics: { byId: byId({ formerIds: ['former'], partitions: [closing] }) } },
   link: link(false),
   rewinding: link(true),
-  cutover: link(false, { state: 'writable', cut: { offset: 50, gapEndOffset: null, nextOffset: 52 } }),
+  cutover: link(false, WRITABLE),
+  'early rewind': link(false, WRITABLE, ZERO_UUID, 4),
   'former link': link(true, undefined, 'former'),
 }
 /** Producer 7 has committed a transaction that spans the end of the tier. */
@@ -94,6 +101,8 @@ test.each<[Stage, string, Log, string, object?]>([
   ['rewind', 'rewinding', [60, 60], 'restart 50 link-rewind'],
   ['rewind', 'cutover', [0, 60, 4], 'truncate 50 divergence'],
   ['rewind', 'cutover', [0, 40, 4], ''],
+  ['rewind', 'cutover + early rewind', [0, 60, 4], 'truncate 50 divergence'],
+  ['rewind', 'cutover + early rewind', [0, 60, 4], '', ONLY_REPLICA],
   ['rewind', 'cutover', [0, 60, 1], 'truncate 7 link-rewind', ONLY_REPLICA],
   ['rewind', 'trash + former link', [0, 60, 4], ''],
   ['rewound', 'rewinding + gaps', [0, 50, 4], 'forget-missing-tail 50, lower-high-watermark 0', after('rewind')],

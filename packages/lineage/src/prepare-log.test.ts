@@ -11,8 +11,14 @@ import { prepareLog } from './prepare-log.ts'
 
 const leaderEpoch = 5 as LeaderEpoch
 
-function elect({ scheduler }: LogFixture, log: PartitionLog, facts: Partial<PartitionLineage>, tier?: object): void {
-  const store = { uploaded: (tier ?? null) as TierPartition | null, loadProducers() {} }
+function elect(
+  { scheduler }: LogFixture,
+  log: PartitionLog,
+  facts: Partial<PartitionLineage>,
+  tier?: object,
+  loadProducers = (): void => {},
+): void {
+  const store = { uploaded: (tier ?? null) as TierPartition | null, loadProducers }
   log.assignEpochStart(leaderEpoch)
   prepareLog(
     { log, lineage: { ...NO_LINEAGE, ...facts }, leaderEpoch, store },
@@ -41,6 +47,16 @@ test("a leader aborts an open transaction of a link's source, but none with loca
   append(2, 1)
   elect(fixture, log, { cutoverOffset: 2 })
   expect(openTransactionsOf(log).map(({ producerId }) => producerId)).toEqual([2, 3])
+})
+
+test('a leader that skips uploaded records loads their producers from the bucket', async () => {
+  const fixture = new LogFixture()
+  const log = await fixture.log()
+  const tier = { startOffset: 0, endOffset: 25, lastEpoch: 1, spanningTransactions: [] }
+  const loadProducers = jest.fn()
+  elect(fixture, log, {}, tier, loadProducers)
+  expect(log.logStartOffset).toBe(25)
+  expect(loadProducers).toHaveBeenCalledTimes(1)
 })
 
 describe('a committed transaction of producer 7 spans the end of the tier at offset 2', () => {

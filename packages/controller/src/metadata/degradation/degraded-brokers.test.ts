@@ -41,7 +41,7 @@ function watched(count = 3, hasBrokenLink = false) {
       .toSorted()
       .join(', ')
   }
-  return { cluster, after }
+  return { cluster, brokers, after }
 }
 
 test.each<[string, Reports, string]>([
@@ -88,6 +88,25 @@ test('a demotion moves from the follower to the leader when a second follower st
   expect(after(1_000, { 2: stalls({ 1: 0, 3: 3_000 }) })).toBe('3 replication demoted')
   expect(after(1_500, { 2: stalls({ 1: 1_000, 3: 4_000 }) })).toBe('2 replication demoted, 3 replication')
 })
+
+test.each([
+  { isDemoted: true, peers: [100], expected: true },
+  { isDemoted: false, peers: [100], expected: false },
+  { isDemoted: true, peers: [3], expected: false },
+  { isDemoted: true, peers: [100, 3], expected: false },
+])(
+  'controller 100 blames its own link to a silent broker (demoted: $isDemoted, stalled peers: $peers): $expected',
+  ({ isDemoted, peers, expected }) => {
+    const { cluster, brokers } = watched()
+    const [silent, leader] = [2 as NodeId, 3 as NodeId]
+    const degradation = { cause: 'replication', value: 3_000, peers: peers as NodeId[], isDemoted } as const
+    const brokerEpoch = cluster.image.brokers.get(silent)!.epoch
+    cluster.commit([{ ...degradation, kind: 'broker-degradation', brokerId: silent, brokerEpoch }])
+    brokers.report(cluster.image, silent, HEALTHY, 0)
+    brokers.report(cluster.image, leader, { ...HEALTHY, ...stalls({ 2: 0 }) }, 10_000)
+    expect(brokers.hasBrokenOwnLink(cluster.image, 10_000)).toBe(expected)
+  },
+)
 
 test('a broker with a wrong clock gives way to one that delays writes', () => {
   const { after } = watched()
