@@ -1,4 +1,5 @@
 /** Background work that never overlaps itself, backs off after a failure, and remembers why it fails. */
+import { assert } from '@kavka/kernel'
 import type { BackupContext, Work } from './backup-context.ts'
 
 const BACKOFF_MS_MIN = 500
@@ -28,6 +29,7 @@ export class RecurringTask {
   readonly #context: BackupContext
   readonly #task: Task
   readonly #purpose: string
+  /** Invariant: null if and only if `failures` is 0. */
   #problem: TaskProblem | null = null
   #isRunning = false
   #retryMs = -Infinity
@@ -62,6 +64,7 @@ export class RecurringTask {
     const result = await work()
     this.#isRunning = false
     if (result.ok || stopped.count > 0) return this.reset()
+    assert((this.#problem === null) === (this.failures === 0), 'the problem and the failures are reset together')
     const message = `Failed to ${this.#purpose}: ${result.error.message}`
     this.#problem = { task: this.#task, message, sinceMs: this.#problem?.sinceMs ?? Math.floor(calendar.wallMs()) }
     this.#retryMs =

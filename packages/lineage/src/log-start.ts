@@ -36,14 +36,19 @@ export interface LogStart {
   readonly done: { readonly [stage in Stage]?: Step }
 }
 
+/** `prepare-log.ts` asserts the invariants of a step before it changes the log. */
 export type Step = { readonly offset: number } & (
   | { readonly kind: 'restart'; readonly reason: 'link-rewind' | 'divergence' | 'out-of-range' }
+  /** Invariant: `offset >= logStartOffset`. A lower offset needs a `restart`. */
   | { readonly kind: 'truncate'; readonly reason: 'link-rewind' | 'divergence' }
   /** Starts the log at `offset`, and sets aside its committed records from `keptOffset` up to there. */
   | { readonly kind: 'skip-uploaded'; readonly keptOffset: number }
-  /** Appends empty batches up to `offset`, and then the markers. `isLoss`: the offsets had records. */
+  /**
+   * Appends empty batches up to `offset`, and then the markers. `isLoss`: the offsets had records.
+   * Invariants: `offset >= logEndOffset`, and only a leader fills its log.
+   */
   | { readonly kind: 'fill'; readonly markers: readonly Marker[]; readonly isLoss?: true }
   | { readonly kind: 'advance-start' | 'forget-producers' | 'lower-high-watermark' }
-  /** These steps apply at the log end offset. */
+  /** Invariant: `offset === logEndOffset`. */
   | { readonly kind: 'close' | 'snapshot-producers' | 'forget-missing-tail' | 'caught-up' }
 )

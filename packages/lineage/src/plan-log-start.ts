@@ -1,4 +1,7 @@
-/** Decides how a log must change to continue its lineage. It changes nothing itself. */
+/**
+ * Decides how a log must change to continue its lineage. It changes nothing itself.
+ * In the examples, [10, 20) is a log with log start offset 10 and log end offset 20.
+ */
 import { endOfEpoch } from '@kavka/controller'
 import { epochBefore } from '@kavka/replication'
 import type { ProducerStateView } from '@kavka/storage'
@@ -11,6 +14,11 @@ export function planLogStart(stage: Stage, start: LogStart): Step[] {
 }
 
 const RULES: Record<Stage, (start: LogStart) => Iterable<Step>> = {
+  /**
+   * Applies the log start offset of a restore point, and forgets the producers of earlier histories.
+   * Example: a restore has loaded offsets 10 to 19, and new records begin at 30. The log starts at 10, and the batches
+   * below 30 leave no producer state.
+   */
   *inherit({ occasion, log, lineage: { access, loaded, producerFloors } }) {
     if (occasion.kind === 'changed' && occasion.before.access !== 'loading') return
     // A start offset inside a batch is lost in a crash before its checkpoint.
@@ -23,8 +31,11 @@ const RULES: Record<Stage, (start: LogStart) => Iterable<Step>> = {
   },
 
   /**
-   * The metadata determines every byte that is appended, so the replicas that start in the ISR stay identical, and a
-   * replica that crashes continues where it stopped. The other replicas fetch the batches from the leader.
+   * Ends the history of a topic from the trash. The metadata determines every byte that is appended, so the replicas
+   * that start in the ISR stay identical, and a replica that crashes continues where it stopped. The other replicas
+   * fetch the batches from the leader.
+   * Example: the topic was deleted at log end offset 40 with two open transactions. A replica that ends at 40 in the
+   * same epoch appends their markers at 40 and 41. A replica that ends at 35 appends nothing.
    */
   *close({ log: { logStartOffset, logEndOffset: offset, latestEpoch }, lineage: { closing } }) {
     if (closing === null) return
@@ -40,7 +51,10 @@ const RULES: Record<Stage, (start: LogStart) => Iterable<Step>> = {
       yield { kind: 'advance-start', offset: closing.logStartOffset }
   },
 
-  /** The change can be a reversal or a cutover. */
+  /**
+   * Follows a cutover or a reversal of a link while the log is open.
+   * Example: after a cutover at 52, the batches below 52 leave no producer state. A reversal lowers that limit to 0.
+   */
   *change({ occasion, log, lineage: { access, cutoverOffset, rewind } }) {
     if (occasion.kind !== 'changed' || rewind === null) return
     const { before, isInIsr } = occasion
@@ -50,13 +64,22 @@ const RULES: Record<Stage, (start: LogStart) => Iterable<Step>> = {
       yield { kind: 'caught-up', offset: log.logEndOffset }
   },
 
-  /** A rewind may have removed the records that replace those in this log's gaps, also above the log's end. */
+  /**
+   * Empties a compacted log if a rewind may have removed the records that replace those in its gaps. Those records can
+   * also be above the log's end.
+   * Example: compaction has dropped a key at offset 12 because of its record at 55, and the link rewinds to 50. The log
+   * [9, 40) would lack the key, so it restarts empty at 9.
+   */
   *'lost-successors'({ log, lineage: { rewind } }) {
     if (rewind !== null && rewind.replacedEpoch >= 0 && log.cleaner.awaitsSuccessorsBefore(rewind.replacedEpoch))
       yield { kind: 'restart', offset: Math.min(log.logStartOffset, rewind.offset), reason: 'link-rewind' }
   },
 
-  /** An idle replica repeats its rewind in each leader epoch. */
+  /**
+   * Truncates a log that has missed a rewind or a cutover. An idle replica repeats this in each leader epoch.
+   * Example: the link has rewound to 50 in epoch 6. The log [0, 60) is truncated to 50 if it ends in epoch 4, and is
+   * kept if it ends in epoch 6. The log [55, 60) of epoch 4 restarts empty at 50.
+   */
   *rewind({ occasion, log, lineage: { rewind, cutoverOffset } }) {
     if (rewind === null) return
     const { latestEpoch: epoch } = log
@@ -72,6 +95,11 @@ const RULES: Record<Stage, (start: LogStart) => Iterable<Step>> = {
     else if (offset <= log.logEndOffset || reason === 'link-rewind') yield { kind: 'truncate', offset, reason }
   },
 
+  /**
+   * Corrects the checkpoints after the stage `rewind` has executed a pending rewind.
+   * Example: a compacted log was truncated from [0, 60) to [0, 50). Offsets 50 to 59 do not count as lost, and the high
+   * watermark returns to 0.
+   */
   *rewound({ log: { logStartOffset, logEndOffset, cleaner }, lineage, done }) {
     if (done.rewind === undefined || lineage.rewind?.state !== 'pending') return
     // After a crash during the truncation, the checkpoints still show the removed records.
@@ -81,11 +109,20 @@ const RULES: Record<Stage, (start: LogStart) => Iterable<Step>> = {
       yield { kind: 'lower-high-watermark', offset: logStartOffset }
   },
 
+  /**
+   * Moves a log to the first offset that a link or a restore copies.
+   * Example: the source starts at offset 5, so the new log [0, 0) restarts at 5.
+   */
   *'copy-start'({ log, lineage: { copyStartOffset: offset } }) {
     if (log.logEndOffset < offset) yield { kind: 'restart', offset, reason: 'out-of-range' }
   },
 
-  /** An empty log has no epoch that shows a missed rewind. Its start does, because each deletion is stored first. */
+  /**
+   * Resets an empty log that has missed a rewind. It has no epoch that would show this. Its start does, because each
+   * deletion is stored in the metadata first.
+   * Example: the metadata has the start offset 8 after a rewind. The log [25, 25) restarts at 8, unless the bucket has
+   * the records up to 25.
+   */
   *'missed-rewind'({ log: { logStartOffset, logEndOffset }, lineage: { rewind }, uploaded }) {
     if (rewind === null || rewind.replacedEpoch < 0 || rewind.state === 'cutover' || logStartOffset < logEndOffset)
       return
@@ -96,6 +133,8 @@ const RULES: Record<Stage, (start: LogStart) => Iterable<Step>> = {
   /**
    * Uploaded records are committed, and they stay so after an unclean election or the loss of every disk. A log that
    * lacks them or has other records at their offsets therefore starts after them.
+   * Example: the bucket has [2, 25) and ends in epoch 4. The log [10, 20) restarts at 25. The log [0, 30) of epoch 3
+   * sets [2, 25) aside, and keeps [25, 30).
    */
   *uploaded({ log, uploaded }) {
     if (uploaded === null) return
@@ -107,14 +146,20 @@ const RULES: Record<Stage, (start: LogStart) => Iterable<Step>> = {
     yield { kind: 'skip-uploaded', offset, keptOffset: isInBucket ? offset : startOffset }
   },
 
-  /** An unclean election can choose an empty log. The next restart would delete new records below this offset. */
+  /**
+   * Fills a log up to the restored log start offset. An unclean election can choose an empty log, and the next restart
+   * would delete new records below that offset.
+   * Example: a topic was restored with log start offset 10. The log [0, 0) gets empty batches for 0 to 9.
+   */
   *start({ log, lineage: { startOffset: offset } }) {
     if (log.logEndOffset < offset) yield { kind: 'fill', offset, markers: closingMarkers(log, null) }
   },
 
   /**
-   * Only an unclean election gives a partition a log that ends before its cutover. No coordinator of this cluster would
-   * end the source's transactions, and groups and the source's own log still refer to the copied offsets.
+   * Fills a log that ends before its cutover, which only an unclean election can cause. No coordinator of this cluster
+   * would end the source's transactions, and groups and the source's own log still refer to the copied offsets.
+   * Example: new records begin at 52, and the log [0, 30) has one open transaction. It gets empty batches for 30 to 50,
+   * and an abort marker at 51.
    */
   *cutover({ log, lineage: { cutoverOffset }, uploaded }) {
     if (log.logEndOffset >= cutoverOffset) return
@@ -122,19 +167,34 @@ const RULES: Record<Stage, (start: LogStart) => Iterable<Step>> = {
     yield { kind: 'fill', offset: Math.max(log.logEndOffset, cutoverOffset - markers.length), markers, isLoss: true }
   },
 
-  /** A replica that was down can have every copied record, and so win an election, without the last deletion. */
+  /**
+   * Repeats the last deletion of a link's source. A replica that was down can have every copied record, and so win an
+   * election, without that deletion.
+   * Example: the source has deleted the offsets below 8, so the log [5, 30) starts at 8.
+   */
   *deletion({ log, lineage, uploaded }) {
     const offset = Math.min(lineage.deletedEndOffset, log.logEndOffset)
     // A tier has its own start offset in the metadata.
     if (uploaded === null && offset > log.logStartOffset) yield { kind: 'advance-start', offset }
   },
 
-  /** An earlier leader that skipped uploaded records may not have known these transactions. */
+  /**
+   * Drops the producer state of a link's source again if one of its transactions is still open. An earlier leader that
+   * skipped uploaded records may not have known these transactions.
+   * Example: new records begin at 52, and the log [0, 60) has a transaction that is open since offset 40. The sequence
+   * numbers below 52 are forgotten, so that the stage `markers` sees whether a local producer has continued it.
+   */
   *orphans(start) {
     if (start.done.cutover === undefined && inheritedTransactions(start).length > 0)
       yield { kind: 'forget-producers', offset: start.lineage.cutoverOffset }
   },
 
+  /**
+   * Appends the transaction markers that no coordinator will write.
+   * Example: a committed transaction spans the end of the bucket at 25, and an unclean election has lost its marker.
+   * The log [0, 30) gets a commit marker at 30. A transaction of a link's source that is open at a cutover at 52 gets
+   * an abort marker at 52.
+   */
   *markers(start) {
     const { log, lineage, uploaded, done } = start
     // A leader that still copies gets missing markers from its source, or writes them at the cutover.
@@ -143,7 +203,8 @@ const RULES: Record<Stage, (start: LogStart) => Iterable<Step>> = {
     const orphans = inheritedTransactions(start).filter(
       ({ lastSequence }) => log.logEndOffset === lineage.cutoverOffset || lastSequence < 0,
     )
-    // An open transaction of a diverged log is not the uploaded one, so its coordinator decides the outcome.
+    // After the stage `uploaded` has set [2, 25) aside, a producer's open transaction at 27 is not its uploaded one.
+    // It must not get the uploaded outcome, so its coordinator ends it.
     const isLocal = ({ producerId, producerEpoch }: Marker): boolean =>
       done.uploaded !== undefined &&
       log.hasOpenTransaction(producerId, producerEpoch) &&

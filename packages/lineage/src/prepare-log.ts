@@ -1,5 +1,6 @@
 /** Executes the steps of `planLogStart`. */
 import { NO_LINEAGE } from '@kavka/controller'
+import { assert } from '@kavka/kernel'
 import type { Logger, Scheduler } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
@@ -18,6 +19,8 @@ export interface LineagePorts {
   readonly scheduler: Scheduler
 }
 
+const AT_LOG_END = new Set<Step['kind']>(['close', 'snapshot-producers', 'forget-missing-tail', 'caught-up'])
+
 export function prepareLog(replica: Replica, occasion: LogOccasion, ports: LineagePorts): void {
   const { log, lineage } = replica
   const { uploaded } = replica.store
@@ -25,9 +28,20 @@ export function prepareLog(replica: Replica, occasion: LogOccasion, ports: Linea
   const done: { [stage in Stage]?: Step } = {}
   for (const stage of STAGES[occasion.kind])
     for (const step of planLogStart(stage, { occasion, log, lineage, uploaded, done })) {
+      assertStep(step, replica, occasion)
       execute(step, replica, ports)
       done[stage] ??= step
     }
+}
+
+function assertStep({ kind, offset }: Step, { log }: Replica, occasion: LogOccasion): void {
+  const { logStartOffset, logEndOffset } = log
+  const details = { partition: topicPartitionName(log.topicPartition), kind, offset, logStartOffset, logEndOffset }
+  if (kind === 'truncate') assert(offset >= logStartOffset, 'a truncation keeps the log start offset', details)
+  if (AT_LOG_END.has(kind)) assert(offset === logEndOffset, 'the step applies at the log end offset', details)
+  if (kind !== 'fill') return
+  assert(occasion.kind === 'leading', 'only a leader fills its log', details)
+  assert(offset >= logEndOffset, 'filler batches reuse no offset', details)
 }
 
 function execute(step: Step, replica: Replica, ports: LineagePorts): void {

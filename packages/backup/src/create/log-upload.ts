@@ -1,5 +1,5 @@
 /** Uploads what one partition has gained between the previous point and its pin. An unchanged log sends no request. */
-import { sleep, success } from '@kavka/kernel'
+import { assert, sleep, success } from '@kavka/kernel'
 import { batchBaseOffset, topicPartitionName } from '@kavka/protocol'
 import { epochBefore } from '@kavka/replication'
 import type { PartitionView } from '@kavka/replication'
@@ -31,6 +31,7 @@ export class LogUpload {
   readonly view: PartitionView
   /** The partition in the new point. It stays the previous entry until a new manifest is written. */
   result: BackedUpLog | null = null
+  /** Invariant: once it is true, `result` reaches the pinned end and no longer changes. */
   isComplete = false
   readonly #context: BackupContext
   readonly #session: UploadSession
@@ -38,6 +39,10 @@ export class LogUpload {
   readonly #pin: PinnedLog
   /** The entry of a backup without records, which starts where the tier ends. */
   readonly #empty: BackedUpLog
+  /**
+   * The pinned end, which is Infinity until `pinEnd`.
+   * Invariant: `#awaitCommit` has lowered it to the high watermark before any record is read or any result is set.
+   */
   #endOffset = Infinity
 
   /** Pins the start of the log. The tier is read now too, so all of its transactions end before `pinEnd`. */
@@ -66,6 +71,7 @@ export class LogUpload {
   }
 
   async run(previous: BackedUpLog | null): Work {
+    assert(this.result === null, 'an upload runs once, because it releases its pin')
     this.result = previous
     const committed = await this.#awaitCommit()
     const uploaded = committed.ok
@@ -144,6 +150,8 @@ export class LogUpload {
   }
 
   #reached(log: BackedUpLog): typeof DONE {
+    assert(Number.isFinite(this.#endOffset), 'an upload has an end before it has a result')
+    assert(!this.isComplete, 'the result of a complete upload is final')
     this.result = log
     this.isComplete = log.endOffset >= this.#endOffset
     return DONE

@@ -1,5 +1,5 @@
 /** A broker's part in the runner's attempt to create a point. `consistent-cut.ts` explains the steps. */
-import { Signal } from '@kavka/kernel'
+import { assert, assertPresent, Signal } from '@kavka/kernel'
 import type { TimerHandle } from '@kavka/kernel'
 import { runnerOf } from '@kavka/controller'
 import { ErrorCode, topicPartitionName, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
@@ -104,8 +104,10 @@ class Session implements UploadSession {
   #uploads: LogUpload[] = []
   #endHold: () => boolean = () => false
   #timer: TimerHandle | null = null
+  /** Invariant: it is set once, before the first upload runs. */
   #deadlineMs: number | null = null
   #response: BackupStepResponse | null = null
+  /** Invariant: an ended session takes no pin and no hold, because nothing would release them. */
   #isEnded = false
   #bucketError: string | null = null
 
@@ -145,7 +147,7 @@ class Session implements UploadSession {
   }
 
   isOverdue(): boolean {
-    return this.#context.scheduler.monotonicMs() >= this.#deadlineMs!
+    return this.#context.scheduler.monotonicMs() >= assertPresent(this.#deadlineMs, 'a running upload has a deadline')
   }
 
   isAbandoned(): boolean {
@@ -200,6 +202,7 @@ class Session implements UploadSession {
   }
 
   begin(): Awaited<Work> {
+    assert(!this.#isEnded, 'an ended session pins no log')
     const ready = this.checkReady()
     if (!ready.ok || this.#uploads.length > 0) return ready
     this.#uploads = this.#unpinned.map(
@@ -209,6 +212,7 @@ class Session implements UploadSession {
   }
 
   async hold(holdMs: number): Work {
+    assert(!this.#isEnded, 'an ended session holds no commit markers')
     const ready = this.checkReady([])
     if (!ready.ok) return ready
     this.#endHold = this.#context.commits.hold(holdMs)
@@ -219,6 +223,7 @@ class Session implements UploadSession {
   }
 
   pin({ topic, exceptTopic }: BackupStepRequest): Awaited<Work> {
+    assert(!this.#isEnded, 'an ended session delays no acknowledgments')
     this.#context.commits.delayAcknowledgments()
     const isWanted = (one: TopicPartition): boolean => (topic ?? one.topic) === one.topic && one.topic !== exceptTopic
     const wanted = this.#unpinned.filter(isWanted)

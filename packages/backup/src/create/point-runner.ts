@@ -2,7 +2,7 @@
  * The runner's schedule of points. It starts the backup, makes an attempt when a point is due, and publishes the
  * result.
  */
-import { Signal, success } from '@kavka/kernel'
+import { assert, Signal, success } from '@kavka/kernel'
 import { newestRestorePoint, obstacleToBackup, wholeClusterRestore } from '@kavka/controller'
 import type { BackupPoint, BackupState, MetadataImage } from '@kavka/controller'
 import { isInternalTopic, uuidFromBytes } from '@kavka/protocol'
@@ -33,7 +33,7 @@ export function idleReasonOf(image: MetadataImage): string | null {
 
 export class PointRunner {
   readonly task: RecurringTask
-  /** The newest restore point that this runner has seen published. */
+  /** The newest restore point that this runner has seen published. Invariant: it is complete. */
   published: BackupPoint | null = null
   readonly #context: BackupContext
   readonly #isDamaged: (log: BackedUpLog) => boolean
@@ -42,7 +42,9 @@ export class PointRunner {
   #confirmedId: Uuid | null = null
   /** A start that fails is repeated with the same ID, so that it leaves one object at most. */
   #newId: Uuid | null = null
+  /** Points are due without an interval until a complete one has this sequence number. */
   #wantedSequence = -1
+  /** The points up to this one are full uploads. Invariant: `#fullSequence <= #wantedSequence`. */
   #fullSequence = -1
 
   /** `isDamaged` selects the partitions that need a full upload, because the bucket has lost one of their objects. */
@@ -75,6 +77,7 @@ export class PointRunner {
     if (minSequence < 0) this.task.reset()
     this.#wantedSequence = Math.max(this.#wantedSequence, wanted)
     if (isFull) this.#fullSequence = Math.max(this.#fullSequence, wanted)
+    assert(this.#fullSequence <= this.#wantedSequence, 'a requested full upload is due')
     this.tick()
     return wanted
   }
@@ -187,6 +190,7 @@ export class PointRunner {
     const { clusterId, logger } = this.#context
     const point = this.#backup?.backupId === stored.backupId ? newestRestorePoint(this.#backup) : null
     if (point !== null && point !== this.published) {
+      assert(point.isComplete, 'a restore finds only complete points', { sequence: point.sequence })
       const written = await publishPoint(stored, clusterId, point)
       if (!written.ok) return written
       const { sequence, sizeBytes, timeMs } = point

@@ -1,5 +1,5 @@
 /** The runner expires the points from the oldest on. Nothing else deletes an object that a point uses. */
-import { expiryTimeMs } from '@kavka/kernel'
+import { assert, expiryTimeMs } from '@kavka/kernel'
 import { runnerOf } from '@kavka/controller'
 import type { BackupPoint, BackupState } from '@kavka/controller'
 import type { Uuid } from '@kavka/protocol'
@@ -134,6 +134,8 @@ export class PointExpiry {
    * point after `oldest`. For an unavailable partition, it can reuse an entry that an incomplete `next` has dropped.
    */
   async #deleteObjects(stored: StoredBackup, oldest: BackupPoint, next: BackupPoint, complete: BackupPoint): Work {
+    assert(next.sequence === oldest.sequence + 1, 'a point expires only against its successor')
+    assert(complete.sequence >= next.sequence, 'the point that keeps its objects is not the expired one')
     const [expired, kept] = await Promise.all([stored.point(oldest), stored.point(next)])
     const restorable = complete === next ? kept : await stored.point(complete)
     for (const read of [expired, kept, restorable]) if (!read.ok && !isLost(read.error)) return read

@@ -2,7 +2,7 @@
  * Fills one partition from a restore point. The leader appends the batches with their original offsets, and the
  * followers replicate them as usual. The log alone shows the progress, so a new leader continues at its log end offset.
  */
-import { Signal, success } from '@kavka/kernel'
+import { assert, assertPresent, Signal, success } from '@kavka/kernel'
 import type { TopicFromBackup } from '@kavka/controller'
 import {
   batchBaseOffset,
@@ -39,8 +39,9 @@ export class PartitionLoad {
   readonly #offsetGap: number
   readonly #objects: PartitionObjects
   readonly #losses: PartitionLosses
+  /** In the order of the manifest. Invariants: at most `READ_AHEAD_BLOCKS`, and none when the log is closed. */
   readonly #downloads: Download[] = []
-  /** The lost object whose offsets are not closed yet. */
+  /** The lost object whose offsets are not closed yet. Invariant: no offset is skipped without one. */
   #lostKey: string | null = null
 
   constructor(context: BackupContext, view: PartitionView, topic: TopicFromBackup, stored: StoredBackup) {
@@ -114,6 +115,7 @@ export class PartitionLoad {
   }
 
   async #appendDownloads(remaining: number): Work {
+    assert(this.#downloads.length <= READ_AHEAD_BLOCKS, 'the read-ahead is bounded')
     while (this.#downloads.length > remaining) {
       const { name, endOffset, batches } = this.#downloads.shift()!
       const read = await batches
@@ -132,7 +134,8 @@ export class PartitionLoad {
   async #skipTo(endOffset: number): Work {
     if (!this.#isLeading) return problem('the partition has another leader')
     const startOffset = this.#view.log.logEndOffset
-    const reported = await this.#losses.report({ key: this.#lostKey!, startOffset, endOffset })
+    const key = assertPresent(this.#lostKey, 'only a lost object causes skipped offsets')
+    const reported = await this.#losses.report({ key, startOffset, endOffset })
     if (!reported.ok) return reported
     if (!this.#isLeading) return problem('the partition has another leader')
     const markers = this.#abortMarkers(startOffset)
@@ -156,6 +159,7 @@ export class PartitionLoad {
 
   /** Aborts the transactions that were open at the point, and skips the offsets that the source may have used since. */
   #closingBatches(): Buffer[] {
+    assert(this.#downloads.length === 0, 'empty batches replace no downloaded records')
     const { log } = this.#view
     const { endOffset } = this.#source
     const stamp = this.#stamp

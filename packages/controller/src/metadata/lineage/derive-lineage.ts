@@ -6,12 +6,14 @@ import { cutEndOf, cutOf } from '../links/linked-partition.ts'
 import type { Cut, LinkedPartition, Reversal } from '../links/linked-partition.ts'
 import { isLoadingFromBackup, topicFromBackup } from '../restores-part.ts'
 import { formerTopicIds } from '../trash/restored-topics-part.ts'
-import { NO_LINEAGE } from './partition-lineage.ts'
+import { assertLineage, NO_LINEAGE } from './partition-lineage.ts'
 import type { ForeignEpochs, PartitionLineage, Rewind } from './partition-lineage.ts'
 
 export function lineageOf(image: MetadataImage, topicId: Uuid, partition: number): PartitionLineage {
   const restored = withTrash(fromBackup(image, topicId, partition), image, topicId, partition)
-  return restored.access === 'loading' ? restored : withLink(restored, image, topicId, partition)
+  const lineage = restored.access === 'loading' ? restored : withLink(restored, image, topicId, partition)
+  assertLineage(lineage)
+  return lineage
 }
 
 export function offsetGapsOf(image: MetadataImage, { topic, partition }: TopicPartition): readonly OffsetGap[] {
