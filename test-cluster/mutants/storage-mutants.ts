@@ -3,6 +3,14 @@ import type { Mutant } from './mutant.ts'
 
 export const storageMutants: readonly Mutant[] = [
   {
+    name: 'a missing segment of a compacted log is taken for a compaction gap',
+    file: 'packages/storage/src/log/recovery/log-loader.ts',
+    find: 'const listed = listedSegments ?? []',
+    replace: 'const listed = listedSegments?.slice(0, 0) ?? []',
+    test: 'packages/storage/src/log/recovery/missing-segments.test.ts',
+    title: 'the loss of the second segment',
+  },
+  {
     name: 'the durable offset is not reported again after a truncation',
     file: 'packages/storage/src/log/log-state.ts',
     find: '    this.#durableNotified = Math.min(this.#durableNotified, this.durableEndOffset)\n',

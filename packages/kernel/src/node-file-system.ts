@@ -1,6 +1,7 @@
 import * as fs from 'node:fs'
 import { linuxDirectReads } from './linux-direct-reads.ts'
 import { makeDirectory } from './make-directory.ts'
+import { isDiskError } from './file-system.ts'
 import type { File, FileMode, FileSystem } from './file-system.ts'
 import { renameOnWindows } from './windows-rename.ts'
 
@@ -20,7 +21,7 @@ const flagsByMode: Record<FileMode, number> = {
 export const nodeFileSystem: FileSystem = {
   directReads: process.platform === 'linux' ? linuxDirectReads : undefined,
   open: (path, mode) => openFile(path, mode),
-  readFile: (path) => fs.readFileSync(path),
+  readFile: (path) => naming(path, () => fs.readFileSync(path)),
   writeFile: (path, content) => fs.writeFileSync(path, content),
   exists: (path) => fs.existsSync(path),
   list: (path) => fs.readdirSync(path).toSorted(),
@@ -91,11 +92,12 @@ function openFile(path: string, mode: FileMode): File {
   return {
     path,
     sizeBytes: () => fs.fstatSync(descriptor).size,
-    readSync: (target, targetOffset, length, position) => readFully(descriptor, target, targetOffset, length, position),
+    readSync: (target, targetOffset, length, position) =>
+      naming(path, () => readFully(descriptor, target, targetOffset, length, position)),
     read: (target, targetOffset, length, position) =>
       new Promise((resolve, reject) => {
         fs.read(descriptor, target, targetOffset, length, position, (error, bytesRead) => {
-          if (error) reject(error)
+          if (error) reject(withPath(error, path))
           else resolve(bytesRead)
         })
       }),
@@ -111,6 +113,19 @@ function openFile(path: string, mode: FileMode): File {
     syncSync: () => fs.fdatasyncSync(descriptor),
     close: () => fs.closeSync(descriptor),
   }
+}
+
+function naming<Result>(path: string, read: () => Result): Result {
+  try {
+    return read()
+  } catch (error) {
+    throw isDiskError(error) ? withPath(error, path) : error
+  }
+}
+
+/** Node.js omits the path from the errors of operations on a descriptor. */
+function withPath(error: NodeJS.ErrnoException, path: string): Error {
+  return error.path === undefined ? Object.assign(error, { path, message: `${error.message} '${path}'` }) : error
 }
 
 function readFully(descriptor: number, target: Buffer, targetOffset: number, length: number, position: number): number {

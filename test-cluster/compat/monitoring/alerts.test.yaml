@@ -21,6 +21,8 @@ tests:
         values: _x30 20x70
       - series: kavka_log_set_aside_bytes{job="kavka", instance="a:8080", directory="/data"}
         values: 0x30 700x10 0x20
+      - series: kavka_log_stray_logs{job="kavka", instance="a:8080", directory="/data"}
+        values: 0x30 2x10 0x20
       - series: kafka_consumergroup_lag{job="kavka", consumergroup="shop", topic="orders", partition="0"}
         values: 0+100x60
       - series: kafka_consumergroup_lag{job="kavka", consumergroup="steady", topic="orders", partition="0"}
@@ -84,6 +86,14 @@ tests:
               description: A replica removed committed or corrupt records from its log and kept them in a directory that ends in -aside. The partition may lack them. Check the records, then remove the directory.
               runbook: docs/runbook.md#kafkarecordssetaside
       - {alertname: KafkaRecordsSetAside, eval_time: 55m, exp_alerts: []}
+      - alertname: KafkaStrayLogs
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {job: kavka, instance: "a:8080", directory: /data, severity: warning}
+            exp_annotations:
+              summary: Log directory /data of a:8080 holds stray logs
+              description: The broker keeps records that no partition serves, and deletes them after kavka.stray.log.retention.ms. The log event stray-log-kept names the files.
+              runbook: docs/runbook.md#kafkastraylogs
       - alertname: KafkaGroupFallsBehind
         eval_time: 30m
         exp_alerts:

@@ -23,6 +23,7 @@ const UNREPLICATED_MS = 700
 const POLL_MS = 10
 /** Long enough for a failover and new records. */
 const COPY_AFTER_MS = 5_000
+const JOURNAL_FILE = /journal|replay-checkpoint/
 const RECOVERY_POINTS = '/data/recovery-point-offset-checkpoint'
 
 interface Sector {
@@ -179,7 +180,7 @@ export class DiskDamage {
 
   /**
    * Corrupts an index, snapshot or other small file. Binary files get a bit flip. Text files lose a sector, because
-   * Kafka's text formats cannot detect a changed digit.
+   * Kafka's text formats cannot detect a changed digit. Any of them can become unreadable instead.
    */
   fileBesideTheLog(id: NodeId, { dice, durationMs }: PlannedFault): void {
     const { disk } = this.#cluster.machine(id)
@@ -198,7 +199,10 @@ export class DiskDamage {
     const damaged = isBinary
       ? Buffer.from([content[at]! ^ (1 << Math.floor(dice[1]! * 8))])
       : Buffer.alloc(Math.min(SECTOR_BYTES, content.length - at))
-    disk.corrupt(path, at, damaged)
+    if (dice[0]! > 0.6 && !JOURNAL_FILE.test(path)) {
+      disk.makeUnreadable(path, at)
+      this.#cluster.world.probes.hit('unreadable auxiliary file')
+    } else disk.corrupt(path, at, damaged)
     this.#cluster.machine(id).rottenFiles.add(path)
     this.#cluster.metaFiles.damaged(id, path)
     this.#cluster.world.probes.hit('auxiliary file corrupted')

@@ -1,4 +1,5 @@
-/** Disks are replaced, and bytes flip on them. */
+/** Disks are replaced, bytes flip on them, and segments disappear. */
+import { dirname } from 'node:path/posix'
 import type { Random } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
 import { filesIn, isDiscarded } from './disk-copies.ts'
@@ -43,6 +44,32 @@ export const flipAndCrash: Step = async (scene, random) => {
   scene.hosts.crashAll(pickFrom(random, ['kill', 'power'] as const))
   flipByte(scene, random)
   await startInAnyOrder(scene, random)
+}
+
+/** All files of one segment disappear while the node is down. Each partition is hit once at most, as by a flip. */
+export const loseSegment: Step = async (scene, random) => {
+  const { hosts, load, cluster, world } = scene
+  const id = pickIfAny(random, hosts.running)
+  if (id === undefined) return
+  await hosts.stop(id, 'clean')
+  const { disk } = cluster.machine(id)
+  const files = load.dataDirectories.flatMap((directory) =>
+    disk.exists(directory) ? [...filesIn(disk, directory)] : [],
+  )
+  const segments = files.filter(
+    (path) => /-\d+\/\d{20}\.log$/.test(path) && disk.sizeBytes(path) > 0 && !scene.flipped.has(subjectOf(path)),
+  )
+  const path = pickIfAny(random, segments)
+  if (path !== undefined) {
+    scene.flipped.add(subjectOf(path))
+    world.note(`${path} of node ${id} disappears with its indexes`)
+    world.probes.hit('segment removed')
+    loseDisks(scene, [id], () => {
+      for (const file of files) if (file.startsWith(path.slice(0, -'log'.length))) disk.removeFile(file)
+      disk.syncDirectory(dirname(path))
+    })
+  }
+  hosts.start(id)
 }
 
 /** Flips a byte in any file of one node. Each partition is hit once at most, so its other replicas are intact. */

@@ -38,6 +38,13 @@ class Orders {
     this.machine(id).disk.corrupt(this.segments(id)[segment]!, position, Buffer.from('y'))
   }
 
+  /** Removes a segment with its indexes. */
+  remove(id: number, segment: number): void {
+    const { disk } = this.machine(id)
+    const stem = this.segments(id).at(segment)!.slice(0, -'log'.length)
+    for (const path of Array.from(filesIn(disk))) if (path.startsWith(stem)) disk.removeFile(path)
+  }
+
   makeUnreadable(id: number, segment: number, position = 5_000): void {
     this.machine(id).disk.makeUnreadable(this.segments(id)[segment]!, position)
   }
@@ -145,4 +152,45 @@ test('after a crash of all nodes, a replica with an unreadable last batch does n
     await cluster.heal()
     expect(await cluster.readAll('orders')).toEqual(range(0, RECORDS))
     await orders.untilIntact()
+  }))
+
+test.each([
+  ['leader', 'first', 2, 0],
+  ['leader', 'second', 2, 1],
+  ['follower', 'third', 3, 2],
+  ['follower', 'last', 3, -1],
+])('the %s of a compacted topic gets its missing %s segment back', (_role, _which, id, segment) =>
+  withOrders([2, 3], { ...NO_SCHEDULE, 'log.cleaner.enable': 'false' }, async (orders, cluster) => {
+    await cluster.configure('orders', { 'cleanup.policy': 'compact' })
+    await cluster.hosts.stop(id as NodeId, 'clean')
+    orders.remove(id, segment)
+    await cluster.heal()
+    await orders.untilIntact()
+  }),
+)
+
+test('a node whose identity, checkpoint and leader epochs are unreadable rejoins the ISR', () =>
+  withOrders([2, 3], NO_SCHEDULE, async (orders, cluster) => {
+    const { disk } = orders.machine(3)
+    const logDirs = () => cluster.hosts.image.brokers.get(3 as NodeId)!.logDirs
+    const before = logDirs()
+    await cluster.hosts.stop(3 as NodeId, 'clean')
+    for (const path of filesIn(disk))
+      if (/(meta\.properties|replication-offset-checkpoint|leader-epoch-checkpoint)$/.test(path))
+        disk.makeUnreadable(path, 0)
+    await cluster.heal()
+    await orders.untilIntact()
+    expect(logDirs()).toEqual(before)
+  }))
+
+test('the set-aside bytes of a lost batch stay until kavka.stray.log.retention.ms has passed', () =>
+  withOrders([2], NO_SCHEDULE, async (orders, cluster) => {
+    const hasAside = (): boolean => [...filesIn(orders.machine(2).disk)].some((path) => /-(aside|delete)\//.test(path))
+    orders.flip(2, 1)
+    await cluster.fetch({ orders: 5 })
+    await cluster.until(hasAside)
+    await cluster.sleep(10_000)
+    expect(hasAside()).toBe(true)
+    await cluster.configure(null, { 'kavka.stray.log.retention.ms': '15000' })
+    await cluster.until(() => !hasAside())
   }))

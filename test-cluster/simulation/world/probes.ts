@@ -13,6 +13,8 @@ export const probeNames = [
   'disk full',
   'bit flipped',
   'unreadable block',
+  'unreadable auxiliary file',
+  'segment removed',
   'journal corrupted',
   'journal entries of another history skipped',
   'metadata store write lost',

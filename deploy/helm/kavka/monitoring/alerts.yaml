@@ -192,6 +192,15 @@ groups:
           description: A replica removed committed or corrupt records from its log and kept them in a directory that ends in -aside. The partition may lack them. Check the records, then remove the directory.
           runbook: docs/runbook.md#kafkarecordssetaside
 
+      - alert: KafkaStrayLogs
+        expr: kavka_log_stray_logs > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Log directory {{ $labels.directory }} of {{ $labels.instance }} holds stray logs"
+          description: The broker keeps records that no partition serves, and deletes them after kavka.stray.log.retention.ms. The log event stray-log-kept names the files.
+          runbook: docs/runbook.md#kafkastraylogs
+
       - alert: KafkaGroupFallsBehind
         expr: sum by (namespace, job, consumergroup, topic) (kafka_consumergroup_lag) > 1000 and sum by (namespace, job, consumergroup, topic) (deriv(kafka_consumergroup_lag[15m])) > 0 unless on (namespace, job, consumergroup) (kavka_consumergroup_lag_cause{cause="none"} unless on (namespace, job, consumergroup) last_over_time(kavka_consumergroup_lag_cause{cause!="none"}[15m]))
         for: 15m

@@ -53,10 +53,14 @@ export function storedClusterId({ dataDirectories, metadataDirectory }: NodeLayo
 }
 
 function metaPropertiesIn(directory: string): ReadonlyMap<string, string> {
-  try {
-    return parseProperties(readTextFile(join(directory, 'meta.properties')))
-  } catch {
-    // An unreadable directory is reported later, when the node opens it during startup.
-    return new Map()
+  for (const name of existsSync(join(directory, 'meta.properties'))
+    ? ['meta.properties', 'meta.properties.backup']
+    : []) {
+    try {
+      return parseProperties(readTextFile(join(directory, name)))
+    } catch {
+      // An unreadable file is restored or reported later, when the node opens the directory during startup.
+    }
   }
+  return new Map()
 }

@@ -340,6 +340,12 @@ export const logKeys = {
     scope: 'cluster-wide',
     doc: 'Maximum read rate of the scrubber for each log directory. Each disk operation counts as 512 KiB, which also limits the IOPS.',
   }),
+  kavkaStrayLogRetentionMs: long('kavka.stray.log.retention.ms', {
+    default: 30 * DAY_MS,
+    min: -1,
+    scope: 'cluster-wide',
+    doc: 'Time for which a broker keeps stray logs, set-aside logs and `*.corrupt` files after its first warning about them. -1 keeps them until you remove them.',
+  }),
   kavkaOpenFilesMax: int('kavka.open.files.max', {
     default: 10000,
     min: 16,

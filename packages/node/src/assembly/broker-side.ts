@@ -84,6 +84,7 @@ export async function openLogs(
       // The topic's own settings are unknown until the metadata arrives, so nothing may expire or be compacted before.
       configOf: (topic) => ({ ...dynamicConfig.topicConfig(topic), cleanupPolicy: [] }),
       retentionCheckIntervalMs: config.logRetentionCheckIntervalMs,
+      strayRetentionMs: () => dynamicConfig.current.kavkaStrayLogRetentionMs,
       highWatermarkCheckpointIntervalMs: config.replicaHighWatermarkCheckpointIntervalMs,
       recoveryPointCheckpointIntervalMs: Math.max(FLUSH_CHECK_INTERVAL_MS, config.logFlushOffsetCheckpointIntervalMs),
       logStartOffsetCheckpointIntervalMs: Math.max(

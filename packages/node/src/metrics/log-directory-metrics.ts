@@ -32,6 +32,12 @@ export function registerLogDirectoryMetrics(metrics: Metrics, logs: LogManager):
     labels: ['directory'],
     collect: () => logs.setAsideSizes().map(([directory, sizeBytes]) => [sizeBytes, directory]),
   })
+  metrics.gauge({
+    name: 'kavka_log_stray_logs',
+    help: 'Stray logs, halves of interrupted moves and *.corrupt files that are kept until kavka.stray.log.retention.ms has passed.',
+    labels: ['directory'],
+    collect: () => logs.strayCounts().map(([directory, count]) => [count, directory]),
+  })
   metrics.observedCounter({
     name: 'kavka_log_read_cache_hit_bytes_total',
     help: 'Bytes that were served from the read cache (kavka.read.cache.bytes).',

@@ -1,11 +1,12 @@
 /**
- * A segment file that survives unreadable blocks. Such a block reads as filler bytes, so its batches fail their
- * checksums and are repaired like any other corruption. If no other block of the disk is readable either, the disk has
+ * A file that survives unreadable blocks. Such a block reads as filler bytes, which no checksum or parser accepts, so
+ * the file is repaired like any other corrupt file. If no other block of the disk is readable either, the disk has
  * failed, and the read throws.
  */
 import { dirname } from 'node:path'
 import { isDiskError } from '@kavka/kernel'
 import type { File, FileSystem } from '@kavka/kernel'
+import { readFileIfExists } from './read-file-if-exists.ts'
 
 const BLOCK_BYTES = 4096
 /** One bad sector can fail a whole 2 MiB unit of the page cache. More than that in one file counts as a failed disk. */
@@ -30,9 +31,30 @@ export function isReadError(error: unknown): error is NodeJS.ErrnoException {
   return isDiskError(error) && READ_ERRORS.includes(error.code!)
 }
 
-/** Whether the disk still returns the data of any segment near `path`. */
+/** Whether the disk still returns the data of any file near `path`. */
 export function isDiskReadable(fs: FileSystem, path: string): boolean {
-  return runSync(probeOtherSegments(fs, path))
+  return runSync(probeOtherFiles(fs, path))
+}
+
+/** Like `FileSystem.readFile`, with filler bytes in place of unreadable blocks. */
+export function readWithFiller(fs: FileSystem, path: string): Buffer {
+  try {
+    return fs.readFile(path)
+  } catch (error) {
+    if (!isReadError(error)) throw error
+  }
+  const file = new BadBlockFile(fs.open(path, 'read'), fs)
+  try {
+    const content = Buffer.alloc(file.sizeBytes())
+    return content.subarray(0, file.readSync(content, 0, content.length, 0))
+  } finally {
+    file.close()
+  }
+}
+
+/** Returns null if the file is missing. */
+export function readWithFillerIfExists(fs: FileSystem, path: string): Buffer | null {
+  return readFileIfExists({ readFile: () => readWithFiller(fs, path) }, path)
 }
 
 export class BadBlockFile implements File {
@@ -151,7 +173,7 @@ export class BadBlockFile implements File {
       const isOther = position < block || position >= block + BLOCK_BYTES
       if (isOther && !this.#hasUnreadable(position, 1) && (yield* probe(this.#file, position))) return true
     }
-    return yield* probeOtherSegments(this.#fs, this.path)
+    return yield* probeOtherFiles(this.#fs, this.path)
   }
 }
 
@@ -160,9 +182,9 @@ function* probe(file: File, position: number): Reads<boolean> {
   return length > 0 && (yield { file, target: Buffer.alloc(length), position }) === length
 }
 
-function* probeOtherSegments(fs: FileSystem, path: string): Reads<boolean> {
+function* probeOtherFiles(fs: FileSystem, path: string): Reads<boolean> {
   let probed = 0
-  for (const other of segmentsNear(fs, path)) {
+  for (const other of path.endsWith('.log') ? segmentsNear(fs, path) : filesNear(fs, path)) {
     const file = fs.open(other, 'read')
     try {
       if (yield* probe(file, 0)) return true
@@ -183,6 +205,24 @@ function* segmentsNear(fs: FileSystem, path: string): Generator<string> {
     for (const name of fs.isDirectory(directory) ? fs.list(directory) : []) {
       const other = `${directory}/${name}`
       if (name.endsWith('.log') && other !== path && fs.exists(other) && fs.sizeBytes(other) > 0) yield other
+    }
+  }
+}
+
+/**
+ * For a file that is not a segment, because its log directory may have no records. Yields the other non-empty files of
+ * its directory, of its log directory, and of the partitions there. The lock files are always in the page cache.
+ */
+function* filesNear(fs: FileSystem, path: string): Generator<string> {
+  const own = dirname(path)
+  const root = fs.exists(`${own}/meta.properties`) ? own : dirname(own)
+  const partitions = fs.list(root).filter((name) => /-\d+$/.test(name))
+  const others = partitions.slice(0, PROBED_DIRECTORIES_MAX).map((name) => `${root}/${name}`)
+  for (const directory of new Set(fs.exists(`${root}/meta.properties`) ? [own, root, ...others] : [own])) {
+    for (const name of fs.isDirectory(directory) ? fs.list(directory) : []) {
+      const other = `${directory}/${name}`
+      if (other === path || name.endsWith('lock') || !fs.exists(other) || fs.isDirectory(other)) continue
+      if (fs.sizeBytes(other) > 0) yield other
     }
   }
 }

@@ -121,6 +121,8 @@ export function formatOffsetRanges(ranges: readonly OffsetRange[]): string {
 
 function parseEntries<T>(text: string, width: number, parse: (fields: string[]) => T | null): Result<T[], string> {
   if (text.length === 0) return success([])
+  // Bytes that are not UTF-8, such as the filler of an unreadable block, would make a useless message.
+  if (text.includes('\uFFFD')) return failure('it has unreadable or invalid bytes')
   const lines = text.split('\n').filter((line, index) => index < 2 || line.trim().length > 0)
   if (lines[0]!.trim() !== VERSION) return failure(`its version line is "${lines[0]}", expected "${VERSION}"`)
   const count = Number((lines[1] ?? '').trim() || Number.NaN)

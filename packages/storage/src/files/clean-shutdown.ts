@@ -1,6 +1,7 @@
 /** `.kafka_cleanshutdown` records a clean shutdown and its broker epoch. Startup must remove it after reading it. */
 import { replaceFileDurably } from '@kavka/kernel'
 import type { FileSystem } from '@kavka/kernel'
+import { readWithFiller } from './bad-block-file.ts'
 import { removeAuxiliaryFile } from './auxiliary-files.ts'
 
 const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown'
@@ -13,7 +14,9 @@ export function hasCleanShutdown(fs: FileSystem, directory: string): boolean {
 /** Returns -1 if the shutdown was unclean or the file has no epoch. */
 export function readBrokerEpoch(fs: FileSystem, directory: string): number {
   if (!hasCleanShutdown(fs, directory)) return UNCLEAN_BROKER_EPOCH
-  const match = /"brokerEpoch"\s*:\s*(-?\d+)/.exec(fs.readFile(`${directory}/${CLEAN_SHUTDOWN_FILE}`).toString('utf8'))
+  const match = /"brokerEpoch"\s*:\s*(-?\d+)/.exec(
+    readWithFiller(fs, `${directory}/${CLEAN_SHUTDOWN_FILE}`).toString('utf8'),
+  )
   return match === null ? UNCLEAN_BROKER_EPOCH : Number(match[1])
 }
 

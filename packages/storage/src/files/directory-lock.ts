@@ -5,8 +5,8 @@
  */
 import { failure, success } from '@kavka/kernel'
 import type { FileSystem, Result } from '@kavka/kernel'
+import { readWithFiller, readWithFillerIfExists } from './bad-block-file.ts'
 import { removeAuxiliaryFile } from './auxiliary-files.ts'
-import { readFileIfExists } from './read-file-if-exists.ts'
 
 /** The processes of this host. Injected so that simulations can replace it. */
 export interface Processes {
@@ -63,7 +63,7 @@ export function lockDirectory(directory: string, { disk, processes, lockFile }: 
   const own = `${processes.id} ${processes.incarnation(processes.id) ?? '?'} ${processes.host} ${processes.bootId ?? '?'}\n`
   disk.writeFile(path, own)
   // Two nodes that start simultaneously may both find the lock free. The last writer wins.
-  if (disk.readFile(path).toString('utf8') !== own) {
+  if (readWithFiller(disk, path).toString('utf8') !== own) {
     unlockFile()
     return failure(`${directory} was locked by another process just now`)
   }
@@ -83,7 +83,7 @@ export function lockDirectory(directory: string, { disk, processes, lockFile }: 
  * cache then still has all its writes. Call this before `lockDirectory`.
  */
 export function wasKilledSinceBoot(directory: string, { disk, processes }: LockPorts): boolean {
-  const bootId = readFileIfExists(disk, `${directory}/${LOCK_FILE}`)?.toString('utf8').trim().split(' ')[3]
+  const bootId = readWithFillerIfExists(disk, `${directory}/${LOCK_FILE}`)?.toString('utf8').trim().split(' ')[3]
   return bootId !== undefined && bootId === processes.bootId
 }
 
@@ -93,7 +93,7 @@ function inUse(directory: string, holder: string): string {
 
 function runningHolder(fs: FileSystem, path: string, processes: Processes): number | null {
   if (!fs.exists(path)) return null
-  const [idText = '', incarnation = '', host = ''] = fs.readFile(path).toString('utf8').trim().split(' ')
+  const [idText = '', incarnation = '', host = ''] = readWithFiller(fs, path).toString('utf8').trim().split(' ')
   const id = Number(idText)
   // Kafka's lock file is empty, and Kafka's lock was released when the Kafka process exited. Processes on other hosts
   // cannot be checked.

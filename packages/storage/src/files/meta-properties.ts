@@ -2,11 +2,14 @@
  * `meta.properties` identifies the cluster and node of a log directory. Version 1 is written; version 0 (`broker.id`)
  * can also be read.
  */
-import { failure, replaceFileDurably, success } from '@kavka/kernel'
-import type { FileSystem, Result } from '@kavka/kernel'
+import { failure, replaceFileDurably, silentLogger, success } from '@kavka/kernel'
+import type { FileSystem, Logger, Result } from '@kavka/kernel'
 import type { NodeId, Uuid } from '@kavka/protocol'
+import { isReadError, readWithFillerIfExists } from './bad-block-file.ts'
 
 export const META_PROPERTIES_FILE = 'meta.properties'
+/** No other file has the directory ID. Kafka and earlier releases ignore this copy. */
+const BACKUP_FILE = 'meta.properties.backup'
 
 /**
  * The version while the directory has a journal. Kafka and earlier releases reject it. They would otherwise recover the
@@ -47,9 +50,43 @@ export function formatMetaProperties(meta: MetaProperties, version = '1'): strin
 }
 
 export function isMarkedAsJournaled(fs: FileSystem, directory: string): boolean {
-  return (
-    parseProperties(fs.readFile(`${directory}/${META_PROPERTIES_FILE}`).toString()).get('version') === JOURNAL_VERSION
-  )
+  return parseProperties(readMetaProperties(fs, directory).text).get('version') === JOURNAL_VERSION
+}
+
+/** Returns the text of the file, or of its backup if the file is unreadable. Throws if neither can be read. */
+function readMetaProperties(fs: FileSystem, directory: string): { text: string; isFromBackup: boolean } {
+  const file = `${directory}/${META_PROPERTIES_FILE}`
+  try {
+    return { text: fs.readFile(file).toString('utf8'), isFromBackup: false }
+  } catch (error) {
+    if (!isReadError(error)) throw error
+    const backup = parseMetaProperties(readBackup(fs, directory))
+    if (!backup.ok) {
+      const message = `${file} is unreadable (${error.code}) and has no backup. Check that the directory belongs to this node, and remove the file`
+      throw Object.assign(new Error(message, { cause: error }), { code: error.code })
+    }
+    const hasJournal = fs.list(directory).some((name) => name.endsWith('.journal'))
+    return { text: formatMetaProperties(backup.value, hasJournal ? JOURNAL_VERSION : '1'), isFromBackup: true }
+  }
+}
+
+function readBackup(fs: FileSystem, directory: string): string {
+  return readWithFillerIfExists(fs, `${directory}/${BACKUP_FILE}`)?.toString('utf8') ?? ''
+}
+
+/** Returns the text of the file. An unreadable file is first restored from its backup. */
+export function restoreMetaProperties(fs: FileSystem, directory: string, logger: Logger): string {
+  const { text, isFromBackup } = readMetaProperties(fs, directory)
+  if (!isFromBackup) return text
+  const path = `${directory}/${META_PROPERTIES_FILE}`
+  logger.warn({ path }, `Restoring the unreadable file ${path} from ${BACKUP_FILE}; check the disk`)
+  replaceFileDurably(fs, path, text)
+  return text
+}
+
+export function backUpMetaProperties(fs: FileSystem, directory: string, owner: MetaProperties): void {
+  const text = formatMetaProperties(owner)
+  if (readBackup(fs, directory) !== text) replaceFileDurably(fs, `${directory}/${BACKUP_FILE}`, text)
 }
 
 /** Durably changes the version of a log directory. */
@@ -73,16 +110,23 @@ function parseProperties(text: string): Map<string, string> {
 /** Returns null if the directory has no valid `meta.properties`. */
 export function readOwner(fs: FileSystem, directory: string): MetaProperties | null {
   const file = `${directory}/${META_PROPERTIES_FILE}`
-  const parsed = fs.exists(file) ? parseMetaProperties(fs.readFile(file).toString('utf8')) : null
+  const parsed = fs.exists(file) ? parseMetaProperties(readMetaProperties(fs, directory).text) : null
   return parsed?.ok ? parsed.value : null
 }
 
 /**
  * Writes `meta.properties` to a directory that is not a log directory, such as a controller's, as Kafka does. An
- * existing file is changed only if it lacks the directory ID.
+ * existing file is changed only if it is unreadable or lacks the directory ID.
  */
-export function noteOwner(fs: FileSystem, directory: string, owner: MetaProperties): void {
+export function noteOwner(
+  fs: FileSystem,
+  directory: string,
+  owner: MetaProperties,
+  logger: Logger = silentLogger,
+): void {
   const file = `${directory}/${META_PROPERTIES_FILE}`
   if (!fs.exists(file) || readOwner(fs, directory)?.directoryId === null)
     replaceFileDurably(fs, file, formatMetaProperties(owner))
+  const stored = parseMetaProperties(restoreMetaProperties(fs, directory, logger))
+  if (stored.ok) backUpMetaProperties(fs, directory, stored.value)
 }

@@ -8,6 +8,7 @@ import {
   hasChecksumEntry,
   parsePartitionValues,
 } from './checkpoint-text.ts'
+import { readWithFiller } from './bad-block-file.ts'
 import type { ParseValue, PartitionValue } from './checkpoint-text.ts'
 import { ReplacedFile } from './replaced-file.ts'
 
@@ -20,6 +21,7 @@ export class PartitionCheckpointFile<T extends string | number> {
   readonly #parseValue: ParseValue<T>
   readonly #repeatsEntries: boolean
   #hadChecksum = false
+  #wasLost = false
 
   constructor(path: string, parseValue: ParseValue<T>, dependencies: { readonly fs: FileSystem }) {
     this.#fs = dependencies.fs
@@ -38,11 +40,16 @@ export class PartitionCheckpointFile<T extends string | number> {
     return this.#hadChecksum
   }
 
+  /** Whether `readOrEmpty` has discarded the file as corrupt. */
+  get wasLost(): boolean {
+    return this.#wasLost
+  }
+
   /** Returns the values by `topic-partition`, or an error message. A missing file gives an empty map. */
   read(): Result<ReadonlyMap<string, T>, string> {
     const { path } = this.#file
     if (!this.#fs.exists(path)) return success(new Map())
-    const text = this.#fs.readFile(path).toString('utf8')
+    const text = readWithFiller(this.#fs, path).toString('utf8')
     this.#hadChecksum = hasChecksumEntry(text)
     return this.#parse(text)
   }
@@ -59,13 +66,14 @@ export class PartitionCheckpointFile<T extends string | number> {
   readOrEmpty(logger: Logger): Map<string, T> {
     const read = this.read()
     if (read.ok) return new Map(read.value)
-    const text = this.#repeatsEntries ? correctRepeatedEntries(this.#fs.readFile(this.#file.path)) : null
+    const text = this.#repeatsEntries ? correctRepeatedEntries(readWithFiller(this.#fs, this.#file.path)) : null
     const corrected = text === null ? read : this.#parse(text)
     if (corrected.ok) {
       logger.warn({}, `${read.error}. Using the intact half of its entries; check the disk`)
       return new Map(corrected.value)
     }
     logger.error({}, read.error)
+    this.#wasLost = true
     return new Map()
   }
 

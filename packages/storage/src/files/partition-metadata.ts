@@ -20,7 +20,7 @@ export function formatPartitionMetadata(topicId: Uuid): string {
 
 /**
  * Returns the topic ID of a file that was written completely but has a corrupt byte, or null for a torn write. The ID
- * itself may be the corrupt part.
+ * itself may be the corrupt part. The filler of an unreadable file gives the zero UUID, which means unknown.
  */
 export function salvageTopicId(content: Buffer): Uuid | null {
   const start = formatPartitionMetadata('' as Uuid).length

@@ -7,6 +7,7 @@ import { replaceFileDurably } from '@kavka/kernel'
 import type { FileSystem } from '@kavka/kernel'
 import { uuidFromBytes, uuidToBytes } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
+import { readWithFiller } from './bad-block-file.ts'
 import { NO_CHECKPOINTS } from './log-checkpoints.ts'
 import { leavingDirectoryName, offsetFileName, parseSegmentFile } from './log-directory-names.ts'
 import { removeAuxiliaryFile } from './auxiliary-files.ts'
@@ -59,7 +60,7 @@ interface Manifest {
 
 /** Returns null if the file is corrupt. */
 export function readManifest(fs: FileSystem, path: string): readonly TrashedLog[] | null {
-  const text = fs.readFile(path).toString()
+  const text = readWithFiller(fs, path).toString()
   try {
     const { version, logs, checksum } = JSON.parse(text) as Manifest
     return version === 1 && (checksum === undefined ? logs.every(isPlausible) : checksum === checksumOf(logs))
@@ -81,9 +82,13 @@ function isPlausible(log: TrashedLog): boolean {
   return typeof log.topic === 'string' && offsets.every(Number.isSafeInteger) && logStartOffset <= endOffset
 }
 
+export function manifestPath(directory: string, topicId: Uuid): string {
+  return `${directory}/${hexOf(topicId)}.trash`
+}
+
 /** Durably replaces the manifest, or removes it if there are no logs. */
 export function writeManifest(fs: FileSystem, directory: string, topicId: Uuid, logs: readonly TrashedLog[]): void {
-  const path = `${directory}/${hexOf(topicId)}.trash`
+  const path = manifestPath(directory, topicId)
   if (logs.length > 0)
     return replaceFileDurably(fs, path, JSON.stringify({ version: 1, logs, checksum: checksumOf(logs) }))
   if (fs.exists(path)) removeAuxiliaryFile(fs, path)

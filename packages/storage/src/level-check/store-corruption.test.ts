@@ -1,4 +1,5 @@
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { seededRandom } from '@kavka/kernel'
@@ -168,4 +169,12 @@ describe('a torn write', () => {
     }
     expect(lastAt).toBeGreaterThan(100_000)
   })
+})
+
+test.each(['CURRENT', 'MANIFEST', '.ldb', '.log'])('an unreadable %s file is reported as corrupt', async (part) => {
+  const directory = await filledStore(`unreadable${part}`)
+  const file = readdirSync(directory).find((name) => name.includes(part))!
+  const read = (path: string): Promise<Buffer> =>
+    path === join(directory, file) ? Promise.reject(Object.assign(new Error('read'), { code: 'EIO' })) : readFile(path)
+  expect(await storeCorruption(directory, read)).toMatchObject({ file, reason: expect.stringContaining('EIO') })
 })

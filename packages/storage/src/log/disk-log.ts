@@ -328,7 +328,7 @@ export class DiskLog implements PartitionLog {
     this.#state.producers.keep(count)
   }
 
-  /** Whether a checkpoint would move the recovery point. */
+  /** Whether a checkpoint would move the recovery point, or update the list of segments. */
   get isCheckpointDue(): boolean {
     return isCheckpointDue(this.#state)
   }

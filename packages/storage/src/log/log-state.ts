@@ -33,6 +33,7 @@ import { LogPins } from './state/log-pins.ts'
 import type { LostOffsets } from './state/lost-offsets.ts'
 import { SegmentAccess } from './state/segment-access.ts'
 import { StoredEpochs } from './state/stored-epochs.ts'
+import { StoredSegments } from './state/stored-segments.ts'
 
 export interface DiskLogOptions {
   readonly topicPartition: TopicPartition
@@ -78,6 +79,7 @@ export class LogState {
   readonly pins = new LogPins()
   readonly integrity: LogIntegrity
   readonly epochs: StoredEpochs
+  readonly storedSegments: StoredSegments
   readonly producers: ProducerState
   readonly snapshots: ProducerSnapshots
   readonly lostOffsets: LostOffsets
@@ -110,6 +112,7 @@ export class LogState {
     this.compaction = new CompactionProgress(checkpoints, loaded.logEndOffset, () => this.ports.recordCleanedOffsets())
     this.integrity = new LogIntegrity(this, loaded.corruption)
     this.epochs = new StoredEpochs(loaded, options.directory, ports.fs)
+    this.storedSegments = new StoredSegments(this, loaded.listedSegments)
     this.producers = loaded.producers
     this.snapshots = loaded.snapshots
     this.lostOffsets = loaded.lostOffsets

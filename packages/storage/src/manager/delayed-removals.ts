@@ -5,6 +5,7 @@
  */
 import { dirname } from 'node:path'
 import type { FileSystem, Logger, Scheduler, TimerHandle } from '@kavka/kernel'
+import { parseSegmentFile } from '../files/log-directory-names.ts'
 import { eraseMarkedInBackground } from '../log/deletion/deletion-gate.ts'
 
 export class DelayedRemovals {
@@ -37,6 +38,19 @@ export class DelayedRemovals {
       if (this.#unsyncedNames.has(path)) await this.#syncNamesBeside(path)
       return this.#fs.exists(path) ? [...this.#fs.list(path).map((name) => `${path}/${name}`), path] : []
     })
+  }
+
+  /**
+   * Removes the deleted segments of a closed log whose directory has been renamed. Their pending removals have the old
+   * paths, and no startup tidies a log that is not loaded. Throws file system errors.
+   */
+  leftoversIn(directory: string): void {
+    const names = this.#fs.list(directory).filter((name) => parseSegmentFile(name)?.state === '.deleted')
+    if (names.length > 0)
+      this.files(
+        names.map((name) => `${directory}/${name}`),
+        0,
+      )
   }
 
   /** Cancels pending removals. The next startup removes those files. */

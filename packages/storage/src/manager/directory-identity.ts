@@ -1,32 +1,37 @@
 /** Reads or creates the `meta.properties` of a log directory. */
 import { failure, replaceFileDurably, success } from '@kavka/kernel'
-import type { FileSystem, Random, Result } from '@kavka/kernel'
+import type { FileSystem, Logger, Random, Result } from '@kavka/kernel'
 import type { Uuid } from '@kavka/protocol'
 import { uuidText } from '../files/log-directory-names.ts'
-import { formatMetaProperties, META_PROPERTIES_FILE, parseMetaProperties } from '../files/meta-properties.ts'
+import {
+  backUpMetaProperties,
+  formatMetaProperties,
+  META_PROPERTIES_FILE,
+  parseMetaProperties,
+  restoreMetaProperties,
+} from '../files/meta-properties.ts'
 import type { LogManagerOptions } from './log-manager-options.ts'
 
 /** Returns the directory ID, and writes one for a new directory. Rejects a directory of another cluster or node. */
 export function identify(
   path: string,
   options: LogManagerOptions,
-  { fs, random }: { readonly fs: FileSystem; readonly random: Random },
+  { fs, random, logger }: { readonly fs: FileSystem; readonly random: Random; readonly logger: Logger },
 ): Result<Uuid, string> {
   const file = `${path}/${META_PROPERTIES_FILE}`
   const newId = uuidText(random.bytes(16))
   const { clusterId, nodeId } = options
-  if (!fs.exists(file)) {
-    replaceFileDurably(fs, file, formatMetaProperties({ clusterId, nodeId, directoryId: newId }))
-    return success(newId)
-  }
-  const parsed = parseMetaProperties(fs.readFile(file).toString('utf8'))
+  const parsed = fs.exists(file)
+    ? parseMetaProperties(restoreMetaProperties(fs, path, logger))
+    : success({ clusterId, nodeId, directoryId: null })
   if (!parsed.ok) return failure(`${file} cannot be used: ${parsed.error}`)
   const found = parsed.value
   if (found.clusterId !== clusterId) return failure(clusterIdMismatch(file, found.clusterId, clusterId))
   if (found.nodeId !== nodeId) return failure(`${file} belongs to node ${found.nodeId}, this node is ${nodeId}`)
-  if (found.directoryId !== null) return success(found.directoryId)
-  replaceFileDurably(fs, file, formatMetaProperties({ clusterId, nodeId, directoryId: newId }))
-  return success(newId)
+  const owner = { clusterId, nodeId, directoryId: found.directoryId ?? newId }
+  if (found.directoryId === null) replaceFileDurably(fs, file, formatMetaProperties(owner))
+  backUpMetaProperties(fs, path, owner)
+  return success(owner.directoryId)
 }
 
 /**

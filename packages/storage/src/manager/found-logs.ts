@@ -3,6 +3,7 @@ import { failure, replaceFileDurably, success } from '@kavka/kernel'
 import type { FileSystem, Logger, Result } from '@kavka/kernel'
 import { ZERO_UUID } from '@kavka/protocol'
 import type { TopicPartition, Uuid } from '@kavka/protocol'
+import { readWithFillerIfExists } from '../files/bad-block-file.ts'
 import { parsePartitionDirectory } from '../files/log-directory-names.ts'
 import { META_PROPERTIES_FILE } from '../files/meta-properties.ts'
 import {
@@ -12,7 +13,6 @@ import {
   PARTITION_METADATA_FILE,
   salvageTopicId,
 } from '../files/partition-metadata.ts'
-import { readFileIfExists } from '../files/read-file-if-exists.ts'
 import { writeFileAgain } from '../log/recovery/write-again.ts'
 import { removeAuxiliaryFile } from '../files/auxiliary-files.ts'
 import { eraseMarked } from '../log/deletion/deletion-gate.ts'
@@ -62,7 +62,7 @@ export function readTopicId(
   { fs, logger }: TopicIdPorts,
 ): Result<Uuid, string> {
   const file = `${path}/${PARTITION_METADATA_FILE}`
-  const content = readFileIfExists(fs, file) ?? Buffer.alloc(0)
+  const content = readWithFillerIfExists(fs, file) ?? Buffer.alloc(0)
   const text = content.toString('utf8')
   const parsed = text.length === 0 ? failure('it is missing or empty') : parsePartitionMetadata(text)
   if (parsed.ok && (recorded === null || !isCorruptTopicId(parsed.value, recorded))) {

@@ -1,10 +1,10 @@
 /** The directories in a log directory that hold records but are not loaded: stray, set-aside and deleted logs. */
 import type { FileSystem } from '@kavka/kernel'
 import type { Uuid } from '@kavka/protocol'
+import { readWithFillerIfExists } from '../files/bad-block-file.ts'
 import { parseLeaderEpochs } from '../files/checkpoint-text.ts'
 import { parsePartitionDirectory } from '../files/log-directory-names.ts'
 import { parsePartitionMetadata, PARTITION_METADATA_FILE } from '../files/partition-metadata.ts'
-import { readFileIfExists } from '../files/read-file-if-exists.ts'
 import { LEADER_EPOCH_FILE } from '../log/epochs/leader-epoch-file.ts'
 
 export interface InactiveLog {
@@ -16,15 +16,19 @@ export interface InactiveLog {
   readonly latestEpoch: number
 }
 
-/** Skips directories without a readable topic ID. Throws file system errors. */
-export function inactiveLogs(fs: FileSystem, directory: string, kinds: readonly InactiveLog['kind'][]): InactiveLog[] {
+/** Skips directories without a readable topic ID. The `stranded` paths count as strays. Throws file system errors. */
+export function inactiveLogs(
+  fs: FileSystem,
+  directory: string,
+  kinds: readonly InactiveLog['kind'][],
+  stranded: ReadonlySet<string> = new Set(),
+): InactiveLog[] {
   return fs.list(directory).flatMap((name) => {
-    const parsed = parsePartitionDirectory(name)
-    const kind = kinds.find((one) => one === parsed?.kind)
-    if (kind === undefined) return []
     const path = `${directory}/${name}`
-    if (!fs.isDirectory(path)) return []
-    const textOf = (file: string): string => readFileIfExists(fs, `${path}/${file}`)?.toString() ?? ''
+    const found = stranded.has(path) ? 'stray' : parsePartitionDirectory(name)?.kind
+    const kind = kinds.find((one) => one === found)
+    if (kind === undefined || !fs.isDirectory(path)) return []
+    const textOf = (file: string): string => readWithFillerIfExists(fs, `${path}/${file}`)?.toString() ?? ''
     const topicId = parsePartitionMetadata(textOf(PARTITION_METADATA_FILE))
     if (!topicId.ok) return []
     const epochs = parseLeaderEpochs(textOf(LEADER_EPOCH_FILE))

@@ -160,6 +160,11 @@ export class LogDirectoryStore {
     return this.shutdown === 'clean' || this.#highWatermarkFile.hadChecksum
   }
 
+  /** See `LoadOptions`. */
+  get isLogStartLost(): boolean {
+    return this.#logStartFile.wasLost
+  }
+
   get status(): LogDirectoryStatus {
     return new StoreStatus(this.directory, this.logs)
   }

@@ -34,6 +34,8 @@ export interface LogManagerOptions {
   readonly configOf: (topic: string) => LogConfig
   /** `log.retention.check.interval.ms` */
   readonly retentionCheckIntervalMs: number
+  /** `kavka.stray.log.retention.ms`; -1 means unlimited. */
+  readonly strayRetentionMs: () => number
   /** `replica.high.watermark.checkpoint.interval.ms` */
   readonly highWatermarkCheckpointIntervalMs: number
   /** `log.flush.offset.checkpoint.interval.ms` */
@@ -81,6 +83,7 @@ export const logManagerDefaults = {
   moveBytesPerSecond: (): number => Infinity,
   placesAlsoKnownIn: [],
   retentionCheckIntervalMs: 300_000,
+  strayRetentionMs: (): number => 30 * 86_400_000,
   highWatermarkCheckpointIntervalMs: 5_000,
   recoveryPointCheckpointIntervalMs: 60_000,
   logStartOffsetCheckpointIntervalMs: 60_000,

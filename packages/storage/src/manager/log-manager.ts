@@ -42,6 +42,7 @@ import { RetentionRounds } from './retention-rounds.ts'
 import { removeUnfinishedCopies, setAsideBytes } from './set-aside-directories.ts'
 import type { ScrubberDependencies } from './scrub/directory-scrubber.ts'
 import { Scrubber } from './scrub/scrubber.ts'
+import { StrayExpiry } from './stray-expiry.ts'
 import { TrashBin } from './trash-bin.ts'
 import { DeletionGate } from '../log/deletion/deletion-gate.ts'
 import type { ReplicaDeletionReason } from '../log/deletion/deletion-reasons.ts'
@@ -80,6 +81,7 @@ export class LogManager {
   readonly #logs: PartitionLogs
   readonly #removals: DelayedRemovals
   readonly #retention: RetentionRounds
+  readonly #strays: readonly StrayExpiry[]
   #cleaner: LogCleaner | null = null
   #scrubber: Scrubber | null = null
   #timers: readonly TimerHandle[] = []
@@ -143,7 +145,10 @@ export class LogManager {
       spaceOf: (path) => this.spaceOf(path),
       interruptedMove: (store, topicId, partition) => this.#bins.get(store)!.interruptedMove(topicId, partition),
     })
-    const binPorts = { fs: room, gate, random, logger, removals: this.#removals }
+    const strandedMoves = (): ReadonlySet<string> => this.moves.strandedPaths
+    const binPorts = { fs: room, gate, random, logger, removals: this.#removals, strandedMoves }
+    const strayPorts = { ...binPorts, scheduler, retentionMs: options.strayRetentionMs }
+    this.#strays = stores.map(({ directory }) => new StrayExpiry(directory, strayPorts))
     this.#bins = new Map(stores.map((store) => [store, new TrashBin(store, binPorts)]))
     this.trash = new LogTrash([...this.#bins.values()], { logs: this.#logs, fs: room, guard, scheduler, logger })
     this.#retention = new RetentionRounds({
@@ -198,6 +203,11 @@ export class LogManager {
       const sizeBytes = state === 'online' ? setAsideBytes(this.#fs, path) : null
       return sizeBytes === null ? [] : [[path, sizeBytes] as const]
     })
+  }
+
+  /** The number of stray logs, halves of moves and `*.corrupt` files in each log directory at the last check. */
+  strayCounts(): (readonly [directory: string, count: number])[] {
+    return this.#strays.map(({ directory, strayCount }) => [directory.path, strayCount])
   }
 
   journals(): (readonly [directory: string, statistics: JournalStatistics])[] {
@@ -351,7 +361,10 @@ export class LogManager {
     const subjects = {
       stores: this.#stores,
       logs: () => this.#allLogs(),
-      applyRetention: () => this.#retention.begin(),
+      applyRetention: () => {
+        this.#retention.begin()
+        for (const strays of this.#strays) strays.check()
+      },
     }
     const { fs, scheduler, random, logger, createCleaningRunner } = { ...this.#deps, fs: this.#fs }
     this.#timers = startUpkeep(this.#options, subjects, scheduler)

@@ -142,7 +142,7 @@ export class LogTrash {
     bin.markStray(topicId, ({ partition }) => partitions.has(partition))
     bin.add(topicId, logs)
     for (const [directory, entry] of entries) {
-      fs.rename(directory, bin.pathOf(topicId, entry))
+      bin.moveIn(directory, topicId, entry)
       bin.store.journal.trashed({ topicId, name: topicPartitionName(entry) }, bin.pathOf(topicId, entry))
     }
   }

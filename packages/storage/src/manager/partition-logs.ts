@@ -236,6 +236,7 @@ export class PartitionLogs {
     const log = await this.load(store, topicId.value, { ...checkpoints, ...topicPartition }, path, {
       shutdown,
       isEpochStartCurrent,
+      isLogStartLost: moved === null && store.isLogStartLost,
     })
     const held = this.hold({ log, store }, moved?.highWatermark)
     if (hasOrphanedRecords(held))
@@ -252,9 +253,10 @@ export class PartitionLogs {
     topicId: Uuid,
     saved: TopicPartition & LogCheckpoints,
     directory: string,
-    lastRun: Pick<LoadOptions, 'shutdown' | 'isEpochStartCurrent'> = {
+    lastRun: Pick<LoadOptions, 'shutdown' | 'isEpochStartCurrent' | 'isLogStartLost'> = {
       shutdown: 'unclean',
       isEpochStartCurrent: false,
+      isLogStartLost: false,
     },
   ): Promise<DiskLog> {
     const { topic, partition } = saved
@@ -366,6 +368,7 @@ export class PartitionLogs {
       const path = `${held.store.directory.path}/${leavingDirectoryName(held.log.topicPartition, id, 'stray')}`
       held.store.journal.revoke(held.log)
       this.#fs.rename(directory, path)
+      this.#dependencies.removals.leftoversIn(path)
       return path
     })
   }

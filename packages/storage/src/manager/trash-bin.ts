@@ -8,6 +8,7 @@ import { topicPartitionName } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import { leavingDirectoryName } from '../files/log-directory-names.ts'
 import {
+  manifestPath,
   readManifest,
   rebuiltEntry,
   segmentsIn,
@@ -30,6 +31,8 @@ export interface TrashBinDependencies {
   readonly random: Random
   readonly logger: Logger
   readonly removals: DelayedRemovals
+  /** The paths of the halves of moves whose other disk is missing. */
+  readonly strandedMoves: () => ReadonlySet<string>
 }
 
 export class TrashBin {
@@ -101,7 +104,7 @@ export class TrashBin {
     }
     for (const topicId of rebuilt) {
       logger.warn(
-        { event: 'trash-manifest-rebuilt', directory: path, topicId },
+        { event: 'trash-manifest-rebuilt', directory: path, path: manifestPath(path, topicId), topicId },
         `The trash manifest of topic ID ${topicId} in ${path} is corrupt or incomplete; it was rebuilt from the logs`,
       )
       this.#write(topicId, this.logsOf(topicId))
@@ -142,6 +145,12 @@ export class TrashBin {
     this.#write(topicId, [...this.logsOf(topicId), ...logs])
   }
 
+  /** Moves the directory of a closed log into the trash, after `add`. */
+  moveIn(directory: string, topicId: Uuid, log: Pick<TrashedLog, 'topic' | 'partition'>): void {
+    this.#deps.fs.rename(directory, this.pathOf(topicId, log))
+    this.#deps.removals.leftoversIn(this.pathOf(topicId, log))
+  }
+
   hasAllSegments(topicId: Uuid, log: TrashedLog): boolean {
     const { fs } = this.#deps
     const path = this.pathOf(topicId, log)
@@ -168,8 +177,10 @@ export class TrashBin {
   }
 
   eraseInactive(kinds: readonly InactiveLog['kind'][], isMeant: (log: InactiveLog) => boolean): void {
-    const { fs, removals } = this.#deps
-    const logs = inactiveLogs(fs, this.path, kinds).filter((log) => !this.#erasing.has(log.path) && isMeant(log))
+    const { fs, removals, strandedMoves } = this.#deps
+    const logs = inactiveLogs(fs, this.path, kinds, strandedMoves()).filter(
+      (log) => !this.#erasing.has(log.path) && isMeant(log),
+    )
     for (const { path, kind } of logs) {
       if (kind === 'delete') removals.directory(path, 0)
       else this.#eraseDirectory(path, 'purge', 0)

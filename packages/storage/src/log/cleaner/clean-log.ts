@@ -236,6 +236,11 @@ class LogCleaning {
     afterPiece: () => Promise<void> = () => Promise.resolve(),
   ): Promise<'read' | 'enough' | 'stopped'> {
     this.isReading = true
+    if (!this.#ports.fs.exists(this.#logPath(segment)))
+      throw new CorruptSegment(
+        { baseOffset: segment.baseOffset, position: 0, offset: segment.baseOffset },
+        'the file is missing',
+      )
     const file = new BadBlockFile(this.#ports.fs.open(this.#logPath(segment), 'read'), this.#ports.fs)
     try {
       return await this.#reader.read(file, segment, visit, async (bytes) => {

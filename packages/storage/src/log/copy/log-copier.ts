@@ -5,7 +5,7 @@
  */
 import { assert } from '@kavka/kernel'
 import type { File, FileSystem } from '@kavka/kernel'
-import { BadBlockFile } from '../../files/bad-block-file.ts'
+import { BadBlockFile, readWithFiller } from '../../files/bad-block-file.ts'
 import { formatLeaderEpochs } from '../../files/checkpoint-text.ts'
 import { parseSegmentFile } from '../../files/log-directory-names.ts'
 import type { SegmentFile } from '../../files/log-directory-names.ts'
@@ -15,6 +15,7 @@ import { LEADER_EPOCH_FILE } from '../epochs/leader-epoch-file.ts'
 import { writeFileFrom } from '../index/index-files.ts'
 import type { LogState } from '../log-state.ts'
 import { LOST_OFFSETS_FILE } from '../state/lost-offsets.ts'
+import { SEGMENT_CHECKPOINT_FILE } from '../state/stored-segments.ts'
 import { syncFile } from '../sync/background-sync.ts'
 
 /** As in `LogWriter`, larger synchronous writes can block the event loop. */
@@ -118,6 +119,10 @@ export class LogCopier {
     }
     this.#fs.writeFile(`${this.path}/${LEADER_EPOCH_FILE}`, formatLeaderEpochs(log.epochs.entries))
     this.#syncNow(LEADER_EPOCH_FILE)
+    if (log.segments.count > 1) {
+      this.#fs.writeFile(`${this.path}/${SEGMENT_CHECKPOINT_FILE}`, log.storedSegments.currentText)
+      this.#syncNow(SEGMENT_CHECKPOINT_FILE)
+    }
     // Windows cannot rename a directory that has open files.
     log.forgetFiles()
     return true
@@ -236,8 +241,8 @@ export class LogCopier {
     const [fs, sourcePath, targetPath] = [this.#fs, this.#sourcePath(name), `${this.path}/${name}`]
     const version = this.#fromSource(() => `${fs.sizeBytes(sourcePath)} ${fs.modifiedMs(sourcePath)}`)
     if (this.#copies.get(name)?.version === version) return null
-    const content = this.#fromSource(() => fs.readFile(sourcePath))
-    const held = this.#copies.has(name) ? fs.readFile(targetPath) : null
+    const content = this.#fromSource(() => readWithFiller(fs, sourcePath))
+    const held = this.#copies.has(name) ? readWithFiller(fs, targetPath) : null
     const position = held !== null && content.subarray(0, held.length).equals(held) ? held.length : 0
     const isSame = held?.length === content.length && position === content.length
     if (!isSame) writeFileFrom(fs, targetPath, content.subarray(position), position)

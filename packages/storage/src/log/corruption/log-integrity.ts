@@ -64,6 +64,10 @@ export class LogIntegrity {
     return this.#bySegment?.keys().next().value ?? null
   }
 
+  isCorrupt(segment: Segment): boolean {
+    return this.#bySegment?.has(segment) === true
+  }
+
   get missingEndOffset(): number | null {
     return this.#missingTail?.endOffset ?? null
   }

@@ -13,6 +13,8 @@ export type ReplicaDeletionReason =
   | 'reassignment'
   /** The files are the obsolete side of a move between log directories. The other side is complete. */
   | 'disk-move'
+  /** `kavka.stray.log.retention.ms` has passed since the operator was warned. */
+  | 'stray-retention'
   /** The log has never held a record. */
   | 'empty'
 

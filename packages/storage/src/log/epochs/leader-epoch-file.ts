@@ -3,6 +3,7 @@
  * always replaced durably.
  */
 import type { FileSystem } from '@kavka/kernel'
+import { readWithFiller } from '../../files/bad-block-file.ts'
 import { formatLeaderEpochs } from '../../files/checkpoint-text.ts'
 import { ReplacedFile } from '../../files/replaced-file.ts'
 import type { EpochStart } from '../../files/checkpoint-text.ts'
@@ -34,7 +35,7 @@ export class LeaderEpochFile {
   async complete(entries: readonly EpochStart[]): Promise<void> {
     const text = formatLeaderEpochs(entries)
     const { path } = this.#replaced
-    if (this.#fs.exists(path) && this.#fs.readFile(path).toString('utf8') === text) return
+    if (this.#fs.exists(path) && readWithFiller(this.#fs, path).toString('utf8') === text) return
     if (entries.length === 0 && !this.#fs.exists(path)) this.#fs.writeFile(path, text)
     else await this.#replaced.replaceInBackground(text)
   }

@@ -1,6 +1,7 @@
 /** Manages the `.snapshot` files of one log. */
 import { replaceFileDurably } from '@kavka/kernel'
 import type { FileSystem, Logger } from '@kavka/kernel'
+import { readWithFiller } from '../../files/bad-block-file.ts'
 import { offsetFileName, parseSegmentFile } from '../../files/log-directory-names.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.ts'
 import type { SnapshotBatches } from './producer-snapshot.ts'
@@ -73,9 +74,12 @@ export class ProducerSnapshots {
       offset !== undefined && offset >= offsetMin;
       offset = this.#offsets.at(-1)
     ) {
-      const decoded = decodeProducerSnapshot(this.#fs.readFile(this.path(offset)))
+      const decoded = decodeProducerSnapshot(readWithFiller(this.#fs, this.path(offset)))
       if (decoded.ok) return state.load(decoded.value, offset)
-      this.#logger.warn({ path: this.path(offset) }, `Removing a producer snapshot: ${decoded.error}`)
+      this.#logger.warn(
+        { path: this.path(offset) },
+        `Removing a producer snapshot: ${this.path(offset)} is corrupt: ${decoded.error}`,
+      )
       this.#remove((candidate) => candidate === offset)
     }
     state.load([], offsetMin)
@@ -85,7 +89,7 @@ export class ProducerSnapshots {
   peek(state: ProducerState, offsetMax: number): boolean {
     for (const offset of this.#offsets.toReversed()) {
       if (offset > offsetMax || !this.#fs.exists(this.path(offset))) continue
-      const decoded = decodeProducerSnapshot(this.#fs.readFile(this.path(offset)))
+      const decoded = decodeProducerSnapshot(readWithFiller(this.#fs, this.path(offset)))
       if (!decoded.ok) continue
       state.load(decoded.value, offset)
       return true

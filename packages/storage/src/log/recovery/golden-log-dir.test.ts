@@ -52,8 +52,10 @@ function logOf(fixture: LogFixture, topicPartition: TopicPartition): DiskLog {
 function expectSameFiles(fixture: LogFixture, directory: string): void {
   const source = join(goldenPath, 'log-dir', directory)
   const names = readdirSync(source).toSorted()
-  // Only Kavka writes `.txncheck` files.
-  expect(fixture.fs.list(`${LOG_DIR}/${directory}`).filter((name) => !name.endsWith('.txncheck'))).toEqual(names)
+  // Only Kavka writes `.txncheck` files and `segment-checkpoint`.
+  expect(
+    fixture.fs.list(`${LOG_DIR}/${directory}`).filter((name) => !/\.txncheck$|^segment-checkpoint$/.test(name)),
+  ).toEqual(names)
   for (const name of names) {
     const actual = fixture.fs.readFile(`${LOG_DIR}/${directory}/${name}`).toString('hex')
     expect([name, actual]).toEqual([name, readFileSync(join(source, name)).toString('hex')])

@@ -1,3 +1,4 @@
+import type { OffsetRange } from '../../partition-log.ts'
 import type { FoundCorruption } from '../corruption/log-integrity.ts'
 import type { LeaderEpochs } from '../epochs/leader-epochs.ts'
 import type { ProducerSnapshots } from '../producers/producer-snapshots.ts'
@@ -8,6 +9,8 @@ import type { LostOffsets } from '../state/lost-offsets.ts'
 /** The state of a loaded or newly created log. */
 export interface LoadedLog {
   readonly segments: SegmentList
+  /** The entries of `segment-checkpoint`, or null if it is corrupt. */
+  readonly listedSegments: readonly OffsetRange[] | null
   readonly epochs: LeaderEpochs
   readonly producers: ProducerState
   readonly snapshots: ProducerSnapshots

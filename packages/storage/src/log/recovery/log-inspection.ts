@@ -6,9 +6,8 @@ import type { File, FileSystem, Logger, Scheduler } from '@kavka/kernel'
 import type { Offset } from '@kavka/protocol'
 import { parseLeaderEpochs } from '../../files/checkpoint-text.ts'
 import type { LogCheckpoints } from '../../files/log-checkpoints.ts'
-import { BadBlockFile } from '../../files/bad-block-file.ts'
+import { BadBlockFile, readWithFillerIfExists } from '../../files/bad-block-file.ts'
 import { offsetFileName } from '../../files/log-directory-names.ts'
-import { readFileIfExists } from '../../files/read-file-if-exists.ts'
 import { segmentsIn } from '../../files/trash-manifest.ts'
 import type { ProducerStateView } from '../../partition-log.ts'
 import type { BatchView } from '../batches/batch-view.ts'
@@ -153,7 +152,7 @@ class Inspection {
 
   /** Only the checkpoint file knows the epoch of corrupt batches. */
   #skipTo(endOffset: number): void {
-    const text = readFileIfExists(this.#ports.fs, `${this.#directory}/${LEADER_EPOCH_FILE}`)?.toString() ?? ''
+    const text = readWithFillerIfExists(this.#ports.fs, `${this.#directory}/${LEADER_EPOCH_FILE}`)?.toString() ?? ''
     const parsed = parseLeaderEpochs(text)
     const epoch = new LeaderEpochs(parsed.ok ? parsed.value : []).epochOf((endOffset - 1) as Offset)
     if (epoch !== null) this.#noteEpoch(epoch, this.#endOffset)

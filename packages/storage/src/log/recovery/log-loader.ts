@@ -12,8 +12,9 @@ import type { CompletedTransaction } from '../producers/producer-state.ts'
 import { SegmentList } from '../segment/segment-list.ts'
 import type { Segment } from '../segment/segment.ts'
 import { LostOffsets } from '../state/lost-offsets.ts'
+import { readListedSegments } from '../state/stored-segments.ts'
 import { createSegment, findSegments, startAgainAt } from './found-segments.ts'
-import { loadEpochs } from './known-epochs.ts'
+import { loadEpochs, logStartByEpochs } from './known-epochs.ts'
 import type { LoadOptions, LoadPorts, NewLogOptions } from './load-options.ts'
 import type { LoadedLog } from './loaded-log.ts'
 import { distrustMissingIndexes } from './missing-indexes.ts'
@@ -29,6 +30,7 @@ import { writeTailAgain } from './write-again.ts'
 export function newLog(options: NewLogOptions, ports: LoadPorts): LoadedLog {
   return {
     segments: new SegmentList([createSegment(0, options, ports)]),
+    listedSegments: [],
     epochs: new LeaderEpochs(),
     producers: new ProducerState(options.partition),
     snapshots: new ProducerSnapshots(options.directory, [], ports),
@@ -49,18 +51,21 @@ export function newLog(options: NewLogOptions, ports: LoadPorts): LoadedLog {
 export async function loadLog(options: LoadOptions, ports: LoadPorts): Promise<LoadedLog> {
   const present = tidyDirectory(options.directory, ports)
   const known = loadEpochs(options, ports)
-  const recreated = recreateMissingSegments(present, known.epochs, options, ports)
+  const listedSegments = readListedSegments(options.directory, present, ports)
+  const listed = listedSegments ?? []
+  const recreated = recreateMissingSegments({ names: present, epochs: known.epochs, listed }, options, ports)
   const names = [...present, ...recreated]
   removeOrphans(options.directory, names, ports)
   distrustMissingIndexes(present, options, ports)
   const found = findSegments(names, options, ports)
   const segments = found ?? new SegmentList([createSegment(options.logStartOffset, options, ports)])
   const startMin = segments.first.baseOffset
-  const logStartOffset = Math.max(options.logStartOffset, startMin)
+  const storedStart = options.isLogStartLost ? logStartByEpochs(known.epochs, segments.first, options, ports) : 0
+  const logStartOffset = Math.max(options.logStartOffset, storedStart, startMin)
   const verified = new VerifiedTail(options.recoveryPoint, ports.fs.directReads)
   const recovered = await recoverTail({ segments, epochs: known.epochs, verified }, options, ports)
   const { trustedBelow } = recovered
-  const corrupt = [...placesOfMissing(recreated, segments), ...recovered.corrupt]
+  const corrupt = [...placesOfMissing(recreated, listed, segments), ...recovered.corrupt]
   // The checkpointed log start offset is beyond all remaining records, so they are discarded.
   const isWiped = recovered.logEndOffset < logStartOffset
   // The next startup would take the deleted segments for missing ones.
@@ -85,6 +90,7 @@ export async function loadLog(options: LoadOptions, ports: LoadPorts): Promise<L
   if (recoveryPoint < logEndOffset) writeTailAgain(segments, recoveryPoint, ports.files, verified)
   return {
     segments,
+    listedSegments,
     epochs,
     producers,
     snapshots,

@@ -3,31 +3,47 @@
  * and the followers would delete their intact copies. An empty file takes the place of each one until it is repaired.
  */
 import { offsetFileName, parseSegmentFile } from '../../files/log-directory-names.ts'
+import type { OffsetRange } from '../../partition-log.ts'
 import type { CorruptPlace } from '../corruption/log-integrity.ts'
 import type { LeaderEpochs } from '../epochs/leader-epochs.ts'
 import type { SegmentList } from '../segment/segment-list.ts'
 import type { LoadOptions, LoadPorts } from './load-options.ts'
-import { nextOffsetOf } from './swap-files.ts'
+import { endOf } from './swap-files.ts'
 
-/** `names` are the directory entries. Returns the names of the files that it has created. */
-export function recreateMissingSegments(
-  names: readonly string[],
-  epochs: LeaderEpochs,
-  options: LoadOptions,
-  { fs, files }: LoadPorts,
-): string[] {
+/** What shows that a segment has existed. */
+interface Evidence {
+  /** The directory entries. */
+  readonly names: readonly string[]
+  readonly epochs: LeaderEpochs
+  /** The entries of `segment-checkpoint`. */
+  readonly listed: readonly OffsetRange[]
+}
+
+/** Returns the names of the files that it has created. */
+export function recreateMissingSegments(evidence: Evidence, options: LoadOptions, { fs, files }: LoadPorts): string[] {
+  const { names, listed } = evidence
   const { directory } = options
   const logs = offsetsOf(names, '.log')
   const hasLog = new Set(logs)
   const orphans = offsetsOf(names, '.index').filter((offset) => !hasLog.has(offset))
-  const inner = orphans.filter((offset) => {
-    const previous = logs.findLast((base) => base < offset)
-    // A missing last segment is a missing tail. An index within another segment is left over from a compaction.
-    if (previous === undefined || offset > logs.at(-1)!) return false
-    return nextOffsetOf(`${directory}/${offsetFileName(previous, '.log')}`, previous, files) <= offset
+  const absent = new Set([
+    ...orphans,
+    ...listed.flatMap(({ firstOffset }) => (hasLog.has(firstOffset) ? [] : firstOffset)),
+  ])
+  // A missing last segment is a missing tail.
+  const between = [...absent].filter((offset) => offset > logs[0]! && offset < logs.at(-1)!)
+  const previousOf = (offset: number): number => logs.findLast((base) => base < offset)!
+  const inner = [...new Set(between.map(previousOf))].flatMap((previous) => {
+    const next = logs[logs.indexOf(previous) + 1]!
+    const offsets = between.filter((offset) => offset > previous && offset < next)
+    // Compaction merges segments, but keeps the header of the last batch. A merged segment therefore reaches beyond
+    // the base offsets of all its sources. So does a segment that another replica has rolled at other offsets.
+    const { nextOffset, isWhole } = endOf(`${directory}/${offsetFileName(previous, '.log')}`, previous, files)
+    // The list may be stale, so it is no evidence if corruption hides the end of the previous segment.
+    return offsets.filter((offset) => nextOffset <= offset && (isWhole || orphans.includes(offset)))
   })
   const hasHead = options.isEpochStartCurrent && logs.length > 0
-  const head = hasHead ? missingHead(logs[0]!, orphans, epochs, options) : []
+  const head = hasHead ? missingHead(logs[0]!, orphans, evidence, options) : []
   const created = [...head, ...inner].map((offset) => offsetFileName(offset, '.log'))
   for (const name of created) fs.writeFile(`${directory}/${name}`, '')
   if (created.length > 0) fs.syncDirectory(directory)
@@ -35,16 +51,22 @@ export function recreateMissingSegments(
 }
 
 /**
- * Marks the recreated segments as corrupt, unless recovery has ended the log before them. An empty segment whose
- * indexes reference records is marked too, so that the replica does not rejoin the ISR without them.
+ * Marks the recreated segments as corrupt, unless recovery has ended the log before them. An empty segment that
+ * once had records is marked too, so that the replica does not rejoin the ISR without them.
  */
-export function placesOfMissing(created: readonly string[], segments: SegmentList): CorruptPlace[] {
+export function placesOfMissing(
+  created: readonly string[],
+  listed: readonly OffsetRange[],
+  segments: SegmentList,
+): CorruptPlace[] {
   const offsets = offsetsOf(created, '.log')
   return segments.all.slice(0, -1).flatMap((segment, index) => {
     const wasMissing = offsets.includes(segment.baseOffset)
-    if (!wasMissing && (segment.sizeBytes > 0 || segment.namedEnd <= segment.baseOffset)) return []
+    if (segment.sizeBytes > 0) return []
+    const isListed = listed.some(({ firstOffset }) => firstOffset === segment.baseOffset)
+    if (!wasMissing && !isListed && segment.namedEnd <= segment.baseOffset) return []
     segment.noteCorrupt(0, segments.all[index + 1]!.baseOffset, false)
-    const problem = wasMissing ? 'the file was missing' : 'the file is empty, but its indexes reference records'
+    const problem = wasMissing ? 'the file was missing' : 'the file is empty, but it once had records'
     return [{ segment, position: 0, offset: segment.baseOffset, problem }]
   })
 }
@@ -53,13 +75,16 @@ export function placesOfMissing(created: readonly string[], segments: SegmentLis
 function missingHead(
   firstBase: number,
   orphans: readonly number[],
-  epochs: LeaderEpochs,
+  { epochs, listed }: Evidence,
   { logStartOffset }: LoadOptions,
 ): number[] {
   const startOffset = Math.max(logStartOffset, epochs.entries[0]?.startOffset ?? firstBase)
   if (startOffset >= firstBase) return []
-  const first = orphans.findLast((offset) => offset <= startOffset) ?? startOffset
-  return [first, ...orphans.filter((offset) => offset > startOffset && offset < firstBase)]
+  const bases = [
+    ...new Set([...orphans, ...listed.flatMap((one) => (one.endOffset > startOffset ? one.firstOffset : []))]),
+  ]
+  const first = bases.toSorted((a, b) => a - b).findLast((offset) => offset <= startOffset) ?? startOffset
+  return [first, ...bases.filter((offset) => offset > startOffset && offset < firstBase)]
 }
 
 function offsetsOf(names: readonly string[], suffix: '.log' | '.index'): number[] {

@@ -34,7 +34,7 @@ export function completeSwaps(directory: string, { fs, files, gate }: LoadPorts)
   const found = filesIn(directory, fs)
   const swaps = found.filter(({ state }) => state === '.swap')
   for (const { path, offset: from } of swaps.filter(({ suffix }) => suffix === '.log')) {
-    const to = nextOffsetOf(path, from, files)
+    const to = endOf(path, from, files).nextOffset
     const replaced = found.filter(
       ({ state, suffix, offset }) =>
         state === '' && suffix !== '.snapshot' && offset >= from && offset < Math.max(to, from + 1),
@@ -58,13 +58,14 @@ function filesIn(directory: string, fs: FileSystem): FoundFile[] {
   })
 }
 
-export function nextOffsetOf(path: string, baseOffset: number, files: OpenFiles): number {
+/** Returns the offset after the last batch. `isWhole` is false if a corrupt batch has ended the search early. */
+export function endOf(path: string, baseOffset: number, files: OpenFiles): { nextOffset: number; isWhole: boolean } {
   let nextOffset = baseOffset
   const file = files.file(path)
-  walkBatches(file, { start: 0, end: file.sizeBytes() }, (batch) => {
+  const { kind } = walkBatches(file, { start: 0, end: file.sizeBytes() }, (batch) => {
     nextOffset = batch.lastOffset + 1
     return null
   })
   files.forget(path)
-  return nextOffset
+  return { nextOffset, isWhole: kind !== 'bad' }
 }

@@ -4,6 +4,7 @@
  */
 import { replaceFileDurably } from '@kavka/kernel'
 import type { FileSystem, Logger } from '@kavka/kernel'
+import { readWithFiller } from '../../files/bad-block-file.ts'
 import { formatOffsetRanges, parseOffsetRanges } from '../../files/checkpoint-text.ts'
 import type { OffsetRange } from '../../partition-log.ts'
 
@@ -21,7 +22,7 @@ export class LostOffsets {
     this.#directory = directory
     if (!names.includes(LOST_OFFSETS_FILE)) return
     const path = this.#path
-    const parsed = parseOffsetRanges(ports.fs.readFile(path).toString())
+    const parsed = parseOffsetRanges(readWithFiller(ports.fs, path).toString())
     if (parsed.ok) this.#ranges = parsed.value
     else ports.logger.error({ path }, `Ignoring the list of lost offsets in ${path}: ${parsed.error}`)
   }

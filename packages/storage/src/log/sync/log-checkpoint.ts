@@ -2,13 +2,14 @@
 import { syncFile } from './background-sync.ts'
 import type { LogState } from '../log-state.ts'
 
-/** Whether a checkpoint would move the recovery point. */
+/** Whether a checkpoint would move the recovery point, or update the list of segments. */
 export function isCheckpointDue(log: LogState): boolean {
-  return log.unavailable() === null && targetOf(log) > log.recovery.checkpointed
+  return log.unavailable() === null && (targetOf(log) > log.recovery.checkpointed || log.storedSegments.isStale)
 }
 
 /**
- * Advances the checkpointed point after syncing the batches, index entries and leader epochs below it.
+ * Advances the checkpointed point after syncing the batches, index entries, leader epochs and list of
+ * segments below it.
  * The producer snapshot is not synced, because it is verified on load. Syncs do not block the event loop.
  */
 export async function checkpointLog(log: LogState): Promise<void> {
@@ -28,6 +29,7 @@ export async function checkpointLog(log: LogState): Promise<void> {
     if (log.isSyncedByRecord || log.writer.hasDirtyNames) await log.writer.sync()
     // If the log was deleted, its path may belong to a new log.
     if (!log.isClosed) await log.epochs.writeInBackground()
+    if (!log.isClosed) await log.storedSegments.write()
   } catch (error) {
     // ENOENT is expected if the log was deleted and its directory renamed. Any other disk error fails the log
     // directory.
@@ -53,7 +55,7 @@ export async function closeCleanly(log: LogState): Promise<boolean> {
   })
   try {
     const isSynced = !writer.hasUnsynced || (await writer.sync())
-    if (isSynced) await log.epochs.complete(log.logEndOffset)
+    if (isSynced) await Promise.all([log.epochs.complete(log.logEndOffset), log.storedSegments.write()])
   } catch (error) {
     ports.logDirectory.fail(error)
   }

@@ -15,7 +15,7 @@ import { parsePartitionDirectory } from '../../files/log-directory-names.ts'
 import { LOG_START_OFFSET_FILE, PartitionCheckpointFile } from '../../files/partition-checkpoint-file.ts'
 import type { LogDirectoryStore } from '../log-directory-store.ts'
 import { moveIdOf, readMoveCheckpoint, readMoveTarget } from './move-files.ts'
-import type { MoveCheckpoint } from './move-files.ts'
+import type { MoveCheckpoint, MoveTarget } from './move-files.ts'
 
 /** A directory that a move has left behind. */
 export interface Leftover {
@@ -51,13 +51,13 @@ export function settleInterruptedMoves(
   const online = (id: Uuid): LogDirectoryStore | undefined =>
     stores.find(({ directory }) => directory.directoryId === id && directory.state === 'online')
   forEachOfKind(stores, 'moved', fs, (store, path) => {
-    const found = readMoveTarget(fs, path)
+    const found = readMoveTarget(fs, path) ?? targetOf(moveIdOf(path), stores, fs)
     if (found === null) return discard(store, path, 'stray')
     const { topic, partition, topicId, target } = found
     moved.set(moveIdOf(path), { store, path, topicPartition: { topic, partition }, topicId, target })
   })
   forEachOfKind(stores, 'future', fs, (store, path) => {
-    const checkpoint = readMoveCheckpoint(fs, path)
+    const checkpoint = readMoveCheckpoint(fs, path) ?? checkpointOf(moved.get(moveIdOf(path)))
     if (checkpoint === null) return discard(store, path, 'delete')
     if (moved.has(moveIdOf(path))) return complete(store, path, checkpoint, dependencies)
     if (online(checkpoint.source) !== undefined) return discard(store, path, 'delete')
@@ -73,6 +73,24 @@ export function settleInterruptedMoves(
     discard(store, path, 'stray')
   }
   return { moved: [...moved.values()], undecided }
+}
+
+/** Rebuilds a corrupt `move-target.json` from the future directory of the same move, if that still exists. */
+function targetOf(moveId: string, stores: readonly LogDirectoryStore[], fs: FileSystem): MoveTarget | null {
+  let found: MoveTarget | null = null
+  forEachOfKind(stores, 'future', fs, ({ directory }, path) => {
+    const checkpoint = moveIdOf(path) === moveId ? readMoveCheckpoint(fs, path) : null
+    if (checkpoint !== null) found = { ...checkpoint, target: directory.directoryId }
+  })
+  return found
+}
+
+/** Rebuilds the corrupt `move-checkpoint.json` of a committed move from the checkpoint files of its source. */
+function checkpointOf(moved: Leftover | undefined): MoveCheckpoint | null {
+  if (moved === undefined) return null
+  const { store, topicPartition, topicId } = moved
+  const stored = store.storedCheckpoints(topicPartitionName(topicPartition))
+  return { ...stored, ...topicPartition, topicId, source: store.directory.directoryId }
 }
 
 function forEachOfKind(

@@ -38,7 +38,12 @@ async function start(): Promise<{ fixture: LogFixture; log: DiskLog; limit: { by
   const limit = { bytesPerSecond: 10_000 }
   const fixture = new LogFixture({
     config: { segmentBytes: 5_000, retentionMs: -1 },
-    manager: { logDirs: DISKS, moveBytesPerSecond: () => limit.bytesPerSecond, tailCacheBytesMax: 0 },
+    manager: {
+      logDirs: DISKS,
+      moveBytesPerSecond: () => limit.bytesPerSecond,
+      tailCacheBytesMax: 0,
+      strayRetentionMs: () => 100_000,
+    },
   })
   const log = await fixture.log()
   append(log, 20, 1)
@@ -177,4 +182,68 @@ test('a directory that was named before the replica existed is used for it', asy
   await fixture.open()
   expect(await request(fixture, C)).toEqual({ ok: true, value: 'no-log' })
   expect((await fixture.log()).directory).toBe(`${C}/golden-0`)
+})
+
+/** Ends the process between the two renames of the switch, when the move is already committed. */
+async function diedInSwitch(): Promise<LogFixture> {
+  const { fixture } = await start()
+  const lift = fixture.fs.inject({
+    operation: 'rename',
+    code: 'EIO',
+    pathIncludes: '-future',
+    appliesWhile: () => directories(fixture).includes(`${A}/golden-0-moved`),
+  })
+  await finish(fixture)
+  fixture.kill()
+  lift()
+  expect(directories(fixture)).toEqual([`${A}/golden-0-moved`, `${B}/golden-0-future`])
+  return fixture
+}
+
+test.each([
+  [A, 'move-target.json'],
+  [B, 'move-checkpoint.json'],
+])('a committed move is completed although %s has an unreadable %s', async (disk, file) => {
+  const fixture = await diedInSwitch()
+  const name = fixture.fs.list(disk).find((one) => one.startsWith('golden'))!
+  fixture.fs.makeUnreadable(`${disk}/${name}/${file}`, 0)
+  expect(await fixture.log()).toMatchObject({ directory: `${B}/golden-0`, logEndOffset: 20, corruption: null })
+})
+
+test('a move copies the list of segments, and continues past an unreadable index', async () => {
+  const { fixture, log } = await start()
+  fixture.fs.makeUnreadable(`${A}/golden-0/00000000000000000012.timeindex`, 0)
+  await finish(fixture)
+  expect(log.directory).toBe(`${B}/golden-0`)
+  expect(fixture.fs.peek(`${B}/golden-0/segment-checkpoint`).toString()).toContain('\n4 8\n')
+  fixture.kill()
+  expect(await fixture.log()).toMatchObject({ logEndOffset: 20, corruption: null })
+})
+
+describe.each([
+  ['source', A, `${B}/golden-0-future`],
+  ['target', B, `${A}/golden-0-moved`],
+])('the half of a move whose %s disk has failed', (_, failed, half) => {
+  async function stranded(): Promise<LogFixture> {
+    const fixture = await diedInSwitch()
+    fixture.fs.inject({ operation: 'read', code: 'EIO', pathIncludes: failed })
+    await fixture.open()
+    expect(directories(fixture)).toContain(half)
+    return fixture
+  }
+
+  test('is erased when its topic is purged', async () => {
+    const fixture = await stranded()
+    fixture.manager.trash.eraseInactive(['stray', 'aside'], ({ topicId }) => topicId === TOPIC_ID)
+    await fixture.settle()
+    expect(directories(fixture).filter((name) => !name.startsWith(failed))).toEqual([])
+  })
+
+  test('expires like a stray log', async () => {
+    const fixture = await stranded()
+    await fixture.scheduler.advance(350_000)
+    expect(directories(fixture)).toContain(half)
+    await fixture.scheduler.advance(300_000)
+    expect(directories(fixture).filter((name) => !name.startsWith(failed))).toEqual([])
+  })
 })

@@ -79,6 +79,15 @@ export class LogMoves {
     }))
   }
 
+  /** The halves of moves whose other half is not on a working disk. No confirmation will remove them. */
+  get strandedPaths(): ReadonlySet<string> {
+    const moved = [...this.#moved.values()].filter(({ topicPartition, target }) => {
+      const directory = this.#dependencies.find(topicPartition)?.store.directory
+      return directory?.directoryId !== target || directory.state === 'offline'
+    })
+    return new Set([...moved, ...this.#undecided].map(({ path }) => path))
+  }
+
   get copiedBytesTotal(): number {
     return this.#throttle.totalBytes
   }
@@ -290,7 +299,16 @@ export class LogMoves {
     const { log, source, target } = move
     const name = topicPartitionName(log.topicPartition)
     if (outcome.kind === 'moved') return
-    if (outcome.kind !== 'undecided') this.#discard(target, move.futurePath, 'delete')
+    const { topicPartition, topicId } = log
+    const future = {
+      store: target,
+      path: move.futurePath,
+      topicPartition,
+      topicId,
+      target: target.directory.directoryId,
+    }
+    if (outcome.kind === 'undecided') this.#undecided = [...this.#undecided, future]
+    else this.#discard(target, move.futurePath, 'delete')
     if (!('problem' in outcome) || this.#moves.get(name) !== move) return
     this.#moves.delete(name)
     this.#dependencies.logger.error(

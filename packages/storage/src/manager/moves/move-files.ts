@@ -1,7 +1,7 @@
 /** The two files that let a move between log directories survive a crash. Kafka has neither and ignores both. */
 import type { FileSystem } from '@kavka/kernel'
 import type { TopicPartition, Uuid } from '@kavka/protocol'
-import { readFileIfExists } from '../../files/read-file-if-exists.ts'
+import { readWithFillerIfExists } from '../../files/bad-block-file.ts'
 import type { LogCheckpoints } from '../../files/log-checkpoints.ts'
 
 /** In the source directory of the partition, from the request on. */
@@ -52,7 +52,7 @@ export function formatMoveCheckpoint(checkpoint: MoveCheckpoint): string {
 
 /** Returns null if the file is missing, or if a crash left it incomplete. */
 function read<T>(fs: FileSystem, path: string, shape: Shape<T>): T | null {
-  const text = readFileIfExists(fs, path)?.toString('utf8')
+  const text = readWithFillerIfExists(fs, path)?.toString('utf8')
   if (text === undefined) return null
   try {
     const parsed = JSON.parse(text) as Record<string, unknown>
