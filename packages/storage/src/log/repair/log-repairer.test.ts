@@ -253,14 +253,14 @@ test('deleted records stay deleted after a flipped byte in the log start offset 
   expect(await served(fixture, await fixture.log())).toEqual([2, 4, 6])
 })
 
-test('changed digits in both halves of the log start offset checkpoint delete no records', async () => {
+test('changed digits in both halves of the log start offset checkpoint do not move the log start offset', async () => {
   const { fixture, log: before } = await written(4, 'committed')
   before.advanceLogStartOffset(2 as Offset)
   await fixture.close()
   const path = `${LOG_DIR}/log-start-offset-checkpoint`
   flip(fixture, fixture.fs.peek(path).indexOf('golden 0 2') + 9, path)
   flip(fixture, fixture.fs.peek(path).lastIndexOf('golden 0 2') + 9, path, 0x01)
-  expect((await fixture.log()).logStartOffset).toBe(0)
+  expect((await fixture.log()).logStartOffset).toBe(2)
 })
 
 test('a flipped byte in a time index does not make retention delete a segment', async () => {
