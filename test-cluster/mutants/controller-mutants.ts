@@ -70,10 +70,18 @@ export const controllerMutants: readonly Mutant[] = [
   {
     name: 'a reassignment completes before the added replicas are in the ISR',
     file: 'packages/controller/src/metadata/partitions/election.ts',
-    find: 'const isComplete = remaining.length > 0 && adding.every((id) => remaining.includes(id))',
-    replace: 'const isComplete = remaining.length > 0',
+    find: 'const isCaughtUp = remaining.length > 0 && added.every((id) => remaining.includes(id))',
+    replace: 'const isCaughtUp = remaining.length > 0',
     test: 'packages/controller/src/metadata/scenarios.test.ts',
     title: 'reassignments.txt',
+  },
+  {
+    name: 'a reassignment removes the only intact replica',
+    file: 'packages/controller/src/metadata/partitions/election.ts',
+    find: 'if (!isCaughtUp || awaitsVerification)',
+    replace: 'if (!isCaughtUp)',
+    test: 'test-cluster/simulation/operator/scrub-scenarios.test.ts',
+    title: 'a reassignment keeps the only intact replica',
   },
   {
     name: 'a broker is unfenced before it has replayed its fencing',

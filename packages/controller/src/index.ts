@@ -158,6 +158,8 @@ export { placementRunnerOf } from './metadata/placement-operations/placement-com
 export { conflictWith, isSameKind, problemOfIntent } from './metadata/placement-operations/start-operation.ts'
 export { settingsForReplicationFactor } from './metadata/placement-operations/complete-operation.ts'
 export { isReassigning } from './metadata/partitions/alter-reassignments.ts'
+export { verificationIdOf, verifierOf } from './metadata/partitions/reassignment-verifier.ts'
+export { controllersAwaitVerification, verifiesForReassignments } from './metadata/features/reassignment-check.ts'
 export { isActive } from './metadata/partitions/partition-changes.ts'
 export { PeerState } from './metadata/reachability.ts'
 export type { PeerReport } from './metadata/reachability.ts'

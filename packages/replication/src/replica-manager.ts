@@ -53,6 +53,8 @@ import { NOT_THROTTLED } from './streams/replication-throttle.ts'
 import type { ReplicationThrottles } from './streams/replication-throttle.ts'
 import { ProducePath } from './requests/produce-path.ts'
 import { readReplicaBatches } from './requests/replica-batches.ts'
+import { ReassignmentChecks } from './hosting/reassignment-checks.ts'
+import type { VerifyReplica } from './hosting/reassignment-checks.ts'
 import { ReplicaHosting } from './hosting/replica-hosting.ts'
 import { createReplicationCounters } from './replication-counters.ts'
 import { FollowerStalls } from './core/follower-stalls.ts'
@@ -126,6 +128,7 @@ export class ReplicaManagerShell implements ReplicaManager {
   readonly #isrUpdates: IsrUpdates
   readonly #assignments: DirectoryAssignments
   readonly #reports: LogReports
+  readonly #checks: ReassignmentChecks
   readonly #elections: LegacyElections
   readonly #streams: LeaderStreams
   readonly #fetchers: FollowerFetchers
@@ -166,6 +169,10 @@ export class ReplicaManagerShell implements ReplicaManager {
     this.#isrUpdates = new IsrUpdates(asked, { ...dependencies, counters: this.#counters })
     this.#assignments = new DirectoryAssignments(asked, dependencies)
     this.#reports = new LogReports(asked, dependencies)
+    this.#checks = new ReassignmentChecks(options.nodeId, {
+      ...dependencies,
+      verified: (partition) => this.#assignments.review(partition),
+    })
     this.#elections = new LegacyElections(asked, dependencies)
     this.#streams = this.#createStreams(dependencies)
     this.#fetchers = this.#createFetchers(dependencies)
@@ -179,6 +186,7 @@ export class ReplicaManagerShell implements ReplicaManager {
       listeners: this.#listeners,
       assignments: this.#assignments,
       reports: this.#reports,
+      checks: this.#checks,
       elections: this.#elections,
     })
     transport.onFollower((hello, stream) => this.#streams.accept(hello, stream))
@@ -196,6 +204,11 @@ export class ReplicaManagerShell implements ReplicaManager {
       deletions: this.#deletions,
       fetchers: this.#fetchers,
     })
+  }
+
+  /** Sets the function that verifies a replica before a reassignment removes others. */
+  useVerifier(verify: VerifyReplica): void {
+    this.#checks.verify = verify
   }
 
   append(request: AppendRequest): Promise<readonly AppendResult[]> {
@@ -274,6 +287,7 @@ export class ReplicaManagerShell implements ReplicaManager {
     this.#isrUpdates.stop()
     this.#assignments.stop()
     this.#reports.stop()
+    this.#checks.stop()
     this.#elections.stop()
     this.#fetchers.stop()
     this.#streams.stop()

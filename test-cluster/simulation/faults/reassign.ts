@@ -1,5 +1,4 @@
 /** Starts, cancels and lists partition reassignments, which may change the replication factor. */
-import type { PartitionRegistration } from '@kavka/controller'
 import type { NodeId } from '@kavka/protocol'
 import type { Admin } from '../clients/admin.ts'
 import type { Cluster } from '../cluster.ts'
@@ -18,31 +17,10 @@ export async function reassign(cluster: Cluster, admin: Admin, { kind, dice }: P
   const { topic, registration } = chosen
   const where = { topic: topic.name, partition: registration.partition }
   const isCanceled = kind === 'cancel-reassignment'
-  if (!isCanceled || !isUnderWay(chosen)) {
-    const target = targetOf(cluster, registration.replicas.length, dice)
-    if (isLeftToDamaged(cluster, topic.name, registration, target)) return
-    await admin.reassign(where, target)
-  } else if (isLeftToDamaged(cluster, topic.name, registration, originalReplicas(registration))) return
+  if (!isCanceled || !isUnderWay(chosen))
+    await admin.reassign(where, targetOf(cluster, registration.replicas.length, dice))
   if (isCanceled) await admin.reassign(where, null)
   await admin.listReassignments()
-}
-
-/**
- * Returns true if all remaining replicas would be possibly corrupt. The cluster cannot prevent the resulting data loss,
- * because the corruption may be undetected. A new replica counts as intact, because it copies all data first.
- */
-function isLeftToDamaged(
-  cluster: Cluster,
-  topic: string,
-  { partition, replicas }: PartitionRegistration,
-  remaining: readonly NodeId[],
-): boolean {
-  const { disks } = cluster.replication
-  return remaining.every((id) => replicas.includes(id) && disks.mayLack(id, { topic, partition }))
-}
-
-function originalReplicas({ replicas, addingReplicas }: PartitionRegistration): NodeId[] {
-  return replicas.filter((id) => !addingReplicas.includes(id))
 }
 
 /**

@@ -2,7 +2,7 @@
 import { dirname } from 'node:path/posix'
 import type { Random } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
-import { filesIn, isDiscarded } from './disk-copies.ts'
+import { filesIn, isDiscarded, isOfReplica } from './disk-copies.ts'
 import { startInAnyOrder } from './node-steps.ts'
 import { pickFrom, pickIfAny } from './operator-load.ts'
 import { ALL_PARTITIONS } from './scene.ts'
@@ -70,6 +70,32 @@ export const loseSegment: Step = async (scene, random) => {
     })
   }
   hosts.start(id)
+}
+
+/** A byte flips in one replica, and the operator then removes all other replicas of that partition for a while. */
+export const flipAndShrink: Step = async (scene, random) => {
+  const { hosts, copies, commands, cluster, world } = scene
+  const topic = (await scene.heal()) ? scene.anyTopic(random) : null
+  const ack = pickIfAny(random, topic?.lineage.acks ?? [])
+  if (topic === null || ack === undefined) return
+  copies.audit()
+  const copy = pickIfAny(random, copies.copiesOf(ack).filter(isOfReplica))
+  const { replicas, partition: partitionIndex } = topic.partitions[ack.batch.partition]!
+  if (copy === undefined || replicas.length < 2 || scene.flipped.has(subjectOf(copy.path))) return
+  scene.flipped.add(subjectOf(copy.path))
+  const { disk } = cluster.machine(copy.node)
+  const position = copy.at + HEADER_BYTES
+  world.note(`byte ${position} flips in ${copy.path} of node ${copy.node}`)
+  loseDisks(scene, [copy.node], () => disk.corrupt(copy.path, position, Buffer.of(~disk.peek(copy.path)[position]!)))
+  for (const target of [[copy.node], replicas]) {
+    await commands.withClient(`reassign ${topic.name}-${partitionIndex} to ${target.join()}`, async (client) => {
+      const topics = [{ name: topic.name, partitions: [{ partitionIndex, replicas: target }] }]
+      return (await client.toController('AlterPartitionReassignments', { timeoutMs: 5_000, topics })).errorCode
+    })
+    const state = () => scene.image.topics.byId.get(topic.id)!.partitions[partitionIndex]!
+    const isComplete = (): boolean => state().replicas.join() === target.join() && hosts.problem() === null
+    if (await scene.until(isComplete, 30_000)) world.probes.hit('reassigned to a corrupt replica')
+  }
 }
 
 /** Flips a byte in any file of one node. Each partition is hit once at most, so its other replicas are intact. */

@@ -8,7 +8,7 @@ import { byLedger } from '../backup/point-history.ts'
 import type { Cluster } from '../cluster.ts'
 import type { PlannedFault } from '../faults/fault-plan.ts'
 import { TierRun } from '../tiering/tier-run.ts'
-import { flip, flipAndCrash, loseSegment, replaceDisk } from './disk-steps.ts'
+import { flip, flipAndCrash, flipAndShrink, loseSegment, replaceDisk } from './disk-steps.ts'
 import { uncleanElection } from './election-steps.ts'
 import { judgeAtTheEnd } from './final-checks.ts'
 import { rebuildFailedDisk, removeLostBroker } from './hardware-steps.ts'
@@ -61,6 +61,7 @@ const steps: Readonly<Record<OperatorStep, Step>> = {
   flip,
   'flip-and-crash': flipAndCrash,
   'lose-segment': loseSegment,
+  'flip-and-shrink': flipAndShrink,
   'replace-host': replaceHost,
   'quorum-recover': quorumRecover,
   'format-again': formatAgain,

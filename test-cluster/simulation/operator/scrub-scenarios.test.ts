@@ -1,4 +1,5 @@
 /** Corruption that nobody reads, in whole clusters on the virtual clock. Node 1 is the controller. */
+import { ApiKey } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import { offsetsIn, range, withTieredCluster } from '../tiering/tiered-cluster.ts'
 import type { TieredCluster } from '../tiering/tiered-cluster.ts'
@@ -51,6 +52,17 @@ class Orders {
 
   kavka(line: string): Promise<unknown> {
     return new Commands(100, this.cluster.client.process, this.cluster.cluster).kavka(line)
+  }
+
+  /** Sends the request of `kafka-reassign-partitions`. Null cancels the reassignment. */
+  async reassign(replicas: readonly number[] | null): Promise<void> {
+    const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, replicas }] }]
+    await this.cluster.ask(1, ApiKey.AlterPartitionReassignments, 0, { timeoutMs: 5_000, topics })
+  }
+
+  async untilIntactOn(...replicas: number[]): Promise<void> {
+    await this.cluster.until(() => this.partition.replicas.join() === replicas.join())
+    await this.untilIntact()
   }
 
   /** Waits until all replicas are in sync and have the original bytes. */
@@ -125,6 +137,55 @@ test('a lower replication factor does not remove the only intact replica of a ba
     await cluster.until(() => orders.partition.replicas.length === 1)
     await orders.untilIntact()
   }))
+
+describe('a reassignment keeps the only intact replica', () => {
+  test.each([
+    ['the leader', 2],
+    ['a follower', 3],
+  ])('until %s, which stays, is repaired', (_, staying) =>
+    withOrders([2, 3], NO_SCHEDULE, async (orders) => {
+      orders.flip(staying, 0)
+      await orders.reassign([staying])
+      await orders.untilIntactOn(staying)
+    }),
+  )
+
+  test.each([
+    ['cancelled', 2, null],
+    ['replaced', 1, [1]],
+  ])('if it is %s after a new replica has caught up', (_, staying, replicas) =>
+    withOrders([2], NO_SCHEDULE, async (orders, cluster) => {
+      await cluster.hosts.stop(3 as NodeId, 'clean')
+      await orders.reassign([1, 3])
+      await cluster.until(() => orders.partition.isr.length === 2)
+      orders.flip(staying, 0)
+      await orders.reassign(replicas)
+      await orders.untilIntactOn(staying)
+    }),
+  )
+
+  test('while its broker is down, and across restarts of the controller and the leader', () =>
+    withOrders([2, 3], NO_SCHEDULE, async (orders, cluster) => {
+      await cluster.hosts.stop(3 as NodeId, 'clean')
+      orders.flip(2, 0)
+      await orders.reassign([2])
+      await cluster.sleep(2_000)
+      for (const id of [1, 2]) await cluster.hosts.stop(id as NodeId, 'kill')
+      await cluster.heal()
+      await orders.untilIntactOn(2)
+    }))
+
+  test('until its broker is unregistered, and an operation explains the wait', () =>
+    withOrders([2, 3], NO_SCHEDULE, async (orders, cluster) => {
+      await cluster.hosts.stop(3 as NodeId, 'clean')
+      orders.flip(2, 0)
+      await orders.kavka('topic alter orders --replicas 1 --yes --detach')
+      await cluster.sleep(5_000)
+      expect(JSON.stringify(await orders.kavka('cluster rebalance --status'))).toMatch(/corrupt replica on broker 2/)
+      await cluster.ask(1, ApiKey.UnregisterBroker, 0, { brokerId: 3 })
+      await cluster.until(() => orders.partition.replicas.length === 1)
+    }))
+})
 
 test('a decommission keeps the only intact replica until it has been copied', () =>
   withOrders([2, 3], NO_SCHEDULE, async (orders, cluster) => {

@@ -164,6 +164,7 @@ export const probeNames = [
   'disk replaced',
   'byte flipped in a segment',
   'byte flipped in another file',
+  'reassigned to a corrupt replica',
   'unclean election requested',
   'quorum recovered',
   'first controller formatted again',

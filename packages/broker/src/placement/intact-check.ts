@@ -1,12 +1,21 @@
 /**
- * Keeps a move from removing the only intact replica. A move that adds a replica needs no check: it completes only when
- * that replica has received every batch with a valid checksum. Any other move waits until an in-sync replica that stays
- * has verified its log. If that log is corrupt, the replicas that would leave are still there for its repair.
+ * The runner's view of the verification that precedes the removal of replicas. The controller enforces it
+ * (`reassignment-verifier.ts`), and the runner only explains the wait. While nodes of release 0.5.0 are involved, which
+ * do not enforce it, the runner has a replica verified before it starts the move.
  */
-import { FORMAT_FEATURE, FormatLevel } from '@kavka/controller'
+import {
+  controllersAwaitVerification,
+  FORMAT_FEATURE,
+  FormatLevel,
+  isActive,
+  verificationIdOf,
+  verifierOf,
+  verifiesForReassignments,
+} from '@kavka/controller'
 import type { IndexedImage } from '@kavka/controller'
 import type { BrokerChannel } from '@kavka/coordinator'
-import type { NodeId, PlacementStall } from '@kavka/protocol'
+import type { NodeId, PlacementStall, Uuid } from '@kavka/protocol'
+import type { Copying } from './next-moves.ts'
 import type { QueuedMove } from './operation-plan.ts'
 import { nameOf } from './survey.ts'
 
@@ -16,49 +25,109 @@ export interface CheckedMoves {
   readonly stall: PlacementStall | null
 }
 
+interface Check {
+  readonly topic: string
+  readonly topicId: Uuid
+  readonly partition: number
+  /** The brokers of the partition. */
+  readonly from: readonly number[]
+  readonly broker: NodeId
+  readonly operationId: number
+}
+
+type Outcome = 'intact' | 'running' | PlacementStall
+
+/** Returns one stall for each move in flight that copies nothing and cannot complete. */
+export async function watchVerifications(
+  channel: BrokerChannel,
+  image: IndexedImage,
+  moves: readonly Copying[],
+  bytesPerSecond: number,
+): Promise<{ readonly isVerifying: boolean; readonly stalls: readonly PlacementStall[] }> {
+  const checks: Check[] = []
+  const stalls: PlacementStall[] = []
+  for (const copying of moves) {
+    const { move, registration, receivers } = copying
+    const broker = verifierOf(registration)
+    if (broker !== null) {
+      const operationId = verificationIdOf(registration)
+      checks.push({ ...copying, topicId: move.topicId, from: registration.replicas, broker, operationId })
+    } else if (receivers.length === 0) {
+      const message = `${nameOf(copying)} keeps all its replicas until broker ${move.replicas.join(' or ')} is in sync. Start that broker, or wait for the repair of its replica.`
+      stalls.push({
+        reason: move.replicas.some((id) => isActive(image, id as NodeId)) ? 'no-progress' : 'broker-down',
+        message,
+      })
+    }
+  }
+  const outcomes = [...(await verify(channel, checks, bytesPerSecond)).values()]
+  return { isVerifying: outcomes.includes('running'), stalls: [...stalls, ...outcomes.filter(isStall)] }
+}
+
 export async function checkIntact(
   channel: BrokerChannel,
   image: IndexedImage,
   moves: readonly QueuedMove[],
-  request: { readonly operationId: number; readonly bytesPerSecond: number },
+  { operationId, bytesPerSecond }: { readonly operationId: number; readonly bytesPerSecond: number },
 ): Promise<CheckedMoves> {
-  const verifiers = moves.map((move) => verifierOf(image, move))
-  const held = new Set<QueuedMove>()
-  const found = { isVerifying: false, stall: null as PlacementStall | null }
-  const ask = async (broker: NodeId): Promise<void> => {
-    const replicas = moves.filter((_, index) => verifiers[index] === broker)
-    const response = await channel.request(broker, 'VerifyReplicas', { ...request, replicas })
-    for (const [index, move] of replicas.entries()) {
-      const verdict = response?.verdicts[index]
-      if (verdict === 'intact') continue
-      held.add(move)
-      if (verdict === 'running') found.isVerifying = true
-      else found.stall ??= stallOf(move, broker, verdict === 'corrupt')
-    }
-  }
-  await Promise.all([...new Set(verifiers)].filter((broker) => broker !== null).map(ask))
+  const checks = moves.flatMap((move) => {
+    const broker = legacyVerifierOf(image, move)
+    return broker === null ? [] : [{ ...move, move, broker, operationId }]
+  })
+  const outcomes = await verify(channel, checks, bytesPerSecond)
+  const held = new Set(checks.filter((check) => outcomes.get(check) !== 'intact').map(({ move }) => move))
   const safe = moves.filter((move) => !held.has(move))
-  return { safe, isVerifying: found.isVerifying, stall: found.isVerifying || safe.length > 0 ? null : found.stall }
+  const isVerifying = [...outcomes.values()].includes('running')
+  const stall = isVerifying || safe.length > 0 ? null : ([...outcomes.values()].find(isStall) ?? null)
+  return { safe, isVerifying, stall }
 }
 
-/** Null if the move needs no check, or if the brokers that stay run a release without VerifyReplicas. */
-function verifierOf(image: IndexedImage, { topicId, partition, from, to }: QueuedMove): NodeId | null {
+/** Null if the move copies the log, if the controller enforces the check, or if no broker that stays can verify. */
+function legacyVerifierOf(image: IndexedImage, { topicId, partition, from, to }: QueuedMove): NodeId | null {
+  const staying = to as readonly NodeId[]
   if (to.length >= from.length || to.some((id) => !from.includes(id))) return null
+  if (controllersAwaitVerification(image) && staying.every((id) => verifiesForReassignments(image, id))) return null
   const { isr } = image.topics.byId.get(topicId)!.partitions[partition]!
   const canVerify = (id: NodeId): boolean =>
     (image.brokers.get(id)?.features.get(FORMAT_FEATURE.name)?.max ?? 0) >= FormatLevel.V0_5
-  return (to as readonly NodeId[]).find((id) => isr.includes(id) && canVerify(id)) ?? null
+  return staying.find((id) => isr.includes(id) && canVerify(id)) ?? null
 }
 
-function stallOf(move: QueuedMove, broker: NodeId, isCorrupt: boolean): PlacementStall {
-  const kept = `${nameOf(move)} keeps all its replicas`
+async function verify(
+  channel: BrokerChannel,
+  checks: readonly Check[],
+  bytesPerSecond: number,
+): Promise<ReadonlyMap<Check, Outcome>> {
+  const outcomes = new Map<Check, Outcome>()
+  const ask = async (replicas: readonly Check[]): Promise<void> => {
+    const { broker, operationId } = replicas[0]!
+    const response = await channel.request(broker, 'VerifyReplicas', { operationId, bytesPerSecond, replicas })
+    for (const [index, check] of replicas.entries()) {
+      const verdict = response?.verdicts[index]
+      outcomes.set(
+        check,
+        verdict === 'intact' || verdict === 'running' ? verdict : stallOf(check, verdict === 'corrupt'),
+      )
+    }
+  }
+  const keyOf = ({ broker, operationId }: Check): string => `${broker}/${operationId}`
+  await Promise.all([...new Set(checks.map(keyOf))].map((key) => ask(checks.filter((one) => keyOf(one) === key))))
+  return outcomes
+}
+
+function isStall(outcome: Outcome): outcome is PlacementStall {
+  return typeof outcome !== 'string'
+}
+
+function stallOf(check: Check, isCorrupt: boolean): PlacementStall {
+  const kept = `${nameOf(check)} keeps all its replicas`
   return isCorrupt
     ? {
         reason: 'no-progress',
-        message: `${kept} until its corrupt replica on broker ${broker} is repaired. Start any of its brokers that are down (${move.from.join(', ')}).`,
+        message: `${kept} until its corrupt replica on broker ${check.broker} is repaired. Start any of its brokers that are down (${check.from.join(', ')}).`,
       }
     : {
         reason: 'broker-down',
-        message: `${kept} because broker ${broker} cannot verify its replica. Check the log, the disks and the network of that broker.`,
+        message: `${kept} because broker ${check.broker} cannot verify its replica. Check the log, the disks and the network of that broker.`,
       }
 }

@@ -14,7 +14,7 @@ import { prepareMoves } from './destinations.ts'
 import { DirectoryMoves } from './directory-moves.ts'
 import { planDirectoryMoves } from './directory-plan.ts'
 import { drainObstacle } from './drain-check.ts'
-import { checkIntact } from './intact-check.ts'
+import { checkIntact, watchVerifications } from './intact-check.ts'
 import { copyingIn, isPending, nextMoves } from './next-moves.ts'
 import { bottleneckBytesOf, planReassignments } from './operation-plan.ts'
 import type { PlanInput, QueuedMove } from './operation-plan.ts'
@@ -138,8 +138,9 @@ export class OperationRun {
     const { bytesLeft: copyingBytes, paused } = await this.#gauge.measure(copying)
     const request = { operationId: this.id, bytesPerSecond: this.#throttleOf(operation) }
     const checked = await checkIntact(this.#deps.brokers, image, next.start, request)
+    const watched = await watchVerifications(this.#deps.brokers, image, copying, request.bytesPerSecond)
     // A long verification moves no bytes, but it is not a stall.
-    if (checked.isVerifying) this.#meter.reset()
+    if (checked.isVerifying || watched.isVerifying) this.#meter.reset()
     const prepared = await prepareMoves(this.#deps.brokers, image, checked.safe)
     // A rebuild on the same broker has no earlier state to return to, so it waits for space.
     const starved = paused.map((one) => one.copying.move).filter(({ rebuiltOn }) => rebuiltOn === undefined)
@@ -159,7 +160,9 @@ export class OperationRun {
       left,
       rejection(failure) ??
         stall ??
-        (copying.length === paused.length ? (full ?? prepared.stall ?? checked.stall) : null),
+        (copying.length === paused.length + watched.stalls.length
+          ? (full ?? watched.stalls[0] ?? prepared.stall ?? checked.stall)
+          : null),
     )
   }
 

@@ -77,6 +77,14 @@ function run(cluster: TestCluster, command: ScriptCommand): string {
       cluster.recover(Number(command.option('wait') ?? 0))
       return ''
     }
+    case 'register-controller': {
+      cluster.registerController(id, command.option('lacks') ?? '')
+      return 'ok'
+    }
+    case 'verified': {
+      cluster.reportVerified(id, command.positional[1]!)
+      return ''
+    }
     case 'report': {
       cluster.reportLog(id, command.positional[1]!, { state: Number(command.positional.includes('corrupt')) })
       return ''

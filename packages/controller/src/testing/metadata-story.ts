@@ -144,7 +144,8 @@ function assignDirectory(cluster: TestCluster, random: Random): void {
   const { replicas } = cluster.partition(name)
   const id = replicas[random.below(replicas.length)]!
   const directory = [LOST_DIRECTORY, testUuid(id), testUuid(id), testUuid(id + 10), testUuid(99)][random.below(5)]!
-  const topics = [{ topicId: cluster.topic(name).id, partitions: [{ partitionIndex: 0 }] }]
+  const verifiedPartitionEpoch = cluster.partition(name).partitionEpoch
+  const topics = [{ topicId: cluster.topic(name).id, partitions: [{ partitionIndex: 0, verifiedPartitionEpoch }] }]
   const brokerEpoch = cluster.image.brokers.get(id)?.epoch ?? -1
   const before = cluster.partition(name)
   cluster.request(ApiKey.AssignReplicasToDirs, 0, {
@@ -295,7 +296,7 @@ function checkReplicas(
   assert([...isr, ...elr].every(isReplica), 'C2: not a replica', where)
   assert(lastKnownElr.every(isReplica), 'C2: the last known leader is no replica', where)
   assert([...addingReplicas, ...removingReplicas].every(isReplica), 'C2: reassigned, and not a replica', where)
-  assert(!addingReplicas.some((id) => removingReplicas.includes(id)), 'C2: to be added and removed', where)
+  assert(!replicas.every((id) => removingReplicas.includes(id)), 'C2: all replicas are being removed', where)
   assert(!elr.some((id) => isr.includes(id)), 'C2: eligible and in sync', where)
   const minIsr = minInsyncReplicas(image, settings, topic.name)
   assert(

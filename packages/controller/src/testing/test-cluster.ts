@@ -19,6 +19,7 @@ import type { ControllerSettings, Decision, DecisionContext } from '../metadata/
 import { replayBatch } from '../metadata/delta.ts'
 import { bootstrapRecords } from '../metadata/bootstrap.ts'
 import { FORMAT_FEATURE } from '../metadata/features/format-level.ts'
+import { registeredFeatures } from '../metadata/features/readable-parts.ts'
 import type { PartitionRegistration, TopicImage } from '../metadata/image.ts'
 import type { IndexedImage } from '../metadata/partition-index.ts'
 import { emptyIndexedImage } from '../metadata/partition-index.ts'
@@ -183,6 +184,13 @@ export class TestCluster {
     })
   }
 
+  /** `lacks` is a feature that the controller's release does not have. */
+  registerController(id: number, lacks: string): void {
+    const features = registeredFeatures.filter(({ name }) => name !== lacks)
+    const controller = { controllerId: id as NodeId, incarnationId: testUuid(id), endpoints: [], features }
+    this.commit([{ kind: 'register-controller', ...controller }])
+  }
+
   /** Puts the cluster at the format level of a cluster that release 0.4.0 created. */
   unfinalized(): this {
     this.commit([{ kind: 'feature-level', name: FORMAT_FEATURE.name, level: 0 }])
@@ -227,6 +235,17 @@ export class TestCluster {
     }
     const replicaLogs = [{ ...replica, ...content, ...log }]
     this.request(ApiKey.ReportReplicaLogs, 0, { brokerId: id, brokerEpoch: epoch, replicaLogs })
+  }
+
+  /** Reports that the broker has verified its replica of partition 0 for a reassignment. */
+  reportVerified(id: number, name: string, verifiedPartitionEpoch: number = this.partition(name).partitionEpoch): void {
+    const { epoch, logDirs } = this.image.brokers.get(id as NodeId)!
+    const topics = [{ topicId: this.topic(name).id, partitions: [{ partitionIndex: 0, verifiedPartitionEpoch }] }]
+    const directories = [{ id: logDirs[0], topics }]
+    const { principal } = this
+    this.principal = `Node:${id}`
+    this.request(ApiKey.AssignReplicasToDirs, 0, { brokerId: id, brokerEpoch: epoch, directories, replicaLogs: [] })
+    this.principal = principal
   }
 
   /** Runs unclean recovery now, and again after `waitMs`. */

@@ -1,13 +1,14 @@
 /** Connects the scrubber to the settings, requests and metrics of a broker. */
 import { auditedRequest, CLUSTER } from '@kavka/broker'
 import type { ExtensionHandler } from '@kavka/broker'
+import { runningOperation } from '@kavka/controller'
 import { SCRUB_BYTES_PER_SECOND_MIN } from '@kavka/kernel'
 import type { Metrics } from '@kavka/kernel'
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { Scrubber } from '@kavka/storage'
 import type { Feature, FeatureHost } from './feature.ts'
 
-export function scrubFeature({ logs, scheduler, loggers, config }: FeatureHost): Feature {
+export function scrubFeature({ logs, replicas, scheduler, loggers, config, image }: FeatureHost): Feature {
   const scrubber = logs.createScrubber({
     scheduler,
     logger: loggers.get('kafka.log.LogManager'),
@@ -16,6 +17,11 @@ export function scrubFeature({ logs, scheduler, loggers, config }: FeatureHost):
       intervalMs: config().kavkaScrubIntervalMs,
       bytesPerSecond: config().kavkaScrubBytesPerSecond,
     }),
+  })
+  replicas.useVerifier((replica, operationId) => {
+    const bytesPerSecond =
+      runningOperation(image())?.throttleBytesPerSecond || config().kavkaRebalanceThrottleBytesPerSecond
+    return scrubber.verify(replica, { operationId, bytesPerSecond }) === 'intact'
   })
   return {
     handlers: [scrubLogsHandler(scrubber), verifyReplicasHandler(scrubber)],

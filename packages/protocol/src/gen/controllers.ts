@@ -381,6 +381,7 @@ export interface AssignReplicasToDirsRequestTopicData {
 
 export interface AssignReplicasToDirsRequestPartitionData {
   readonly partitionIndex: number
+  readonly verifiedPartitionEpoch: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -520,11 +521,24 @@ export const assignReplicasToDirsRequestCodec: MessageCodec<AssignReplicasToDirs
 
     function readAssignReplicasToDirsRequestPartitionData(r: Reader, _v: number): AssignReplicasToDirsRequestPartitionData {
       const partitionIndex: number = r.int32()
-      const unknownTags = r.unknownTags()
-      if (unknownTags !== undefined) {
-        return { partitionIndex, unknownTags }
+      let verifiedPartitionEpoch: number = -1
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 10000:
+            verifiedPartitionEpoch = r.int32()
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
       }
-      return { partitionIndex }
+      if (unknownTags !== undefined) {
+        return { partitionIndex, verifiedPartitionEpoch, unknownTags }
+      }
+      return { partitionIndex, verifiedPartitionEpoch }
     }
 
     function readAssignReplicasToDirsRequestPartitionDataList(r: Reader, v: number, count: number): AssignReplicasToDirsRequestPartitionData[] {
@@ -536,7 +550,19 @@ export const assignReplicasToDirsRequestCodec: MessageCodec<AssignReplicasToDirs
     function writeAssignReplicasToDirsRequestPartitionData(w: Writer, x: Encodable<AssignReplicasToDirsRequestPartitionData>, _v: number): void {
       const partitionIndex = x.partitionIndex ?? 0
       w.int32(partitionIndex)
-      w.unknownTagsOnly(x.unknownTags)
+      const verifiedPartitionEpoch = x.verifiedPartitionEpoch ?? -1
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (verifiedPartitionEpoch !== -1) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 10000)
+      if (verifiedPartitionEpoch !== -1) {
+        const start = w.beginTag(10000)
+        w.int32(verifiedPartitionEpoch)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     function writeAssignReplicasToDirsRequestPartitionDataList(w: Writer, list: readonly Encodable<AssignReplicasToDirsRequestPartitionData>[], v: number): void {

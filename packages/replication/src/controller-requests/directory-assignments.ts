@@ -1,12 +1,19 @@
 /**
  * Reports to the controller which log directory holds a replica, or that its log is corrupt (AssignReplicasToDirs,
  * KIP-858). A rejected assignment is resent when the metadata of the partition or the brokers changes, so a corrupt
- * leader is replaced as soon as another replica can lead.
+ * leader is replaced as soon as another replica can lead. The request also reports a verified replica
+ * (`../hosting/reassignment-checks.ts`).
  */
 import type { Logger } from '@kavka/kernel'
 import { LOST_DIRECTORY } from '@kavka/controller'
 import { ApiKey, ErrorCode, errorName } from '@kavka/protocol'
-import type { AssignReplicasToDirsRequest, AssignReplicasToDirsResponse, NodeId, Uuid } from '@kavka/protocol'
+import type {
+  AssignReplicasToDirsRequest,
+  AssignReplicasToDirsRequestPartitionData,
+  AssignReplicasToDirsResponse,
+  NodeId,
+  Uuid,
+} from '@kavka/protocol'
 import { ControllerRequests } from './controller-requests.ts'
 import type { RequestSource, ControllerRequestsDependencies, ControllerRequestsOptions } from './controller-requests.ts'
 import { PartitionTable } from '../core/partition-table.ts'
@@ -79,13 +86,14 @@ export class DirectoryAssignments {
   }
 
   #requestFor(claims: readonly Claim[]): AssignReplicasToDirsRequest {
-    const directories = new Map<Uuid, Map<Uuid, { partitionIndex: number }[]>>()
+    const directories = new Map<Uuid, Map<Uuid, AssignReplicasToDirsRequestPartitionData[]>>()
     for (const { partition, directory } of claims) {
       let topics = directories.get(directory)
       if (topics === undefined) directories.set(directory, (topics = new Map()))
       const partitions = topics.get(partition.topicId)
-      if (partitions === undefined) topics.set(partition.topicId, [{ partitionIndex: partition.partition }])
-      else partitions.push({ partitionIndex: partition.partition })
+      const entry = { partitionIndex: partition.partition, verifiedPartitionEpoch: partition.verifiedPartitionEpoch }
+      if (partitions === undefined) topics.set(partition.topicId, [entry])
+      else partitions.push(entry)
     }
     return {
       brokerId: this.#localId,

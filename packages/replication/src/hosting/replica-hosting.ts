@@ -23,6 +23,7 @@ import { Partition } from '../partition/partition.ts'
 import type { PartitionDependencies } from '../partition/partition-dependencies.ts'
 import type { PartitionKey } from '../ports.ts'
 import { missingDirectories } from './missing-directories.ts'
+import type { ReassignmentChecks } from './reassignment-checks.ts'
 import { ReplicaCreations } from './replica-creations.ts'
 import { isReassigned, isRebuildRequested } from './replica-departures.ts'
 import type { ReplicaChange } from './replica-departures.ts'
@@ -49,6 +50,7 @@ export interface ReplicaHostingDependencies {
   readonly listeners: LeadershipListeners
   readonly assignments: DirectoryAssignments
   readonly reports: LogReports
+  readonly checks: ReassignmentChecks
   readonly elections: LegacyElections
   /** The dependencies passed to each replica. */
   readonly partition: PartitionDependencies<Partition>
@@ -272,6 +274,7 @@ export class ReplicaHosting {
     this.#streams.partitionChanged(partition)
     this.#listeners.tell(partition, change)
     this.#reviewDirectory(partition)
+    this.#dependencies.checks.review(partition)
   }
 
   #host(topic: TopicImage, registration: PartitionRegistration, image: MetadataImage): Partition {
@@ -370,6 +373,7 @@ export class ReplicaHosting {
     this.#fetchers.unfollow(partition)
     this.#assignments.forget(partition)
     this.#dependencies.reports.forget(partition)
+    this.#dependencies.checks.forget(partition)
     this.#elections.forget(partition)
     this.#hosted.remove(partition)
     const change = partition.takeOffline(ErrorCode.NOT_LEADER_OR_FOLLOWER)

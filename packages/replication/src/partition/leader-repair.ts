@@ -74,8 +74,8 @@ export class LeaderRepair {
     this.#dependencies.logger.warn(
       { event: 'log-repair-waiting', partition, firstOffset, lastOffset: endOffset - 1, replicas },
       `Offsets ${firstOffset} to ${endOffset - 1} of partition ${partition} are corrupt on its leader, and the replicas ` +
-        `on brokers ${brokers} do not respond. Start these brokers. If they are lost for good, remove them from the ` +
-        'partition, and the leader skips these offsets',
+        `on brokers ${brokers} do not respond. Start these brokers. If they are lost for good, unregister them with ` +
+        '`kafka-cluster unregister`, and the leader skips these offsets',
     )
   }
 }

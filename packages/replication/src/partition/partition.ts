@@ -39,6 +39,8 @@ import { TombstoneGuard } from './tombstone-guard.ts'
 export class Partition extends PartitionStatus implements PartitionView {
   readonly waiters = new PartitionWaiters()
   readonly records: PartitionRecords = new PartitionRecords(this)
+  /** The partition epoch in which this replica has verified its log for a reassignment, or -1. */
+  verifiedPartitionEpoch = -1
   readonly #options: PartitionOptions
   readonly #dependencies: PartitionDependencies<Partition>
   readonly #health: ReplicaHealth
@@ -90,7 +92,11 @@ export class Partition extends PartitionStatus implements PartitionView {
   get directoryClaim(): Uuid | null {
     // An election needs the old directory in the metadata to recognize a replaced disk.
     if (this.leaderId === null && this.#dependencies.controllersCompareLogs()) return null
-    return this.newDirectoryAction === 'tell' ? this.#health.claim(this.registration, this.#followedEpoch()) : null
+    if (this.newDirectoryAction !== 'tell') return null
+    const claim = this.#health.claim(this.registration, this.#followedEpoch())
+    // The same request reports a verification.
+    const isVerified = this.verifiedPartitionEpoch === this.registration.partitionEpoch && this.#health.isIntact
+    return claim ?? (isVerified ? this.#health.directory : null)
   }
 
   get newDirectoryAction(): NewDirectoryAction {

@@ -2,7 +2,7 @@
  * AlterPartitionReassignments (45) v0–1 (KIP-455). Starts or cancels reassignments. The new replicas are added to the
  * existing replicas. Once all new replicas are in the ISR, the unwanted replicas are removed (`election.ts`). A new
  * reassignment replaces a reassignment in progress. The new reassignment starts from the original replicas. Previously
- * added replicas are dropped immediately if they are no longer needed.
+ * added replicas that are no longer needed are dropped immediately, unless they have all committed records.
  */
 import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
@@ -17,6 +17,7 @@ import type {
 import type { ApiError, Decision, DecisionContext, PartOutcome } from '../decision.ts'
 import { apiError, decidedInParts } from '../decision.ts'
 import { directoriesFor } from '../directories.ts'
+import { controllersAwaitVerification } from '../features/reassignment-check.ts'
 import type { PartitionRegistration } from '../image.ts'
 import type { LocatedPartition } from '../partition-index.ts'
 import type { MetadataRecord } from '../records.ts'
@@ -85,10 +86,13 @@ export function reassign(
     const message = `Unable to revert partition assignment for ${where} because it would require an unclean leader election.`
     return failed(apiError(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message))
   }
+  // A controller of an older release would never complete a reassignment that both adds and removes a replica.
+  const keepsFilled = !losesAll && controllersAwaitVerification(context.image)
+  const target = keepsFilled ? withFilledReplicas(assignment.value, registration) : assignment.value
   const record = decidePartition({
     ...partitionDecision(context, located),
-    assignment: assignment.value,
-    directories: directoriesFor(context.image, assignment.value.replicas, registration),
+    assignment: target,
+    directories: directoriesFor(context.image, target.replicas, registration),
   })
   return { records: record === null ? [] : [record], error: apiError(ErrorCode.NONE) }
 }
@@ -100,6 +104,13 @@ export function reassign(
 function holdersOf({ isr, elr, lastKnownElr }: PartitionRegistration): readonly NodeId[] {
   if (isr.length > 0) return isr
   return elr.length > 0 ? elr : lastKnownElr
+}
+
+/** An added replica that has caught up may be the only intact one by now, so it stays until the completion. */
+function withFilledReplicas({ replicas, adding, removing }: Assignment, before: PartitionRegistration): Assignment {
+  const complete = [...before.isr, ...before.elr, ...before.lastKnownElr]
+  const filled = before.addingReplicas.filter((id) => !replicas.includes(id) && complete.includes(id))
+  return { replicas: [...replicas, ...filled], adding: [...adding, ...filled], removing: [...removing, ...filled] }
 }
 
 /** Restores the assignment from before the reassignment. */

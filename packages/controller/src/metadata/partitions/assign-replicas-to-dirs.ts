@@ -7,7 +7,9 @@
  * offline partition serves nothing. Otherwise the response is ELIGIBLE_LEADERS_NOT_AVAILABLE, nothing changes, and the
  * broker retries. Kafka would leave the partition without a leader.
  *
- * The request also carries the reports for unclean recovery (`../unclean-recovery`).
+ * The request also carries the reports for unclean recovery (`../unclean-recovery`), and the verification
+ * that completes a reassignment (`reassignment-verifier.ts`). A controller of an older release ignores that field, but
+ * this request makes it complete the reassignment too.
  *
  * Races:
  * - Two replicas find corruption at the same time. Decisions are serialized, so the second replica leaves only if a
@@ -56,21 +58,21 @@ export function decideAssignReplicasToDirs(
     id,
     topics: topics.map(({ topicId, partitions }) => ({
       topicId,
-      partitions: partitions.map(({ partitionIndex }) => {
-        return { partitionIndex, errorCode: assignOne(topicId, partitionIndex, id) }
+      partitions: partitions.map(({ partitionIndex, verifiedPartitionEpoch }) => {
+        return { partitionIndex, errorCode: assignOne(topicId, partitionIndex, id, verifiedPartitionEpoch) }
       }),
     })),
   }))
   return decidedInParts(records, { errorCode: ErrorCode.NONE, directories })
 
-  function assignOne(topicId: Uuid, partition: number, directory: Uuid): number {
+  function assignOne(topicId: Uuid, partition: number, directory: Uuid, verifiedEpoch: number): number {
     const topic = context.image.topics.byId.get(topicId)
     if (topic === undefined) return ErrorCode.UNKNOWN_TOPIC_ID
     const original = topic.partitions[partition]
     if (original === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
     if (!original.replicas.includes(broker!.id)) return ErrorCode.NOT_LEADER_OR_FOLLOWER
     const registration = assigned.get(original) ?? original
-    const change = assignmentOf(context, { topic, registration }, broker!, directory)
+    const change = assignmentOf(context, { topic, registration }, broker!, directory, verifiedEpoch)
     if (change === 'no-other-leader') return ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE
     if (change === null) return ErrorCode.NONE
     records.push(change)
@@ -84,6 +86,7 @@ function assignmentOf(
   located: LocatedPartition,
   broker: BrokerRegistration,
   directory: Uuid,
+  verifiedEpoch: number,
 ): PartitionChangeRecord | null | 'no-other-leader' {
   const { registration } = located
   const { replicas, directories } = registration
@@ -96,7 +99,9 @@ function assignmentOf(
   if (!hasOnlineDirectory(broker, directory)) return decidePartition({ ...decision, isr })
   // The replica's previous directory is gone, so it starts empty and must leave the ELR and the last known ELR.
   const isNew = !hasOnlineDirectory(broker, directoryOf(registration, broker.id))
-  return decidePartition(isNew ? { ...decision, lost: broker.id } : decision)
+  if (isNew) return decidePartition({ ...decision, lost: broker.id })
+  const isVerified = verifiedEpoch === registration.partitionEpoch
+  return decidePartition(isVerified ? { ...decision, verified: broker.id } : decision)
 }
 
 /** Removes a replica whose log will be emptied from the ISR and ELR, if another replica can lead. */

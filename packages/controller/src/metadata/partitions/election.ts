@@ -7,6 +7,7 @@ import type { NodeId, Uuid } from '@kavka/protocol'
 import type { PartitionRegistration } from '../image.ts'
 import type { PartitionChangeRecord } from '../records.ts'
 import { partitionChange } from '../records.ts'
+import { verifierOf } from './reassignment-verifier.ts'
 
 /**
  * `online`: keep the current leader if possible, else elect any safe candidate. `preferred`: elect the first replica if
@@ -28,6 +29,8 @@ export interface PartitionDecision {
   readonly stalled?: readonly number[] | undefined
   /** The replica's broker can use that log directory (KIP-858). */
   isOnline(replica: NodeId, directory: Uuid): boolean
+  /** False if the broker runs a release that does not verify its replica for a reassignment. */
+  canVerify(replica: NodeId): boolean
   /** Null if ELR is disabled. */
   readonly elr: { readonly minIsr: number } | null
   /** False while a controller of an older release, which expects only the last leader there, is registered. */
@@ -36,6 +39,8 @@ export interface PartitionDecision {
   readonly restarted?: NodeId
   /** A replica whose log is corrupt or on a new disk. It leaves the ELR and the last known ELR. */
   readonly lost?: NodeId
+  /** A replica that has verified its log for the current reassignment. */
+  readonly verified?: NodeId
   /** The choice of unclean recovery (`../unclean-recovery`). */
   readonly uncleanLeader?: NodeId
   /** The new directories, if they change. */
@@ -47,7 +52,10 @@ export interface PartitionDecision {
   readonly leaderRecovery?: 'recovered' | 'recovering'
 }
 
-/** `adding` and `removing` are subsets of `replicas`. */
+/**
+ * `adding` and `removing` are subsets of `replicas`. A replica is in both if a cancelled or replaced reassignment has
+ * filled it. It then leaves like any other replica in `removing`.
+ */
 export interface Assignment {
   readonly replicas: readonly NodeId[]
   readonly adding: readonly NodeId[]
@@ -94,8 +102,8 @@ function recoveryAfter({ partition, leaderRecovery }: PartitionDecision, elected
 }
 
 /**
- * Applies the target assignment. A reassignment (KIP-455) completes when all added replicas are in the ISR. The
- * replicas in `removing` are then dropped.
+ * Applies the target assignment. A reassignment (KIP-455) completes when all added replicas are in the ISR, and a
+ * replica that stays is known to be intact (`reassignment-verifier.ts`). The replicas in `removing` are then dropped.
  */
 function withAssignment(decision: PartitionDecision): PartitionDecision {
   const { partition } = decision
@@ -109,11 +117,13 @@ function withAssignment(decision: PartitionDecision): PartitionDecision {
   const stays = (id: NodeId): boolean => !removing.includes(id)
   const isr = (decision.isr ?? partition.isr).filter((id) => replicas.includes(id))
   const remaining = isr.filter(stays)
-  const isComplete = remaining.length > 0 && adding.every((id) => remaining.includes(id))
-  if (!isComplete) {
-    const target = { ...partition, replicas, addingReplicas: adding, removingReplicas: removing, directories }
-    return { ...decision, partition: target, isr, directories }
-  }
+  const added = adding.filter(stays)
+  const ongoing = { ...partition, replicas, addingReplicas: adding, removingReplicas: removing, directories }
+  const isCaughtUp = remaining.length > 0 && added.every((id) => remaining.includes(id))
+  const hasJustCopied = added.some((id) => !partition.isr.includes(id))
+  const verifier = hasJustCopied ? null : verifierOf({ ...ongoing, isr })
+  const awaitsVerification = verifier !== null && verifier !== decision.verified && decision.canVerify(verifier)
+  if (!isCaughtUp || awaitsVerification) return { ...decision, partition: ongoing, isr, directories }
   const kept = directories.filter((_, i) => stays(replicas[i]!))
   const target = {
     ...partition,

@@ -9,6 +9,7 @@ import type { LocatedPartition } from '../partition-index.ts'
 import { degradationOf, isAvoided } from '../degradation-part.ts'
 import type { PartitionChangeRecord } from '../records.ts'
 import { minIsrCap } from '../started-moves.ts'
+import { verifiesForReassignments } from '../features/reassignment-check.ts'
 import { controllersCompareLogs } from '../features/unclean-recovery.ts'
 import type { ElectionKind, PartitionDecision } from './election.ts'
 import { decidePartition } from './election.ts'
@@ -48,6 +49,7 @@ class PartitionDecisions {
   readonly #isOnline: (replica: NodeId, directory: Uuid) => boolean
   readonly #isAvoided: (replica: NodeId) => boolean
   readonly #isHeld: (replica: NodeId, isr: readonly NodeId[]) => boolean
+  readonly #canVerify: (replica: NodeId) => boolean
   readonly #elrEnabled: boolean
   readonly #keepsLastKnownElr: boolean
   #policy: Pick<PartitionDecision, 'topicId' | 'elr'> | null = null
@@ -64,6 +66,7 @@ class PartitionDecisions {
     }
     this.#isAvoided = (replica) => isAvoided(image, replica)
     this.#isHeld = (replica, isr) => context.reachability?.isHeld(image, replica, isr) === true
+    this.#canVerify = (replica) => verifiesForReassignments(image, replica)
     this.#elrEnabled = elrEnabled(context.image)
   }
 
@@ -80,6 +83,7 @@ class PartitionDecisions {
       isOnline: this.#isOnline,
       isAvoided: this.#isAvoided,
       isHeld: this.#isHeld,
+      canVerify: this.#canVerify,
       stalled:
         registration.leader === null ? undefined : degradationOf(this.#context.image, registration.leader)?.peers,
       elr: elr !== null && cap < elr.minIsr ? { ...elr, minIsr: cap } : elr,

@@ -1,4 +1,4 @@
-/** Verifies single replicas on request, one at a time, before a placement operation removes other replicas. */
+/** Verifies single replicas on request, one at a time, before a reassignment removes other replicas. */
 import type { DiskLog } from '../../log/disk-log.ts'
 import type { ScrubberDependencies } from './directory-scrubber.ts'
 import { ScrubThrottle, urgentLimits } from './scrub-throttle.ts'
@@ -9,7 +9,7 @@ const ABANDONED_MS = 60_000
 export type ReplicaVerdict = 'running' | 'intact' | 'corrupt' | 'offline'
 
 export interface CheckRequest {
-  /** A result is valid only for the operation that has asked for it. */
+  /** A result is valid only for the ID with which it was requested. */
   readonly operationId: number
   readonly bytesPerSecond: number
 }
