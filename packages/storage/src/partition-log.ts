@@ -148,6 +148,8 @@ export interface PartitionLog {
    * topics still have room.
    */
   readonly spaceShortage: string | null
+  /** Durable. True if the log was created in place of lost files. Loading sets it if the segments are missing. */
+  isReplacement: boolean
 }
 
 /** The cleaner interface that replication uses to ensure that no replica misses a tombstone or a transaction marker. */

@@ -22,7 +22,16 @@ const themes = {
   ],
   corruption: [
     ...(['flip-and-crash', 'flip-and-crash', 'flip-and-crash', 'flip', 'crash-all', 'replace-disk'] as const),
-    ...(['flip-and-shrink', 'delete', 'restore', 'trim', 'node-away', 'node-back', 'lose-segment', 'lose-segment'] as const),
+    ...([
+      'flip-and-shrink',
+      'delete',
+      'restore',
+      'trim',
+      'node-away',
+      'node-back',
+      'lose-segment',
+      'lose-segment',
+    ] as const),
   ],
   elections: [
     ...(['node-away', 'node-back', 'trim', 'unclean-election', 'unclean-election', 'unclean-election'] as const),

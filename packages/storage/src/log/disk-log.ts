@@ -6,6 +6,7 @@ import { assert, expiryTimeMs } from '@kavka/kernel'
 import { ErrorCode, isInternalTopic } from '@kavka/protocol'
 import type { LeaderEpoch, Offset, TopicPartition, Uuid } from '@kavka/protocol'
 import type { CheckedRecords } from './batches/record-check.ts'
+import { hasReplacementMarker, setReplacementMarker } from '../files/replacement-marker.ts'
 import type { LogConfig } from '../log-config.ts'
 import type {
   AbortedTransaction,
@@ -168,6 +169,14 @@ export class DiskLog implements PartitionLog {
 
   get hasProducerGap(): boolean {
     return this.#state.producers.hasGap
+  }
+
+  get isReplacement(): boolean {
+    return this.#state.guarded(() => hasReplacementMarker(this.#state.ports.fs, this.directory)) ?? true
+  }
+
+  set isReplacement(isSet: boolean) {
+    this.#state.guarded(() => setReplacementMarker(this.#state.ports.fs, this.directory, isSet))
   }
 
   get corruption(): LogCorruption | null {

@@ -1,6 +1,7 @@
 /** Loads the log in a partition directory. It removes leftover files and runs recovery after an unclean shutdown. */
 import type { Offset } from '@kavka/protocol'
 import { formatLeaderEpochs } from '../../files/checkpoint-text.ts'
+import { setReplacementMarker } from '../../files/replacement-marker.ts'
 import { NO_CORRUPTION } from '../corruption/log-integrity.ts'
 import type { CorruptPlace } from '../corruption/log-integrity.ts'
 import { LeaderEpochFile } from '../epochs/leader-epoch-file.ts'
@@ -58,6 +59,7 @@ export async function loadLog(options: LoadOptions, ports: LoadPorts): Promise<L
   removeOrphans(options.directory, names, ports)
   distrustMissingIndexes(present, options, ports)
   const found = findSegments(names, options, ports)
+  if (found === null) setReplacementMarker(ports.fs, options.directory, true)
   const segments = found ?? new SegmentList([createSegment(options.logStartOffset, options, ports)])
   const startMin = segments.first.baseOffset
   const storedStart = options.isLogStartLost ? logStartByEpochs(known.epochs, segments.first, options, ports) : 0
