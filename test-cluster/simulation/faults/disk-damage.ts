@@ -23,7 +23,6 @@ const UNREPLICATED_MS = 700
 const POLL_MS = 10
 /** Long enough for a failover and new records. */
 const COPY_AFTER_MS = 5_000
-const JOURNAL_FILE = /journal|replay-checkpoint/
 const RECOVERY_POINTS = '/data/recovery-point-offset-checkpoint'
 
 interface Sector {
@@ -199,7 +198,7 @@ export class DiskDamage {
     const damaged = isBinary
       ? Buffer.from([content[at]! ^ (1 << Math.floor(dice[1]! * 8))])
       : Buffer.alloc(Math.min(SECTOR_BYTES, content.length - at))
-    if (dice[0]! > 0.6 && !JOURNAL_FILE.test(path)) {
+    if (dice[0]! > 0.6) {
       disk.makeUnreadable(path, at)
       this.#cluster.world.probes.hit('unreadable auxiliary file')
     } else disk.corrupt(path, at, damaged)

@@ -141,7 +141,7 @@ export class LogIntegrity {
     const evidence =
       endOffset > logEndOffset
         ? `but its checkpoints show that it had records up to offset ${endOffset - 1}`
-        : 'and any later records were lost with an unreadable block or with the corrupt journal of its log directory'
+        : 'and may lack later records, because a block is unreadable or the journal could not be replayed into it'
     const message = `${directory} ends at offset ${logEndOffset}, ${evidence}`
     const { logPath: path, sizeBytes: position } = segments.active
     return this.#report({ found: 'missing-tail', path, position, offset: logEndOffset, message })
