@@ -178,6 +178,7 @@ export const predicateNames = [
   'L3 ReconfigurationEnds',
   'L4 SilentHostIsFenced',
   'L5 WritesPassSickNode',
+  'L6 EmptyLogIsElected',
   'K-DISK ReplicasIdentical',
 ] as const
 

@@ -4,10 +4,14 @@ import type { NodeId } from '@kavka/protocol'
 import { isOfReplica, isUploaded } from './disk-copies.ts'
 import type { Copy } from './disk-copies.ts'
 import { nodeAway, nodeBack } from './node-steps.ts'
+import { pickFrom } from './operator-load.ts'
 import type { Scene, Step } from './scene.ts'
 import { trimTopic } from './topic-steps.ts'
 
 const UNCLEAN_ELECTION = 1
+const IDLE_TOPIC = 'idle'
+/** The longest session timeout, the timeout of unclean recovery, and time for the nodes to start. */
+const RECOVERY_MS_MAX = 70_000
 
 /** A node returns while the node that took over from it is away, and the operator does not wait for the latter. */
 export const uncleanElection: Step = async (scene, random) => {
@@ -20,6 +24,30 @@ export const uncleanElection: Step = async (scene, random) => {
   if (random.below(3) === 0) return
   await scene.sleep(10_000 * random.unit())
   await nodeBack(scene, random)
+}
+
+/** L6: after a power failure that one node does not survive, an empty partition with two replicas gets a leader. */
+export const powerFailureWithIdleTopic: Step = async (scene, random) => {
+  const { hosts, commands, cluster, world, load } = scene
+  if (!(await scene.heal()) || (await commands.kavka(`topic create ${IDLE_TOPIC} -p 1 -r 2`)) === null) return
+  await scene.heal()
+  await scene.sleep(1_000)
+  const state = () => scene.image.topics.byName.get(IDLE_TOPIC)!.partitions[0]!
+  const dead = pickFrom(
+    random,
+    state().replicas.filter((id) => load.voterCount > 1 || id !== 1),
+  )
+  const survivor = state().replicas.find((id) => id !== dead)!
+  // Only the operating system makes the files of an empty log durable.
+  cluster.machine(survivor).disk.writeBackNames()
+  hosts.crashAll('power')
+  for (const id of hosts.members) if (id !== dead) hosts.start(id)
+  const isLed = await scene.until(() => hosts.isCurrent(survivor) && state().leader === survivor, RECOVERY_MS_MAX)
+  // If the dead node was fenced last, it could have committed records alone.
+  if (isLed || state().lastKnownElr.includes(survivor))
+    world.judge('L6 EmptyLogIsElected', isLed, () => ({ survivor, partition: JSON.stringify(state()) }))
+  await scene.heal()
+  await commands.kavka(`topic delete ${IDLE_TOPIC} --yes --purge`)
 }
 
 /** Requests an unclean election for each partition without a leader. That gives up the replicas that are absent. */

@@ -35,7 +35,7 @@ const themes = {
   ],
   elections: [
     ...(['node-away', 'node-back', 'trim', 'unclean-election', 'unclean-election', 'unclean-election'] as const),
-    ...(['replace-disk', 'crash-all', 'delete-and-restore'] as const),
+    ...(['replace-disk', 'crash-all', 'delete-and-restore', 'power-failure-with-idle-topic'] as const),
   ],
   metadata: [
     ...(['quorum-recover', 'format-again', 'older-metadata', 'replace-host'] as const),

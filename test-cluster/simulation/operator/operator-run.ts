@@ -9,7 +9,7 @@ import type { Cluster } from '../cluster.ts'
 import type { PlannedFault } from '../faults/fault-plan.ts'
 import { TierRun } from '../tiering/tier-run.ts'
 import { flip, flipAndCrash, flipAndShrink, loseSegment, replaceDisk } from './disk-steps.ts'
-import { uncleanElection } from './election-steps.ts'
+import { powerFailureWithIdleTopic, uncleanElection } from './election-steps.ts'
 import { judgeAtTheEnd } from './final-checks.ts'
 import { rebuildFailedDisk, removeLostBroker } from './hardware-steps.ts'
 import { extendVoterList, formatAgain, olderMetadata, quorumRecover, replaceHost } from './metadata-steps.ts'
@@ -49,6 +49,7 @@ const steps: Readonly<Record<OperatorStep, Step>> = {
   'late-metadata': lateMetadata,
   'crash-all': crashAll,
   'unclean-election': uncleanElection,
+  'power-failure-with-idle-topic': powerFailureWithIdleTopic,
   rebalance,
   decommission,
   drain,
@@ -70,7 +71,7 @@ const steps: Readonly<Record<OperatorStep, Step>> = {
 }
 
 /** The other invariants rely on observers inside the nodes, and on a metadata log that is never replaced. */
-const JUDGED = /^([BD]\d|L1 Cluster)/
+const JUDGED = /^([BD]\d|L1 Cluster|L6)/
 const RUN_MS_MAX = 1_800_000
 
 export class OperatorRun {

@@ -232,6 +232,7 @@ export class TestCluster {
       lastEpochStartOffset: 0,
       endOffset: 100,
       highWatermark: 0,
+      wasAlwaysEmpty: false,
     }
     const replicaLogs = [{ ...replica, ...content, ...log }]
     this.request(ApiKey.ReportReplicaLogs, 0, { brokerId: id, brokerEpoch: epoch, replicaLogs })

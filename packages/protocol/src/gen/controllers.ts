@@ -395,6 +395,7 @@ export interface AssignReplicasToDirsRequestReplicaLog {
   readonly lastEpochStartOffset: number
   readonly endOffset: number
   readonly highWatermark: number
+  readonly wasAlwaysEmpty: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -579,7 +580,20 @@ export const assignReplicasToDirsRequestCodec: MessageCodec<AssignReplicasToDirs
       const lastEpochStartOffset: number = r.int64()
       const endOffset: number = r.int64()
       const highWatermark: number = r.int64()
-      const unknownTags = r.unknownTags()
+      let wasAlwaysEmpty: boolean = false
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            wasAlwaysEmpty = r.bool()
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
+      }
       if (unknownTags !== undefined) {
         return {
           topicId,
@@ -591,6 +605,7 @@ export const assignReplicasToDirsRequestCodec: MessageCodec<AssignReplicasToDirs
           lastEpochStartOffset,
           endOffset,
           highWatermark,
+          wasAlwaysEmpty,
           unknownTags,
         }
       }
@@ -604,6 +619,7 @@ export const assignReplicasToDirsRequestCodec: MessageCodec<AssignReplicasToDirs
         lastEpochStartOffset,
         endOffset,
         highWatermark,
+        wasAlwaysEmpty,
       }
     }
 
@@ -632,7 +648,19 @@ export const assignReplicasToDirsRequestCodec: MessageCodec<AssignReplicasToDirs
       w.int64(endOffset)
       const highWatermark = x.highWatermark ?? 0
       w.int64(highWatermark)
-      w.unknownTagsOnly(x.unknownTags)
+      const wasAlwaysEmpty = x.wasAlwaysEmpty ?? false
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (wasAlwaysEmpty) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (wasAlwaysEmpty) {
+        const start = w.beginTag(0)
+        w.bool(wasAlwaysEmpty)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     function writeAssignReplicasToDirsRequestReplicaLogList(w: Writer, list: readonly Encodable<AssignReplicasToDirsRequestReplicaLog>[], v: number): void {

@@ -5161,6 +5161,7 @@ export interface ReportReplicaLogsRequestReplicaLog {
   readonly lastEpochStartOffset: number
   readonly endOffset: number
   readonly highWatermark: number
+  readonly wasAlwaysEmpty: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -5210,7 +5211,20 @@ export const reportReplicaLogsRequestCodec: MessageCodec<ReportReplicaLogsReques
       const lastEpochStartOffset: number = r.int64()
       const endOffset: number = r.int64()
       const highWatermark: number = r.int64()
-      const unknownTags = r.unknownTags()
+      let wasAlwaysEmpty: boolean = false
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            wasAlwaysEmpty = r.bool()
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
+      }
       if (unknownTags !== undefined) {
         return {
           topicId,
@@ -5222,6 +5236,7 @@ export const reportReplicaLogsRequestCodec: MessageCodec<ReportReplicaLogsReques
           lastEpochStartOffset,
           endOffset,
           highWatermark,
+          wasAlwaysEmpty,
           unknownTags,
         }
       }
@@ -5235,6 +5250,7 @@ export const reportReplicaLogsRequestCodec: MessageCodec<ReportReplicaLogsReques
         lastEpochStartOffset,
         endOffset,
         highWatermark,
+        wasAlwaysEmpty,
       }
     }
 
@@ -5263,7 +5279,19 @@ export const reportReplicaLogsRequestCodec: MessageCodec<ReportReplicaLogsReques
       w.int64(endOffset)
       const highWatermark = x.highWatermark ?? 0
       w.int64(highWatermark)
-      w.unknownTagsOnly(x.unknownTags)
+      const wasAlwaysEmpty = x.wasAlwaysEmpty ?? false
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (wasAlwaysEmpty) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (wasAlwaysEmpty) {
+        const start = w.beginTag(0)
+        w.bool(wasAlwaysEmpty)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     function writeReportReplicaLogsRequestReplicaLogList(w: Writer, list: readonly Encodable<ReportReplicaLogsRequestReplicaLog>[], v: number): void {

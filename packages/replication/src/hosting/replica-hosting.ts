@@ -291,9 +291,13 @@ export class ReplicaHosting {
     this.#markPredecessorStray(topicPartition, topic, image)
     const assigned = assignedDirectory(registration, localId)
     const config = logConfigOf(topic.name, image)
+    const isNew = logs.get(topicPartition) === null
     const opened = logs.getOrCreate(topicPartition, topic.id, config, assigned, isCatchingUp(registration, localId))
     this.#updateLineage(partition)
     if (opened.ok) {
+      // Unclean recovery counts on this replica to have all committed records.
+      const isLost = opened.value.logEndOffset === 0 && (isNew || opened.value.corruption !== null)
+      if (isLost && registration.lastKnownElr.includes(localId)) opened.value.isReplacement = true
       partition.openLog(
         opened.value,
         logs.checkpointedHighWatermark(topicPartition),

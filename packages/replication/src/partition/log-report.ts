@@ -11,7 +11,12 @@ export function logReportOf(
   topicId: Uuid,
   { partition, partitionEpoch }: PartitionRegistration,
   opened: FollowedLog | null,
-  health: { readonly isIntact: boolean; readonly isRebuilding: boolean; readonly directory: Uuid | null },
+  health: {
+    readonly isIntact: boolean
+    readonly isRebuilding: boolean
+    readonly wasAlwaysEmpty: boolean
+    readonly directory: Uuid | null
+  },
 ): LogReport {
   // An election must wait for the failed disk, as it would have without the rebuild.
   const log = health.isRebuilding ? null : opened
@@ -28,5 +33,6 @@ export function logReportOf(
     lastEpochStartOffset: previous?.endOffset ?? 0,
     endOffset: log?.logEndOffset ?? 0,
     highWatermark: log?.highWatermark ?? 0,
+    wasAlwaysEmpty: log !== null && health.wasAlwaysEmpty,
   }
 }

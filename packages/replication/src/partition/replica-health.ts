@@ -26,6 +26,7 @@ export class ReplicaHealth {
   /** The leader epoch in which the replica awaits resync. */
   #awaitingResyncIn: LeaderEpoch | null = null
   #isRebuilding: boolean
+  #isInIsr = false
 
   constructor(localId: NodeId, registration: PartitionRegistration, isRebuilding = false) {
     this.#localId = localId
@@ -51,6 +52,11 @@ export class ReplicaHealth {
   /** True while the log replaces the one of a failed disk and has not been in sync, so that disk may have more. */
   get isRebuilding(): boolean {
     return this.#isRebuilding
+  }
+
+  /** True if the log is empty, and not because its files were lost. */
+  get wasAlwaysEmpty(): boolean {
+    return this.#log?.logEndOffset === 0 && !this.#log.isReplacement
   }
 
   /** A log that only ends too early is not re-replicated. It catches up like any other follower. */
@@ -99,6 +105,10 @@ export class ReplicaHealth {
   /** Decides whether the replica awaits resync. Call it before the role changes. The parameters are as in `claim`. */
   follow(registration: PartitionRegistration, followed: LeaderEpoch | null): void {
     if (this.#isRebuilding) this.#isRebuilding = isCatchingUp(registration, this.#localId)
+    const isInIsr = registration.isr.includes(this.#localId)
+    // A member of the ISR is complete, whatever happened to its earlier files.
+    if (isInIsr && !this.#isInIsr && this.#log?.logEndOffset === 0) this.#log.isReplacement = false
+    this.#isInIsr = isInIsr
     if (this.#isResyncDue(registration, followed)) this.#awaitingResyncIn = registration.leaderEpoch
     else if (this.#awaitingResyncIn !== registration.leaderEpoch) this.#awaitingResyncIn = null
   }

@@ -71,18 +71,21 @@ export function chooseLeader(facts: RecoveryFacts): Choice {
     const why = 'an administrator requested an unclean election'
     return pending.length === 0 ? elect(why) : electAfter('timeout', why)
   }
-  // One log alone waits longer for an eligible replica, and an empty log alone may have been deleted by mistake.
+  // An empty log is complete if its replica was in sync and has kept its files. Any other may have been deleted.
+  const mayBeDeleted = isEmpty && !(best!.wasAlwaysEmpty && isSound(best!) && lastKnownElr.includes(leader))
+  // One log alone waits longer for an eligible replica.
   const awaitsEligible = missing.some((id) => eligible.includes(id))
   const isConfirmed =
-    logs.filter((log) => isSound(log) && !isNew(log, facts)).length > 1 || !(awaitsEligible || isEmpty)
+    logs.filter((log) => isSound(log) && !isNew(log, facts)).length > 1 || !(awaitsEligible || mayBeDeleted)
   if (proof !== null && isConfirmed) return electAfter('grace', `replica ${proof.replica} was in sync until it stopped`)
   if (isLegacyLastKnown && !awaitsEligible && !facts.isMetadataStale)
     return electAfter('grace', 'it is the last known leader, and its release does not report logs')
   if (consent === 'setting') {
-    const isDoubtful = pending.length > 0 || isEmpty || (legacy === null && !best!.isIntact)
+    const isDoubtful = pending.length > 0 || mayBeDeleted || (legacy === null && !best!.isIntact)
     return electAfter(isDoubtful ? 'timeout' : 'grace', 'unclean.leader.election.enable is true')
   }
-  if (proof !== null && !isEmpty) return electAfter('timeout', `replica ${proof.replica} was in sync until it stopped`)
+  if (proof !== null && !mayBeDeleted)
+    return electAfter('timeout', `replica ${proof.replica} was in sync until it stopped`)
   // After a quorum recovery, the missing members of the last known ELR are usually the hosts that were lost.
   const awaitsLastKnown = proof === null && !facts.isMetadataStale && missing.some((id) => lastKnownElr.includes(id))
   const wasInSync = isLegacyLastKnown || logs.some((log) => isSound(log) && lastKnownElr.includes(log.replica))

@@ -13,6 +13,8 @@ export interface ReplicaLog {
   readonly endOffset: number
   readonly highWatermark: number
   readonly isIntact: boolean
+  /** False if an empty log may have lost its files, or if its broker runs a release that cannot tell. */
+  readonly wasAlwaysEmpty: boolean
   /** False if the metadata has another directory for the replica, for example because its disk was replaced. */
   readonly isOnKnownDisk: boolean
 }
@@ -33,9 +35,11 @@ export function divergesFrom(later: ReplicaLog, earlier: ReplicaLog): boolean {
   return later.lastEpoch > earlier.lastEpoch && later.lastEpochStartOffset < earlier.endOffset
 }
 
-export function describeLog({ replica, lastEpoch, endOffset, isIntact, isOnKnownDisk }: ReplicaLog): string {
+export function describeLog(log: ReplicaLog): string {
+  const { replica, lastEpoch, endOffset, isIntact, isOnKnownDisk } = log
+  const empty = log.wasAlwaysEmpty ? 'empty' : 'empty, files may be lost'
   // The metadata has no directory for a replica that it knows as corrupt.
   const disk = isOnKnownDisk ? '' : ', new log directory'
-  const position = endOffset === 0 ? 'empty' : `epoch ${lastEpoch}, end offset ${endOffset}`
+  const position = endOffset === 0 ? empty : `epoch ${lastEpoch}, end offset ${endOffset}`
   return `replica ${replica}: ${position}${isIntact ? disk : ', corrupt'}`
 }

@@ -17,6 +17,7 @@ const TIMEOUT_MS = 30_000
 const FOREVER_MS = 1e9
 const CORRUPT = { state: ReplicaLogState.CORRUPT }
 const EMPTY = { endOffset: 0, lastEpoch: -1 }
+const ALWAYS_EMPTY = { ...EMPTY, wasAlwaysEmpty: true }
 const NEW_DISK = { logDirs: [testUuid(50)] }
 const OLD_RELEASE = { lacks: UNCLEAN_RECOVERY_FEATURE.name }
 const UNSYNCED = { 'flush.messages': '1000' }
@@ -123,7 +124,9 @@ describe('after a restart of all brokers', () => {
     ['is intact', 2, {}, {}],
     ['is not synced', null, UNSYNCED, {}],
     ['is corrupt', null, {}, CORRUPT],
-    ['is empty', null, {}, EMPTY],
+    ['is empty and may have lost its files', null, {}, EMPTY],
+    ['was always empty', 2, {}, ALWAYS_EMPTY],
+    ['was always empty, but is not synced', null, UNSYNCED, ALWAYS_EMPTY],
   ])('if the only surviving log %s, the leader after the timeout is %s', (_, leader, configs, log) => {
     const cluster = new Cluster(configs, [1, 2])
     cluster.unconfirmed.add(1)
@@ -164,6 +167,17 @@ describe('after a restart of all brokers', () => {
     cluster.request(ApiKey.AlterPartitionReassignments, 0, { topics, timeoutMs: 0 })
     expect(cluster.partition('t')).toMatchObject({ addingReplicas: [3], elr: [2] })
     expect(cluster.after(TIMEOUT_MS - 1, { 1: {}, 3: EMPTY })).toBeNull()
+  })
+
+  test.each([{}, { 'unclean.leader.election.enable': 'true' }])(
+    'a last leader that was always empty does not wait for the timeout, with the settings %j',
+    (configs) => {
+      expect(new Cluster(configs).crash(3, 2, 1).restart([1]).after(GRACE_MS, { 1: ALWAYS_EMPTY })).toBe(1)
+    },
+  )
+
+  test('a log that was always empty proves nothing if its replica had left the ISR', () => {
+    expect(new Cluster().crash(3, 2, 1).restart([2]).after(FOREVER_MS, { 2: ALWAYS_EMPTY })).toBeNull()
   })
 
   test('the last ISR member leads again as soon as it sends a heartbeat', () => {
