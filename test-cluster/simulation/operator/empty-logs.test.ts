@@ -14,10 +14,9 @@ const OPTIONS = {
   nodeCount: 3,
   properties: {
     'kavka.unclean.recovery.timeout.ms': '3000',
-    // No checkpoint and no journal entry reveals the lost records.
+    // No checkpoint reveals the lost records.
     'replica.high.watermark.checkpoint.interval.ms': '600000',
     'log.flush.offset.checkpoint.interval.ms': '600000',
-    'kavka.journal.enable': 'false',
   },
 }
 

@@ -233,6 +233,7 @@ export class TestCluster {
       endOffset: 100,
       highWatermark: 0,
       wasAlwaysEmpty: false,
+      hasLostFiles: false,
     }
     const replicaLogs = [{ ...replica, ...content, ...log }]
     this.request(ApiKey.ReportReplicaLogs, 0, { brokerId: id, brokerEpoch: epoch, replicaLogs })

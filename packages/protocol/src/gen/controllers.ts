@@ -396,6 +396,7 @@ export interface AssignReplicasToDirsRequestReplicaLog {
   readonly endOffset: number
   readonly highWatermark: number
   readonly wasAlwaysEmpty: boolean
+  readonly hasLostFiles: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -581,6 +582,7 @@ export const assignReplicasToDirsRequestCodec: MessageCodec<AssignReplicasToDirs
       const endOffset: number = r.int64()
       const highWatermark: number = r.int64()
       let wasAlwaysEmpty: boolean = false
+      let hasLostFiles: boolean = false
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -588,6 +590,9 @@ export const assignReplicasToDirsRequestCodec: MessageCodec<AssignReplicasToDirs
         switch (tag) {
           case 0:
             wasAlwaysEmpty = r.bool()
+            break
+          case 1:
+            hasLostFiles = r.bool()
             break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
@@ -606,6 +611,7 @@ export const assignReplicasToDirsRequestCodec: MessageCodec<AssignReplicasToDirs
           endOffset,
           highWatermark,
           wasAlwaysEmpty,
+          hasLostFiles,
           unknownTags,
         }
       }
@@ -620,6 +626,7 @@ export const assignReplicasToDirsRequestCodec: MessageCodec<AssignReplicasToDirs
         endOffset,
         highWatermark,
         wasAlwaysEmpty,
+        hasLostFiles,
       }
     }
 
@@ -649,15 +656,23 @@ export const assignReplicasToDirsRequestCodec: MessageCodec<AssignReplicasToDirs
       const highWatermark = x.highWatermark ?? 0
       w.int64(highWatermark)
       const wasAlwaysEmpty = x.wasAlwaysEmpty ?? false
+      const hasLostFiles = x.hasLostFiles ?? false
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (wasAlwaysEmpty) tags++
+      if (hasLostFiles) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
       if (wasAlwaysEmpty) {
         const start = w.beginTag(0)
         w.bool(wasAlwaysEmpty)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 1)
+      if (hasLostFiles) {
+        const start = w.beginTag(1)
+        w.bool(hasLostFiles)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

@@ -5162,6 +5162,7 @@ export interface ReportReplicaLogsRequestReplicaLog {
   readonly endOffset: number
   readonly highWatermark: number
   readonly wasAlwaysEmpty: boolean
+  readonly hasLostFiles: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -5212,6 +5213,7 @@ export const reportReplicaLogsRequestCodec: MessageCodec<ReportReplicaLogsReques
       const endOffset: number = r.int64()
       const highWatermark: number = r.int64()
       let wasAlwaysEmpty: boolean = false
+      let hasLostFiles: boolean = false
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -5219,6 +5221,9 @@ export const reportReplicaLogsRequestCodec: MessageCodec<ReportReplicaLogsReques
         switch (tag) {
           case 0:
             wasAlwaysEmpty = r.bool()
+            break
+          case 1:
+            hasLostFiles = r.bool()
             break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
@@ -5237,6 +5242,7 @@ export const reportReplicaLogsRequestCodec: MessageCodec<ReportReplicaLogsReques
           endOffset,
           highWatermark,
           wasAlwaysEmpty,
+          hasLostFiles,
           unknownTags,
         }
       }
@@ -5251,6 +5257,7 @@ export const reportReplicaLogsRequestCodec: MessageCodec<ReportReplicaLogsReques
         endOffset,
         highWatermark,
         wasAlwaysEmpty,
+        hasLostFiles,
       }
     }
 
@@ -5280,15 +5287,23 @@ export const reportReplicaLogsRequestCodec: MessageCodec<ReportReplicaLogsReques
       const highWatermark = x.highWatermark ?? 0
       w.int64(highWatermark)
       const wasAlwaysEmpty = x.wasAlwaysEmpty ?? false
+      const hasLostFiles = x.hasLostFiles ?? false
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (wasAlwaysEmpty) tags++
+      if (hasLostFiles) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
       if (wasAlwaysEmpty) {
         const start = w.beginTag(0)
         w.bool(wasAlwaysEmpty)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 1)
+      if (hasLostFiles) {
+        const start = w.beginTag(1)
+        w.bool(hasLostFiles)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

@@ -2,7 +2,7 @@
 import { ReplicaLogState, UNASSIGNED_DIRECTORY } from '@kavka/controller'
 import type { PartitionRegistration } from '@kavka/controller'
 import type { LeaderEpoch, ReportReplicaLogsRequestReplicaLog, Uuid } from '@kavka/protocol'
-import type { FollowedLog } from '../core/followed-log.ts'
+import type { PartitionLog } from '@kavka/storage'
 
 export type LogReport = ReportReplicaLogsRequestReplicaLog
 
@@ -10,19 +10,16 @@ export type LogReport = ReportReplicaLogsRequestReplicaLog
 export function logReportOf(
   topicId: Uuid,
   { partition, partitionEpoch }: PartitionRegistration,
-  opened: FollowedLog | null,
-  health: {
-    readonly isIntact: boolean
-    readonly isRebuilding: boolean
-    readonly wasAlwaysEmpty: boolean
-    readonly directory: Uuid | null
-  },
+  opened: PartitionLog | null,
+  health: { readonly isIntact: boolean; readonly isRebuilding: boolean; readonly directory: Uuid | null },
 ): LogReport {
   // An election must wait for the failed disk, as it would have without the rebuild.
   const log = health.isRebuilding ? null : opened
   const lastEpoch = log?.latestEpoch ?? -1
   const previous = lastEpoch > 0 ? log!.endOffsetForEpoch((lastEpoch - 1) as LeaderEpoch) : null
   const state = health.isIntact ? ReplicaLogState.INTACT : ReplicaLogState.CORRUPT
+  const isEmpty = log?.logEndOffset === 0
+  const hasLostFiles = isEmpty && log.isReplacement
   return {
     topicId,
     partitionIndex: partition,
@@ -33,6 +30,7 @@ export function logReportOf(
     lastEpochStartOffset: previous?.endOffset ?? 0,
     endOffset: log?.logEndOffset ?? 0,
     highWatermark: log?.highWatermark ?? 0,
-    wasAlwaysEmpty: log !== null && health.wasAlwaysEmpty,
+    wasAlwaysEmpty: isEmpty && !hasLostFiles,
+    hasLostFiles,
   }
 }

@@ -54,11 +54,6 @@ export class ReplicaHealth {
     return this.#isRebuilding
   }
 
-  /** True if the log is empty, and not because its files were lost. */
-  get wasAlwaysEmpty(): boolean {
-    return this.#log?.logEndOffset === 0 && !this.#log.isReplacement
-  }
-
   /** A log that only ends too early is not re-replicated. It catches up like any other follower. */
   get isCorrupt(): boolean {
     const found = this.#log?.corruption?.found

@@ -88,7 +88,8 @@ export function chooseLeader(facts: RecoveryFacts): Choice {
     return electAfter('timeout', `replica ${proof.replica} was in sync until it stopped`)
   // After a quorum recovery, the missing members of the last known ELR are usually the hosts that were lost.
   const awaitsLastKnown = proof === null && !facts.isMetadataStale && missing.some((id) => lastKnownElr.includes(id))
-  const wasInSync = isLegacyLastKnown || logs.some((log) => isSound(log) && lastKnownElr.includes(log.replica))
+  const wasInSync =
+    isLegacyLastKnown || logs.some((log) => isSound(log) && !log.hasLostFiles && lastKnownElr.includes(log.replica))
   if (awaitsEligible || awaitsLastKnown || !wasInSync) return { kind: 'wait', until: 'consent' }
   return electAfter('timeout', 'kavka.unclean.recovery.timeout.ms has passed')
 }

@@ -66,7 +66,16 @@ export function replicaFacts(
 
 /** The checksum of a batch does not cover its leader epoch, so an epoch that no leader had is a sign of corruption. */
 function logOf(replica: NodeId, report: Report, registration: PartitionRegistration, epochMax: number): ReplicaLog {
-  const { lastEpoch, lastEpochStartOffset, endOffset, highWatermark, wasAlwaysEmpty, state, directoryId } = report
+  const {
+    lastEpoch,
+    lastEpochStartOffset,
+    endOffset,
+    highWatermark,
+    wasAlwaysEmpty,
+    hasLostFiles,
+    state,
+    directoryId,
+  } = report
   const isEpochValid = lastEpoch <= epochMax
   const known = directoryOf(registration, replica)
   return {
@@ -76,6 +85,7 @@ function logOf(replica: NodeId, report: Report, registration: PartitionRegistrat
     endOffset,
     highWatermark,
     wasAlwaysEmpty,
+    hasLostFiles,
     isIntact: isEpochValid && state === ReplicaLogState.INTACT,
     isOnKnownDisk: known === directoryId || known === UNASSIGNED_DIRECTORY || known === MIGRATING_DIRECTORY,
   }

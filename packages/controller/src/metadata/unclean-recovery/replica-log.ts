@@ -13,8 +13,9 @@ export interface ReplicaLog {
   readonly endOffset: number
   readonly highWatermark: number
   readonly isIntact: boolean
-  /** False if an empty log may have lost its files, or if its broker runs a release that cannot tell. */
+  /** At most one of these two is true, and only for an empty log. Release 0.5.0 cannot tell them apart. */
   readonly wasAlwaysEmpty: boolean
+  readonly hasLostFiles: boolean
   /** False if the metadata has another directory for the replica, for example because its disk was replaced. */
   readonly isOnKnownDisk: boolean
 }
@@ -37,7 +38,7 @@ export function divergesFrom(later: ReplicaLog, earlier: ReplicaLog): boolean {
 
 export function describeLog(log: ReplicaLog): string {
   const { replica, lastEpoch, endOffset, isIntact, isOnKnownDisk } = log
-  const empty = log.wasAlwaysEmpty ? 'empty' : 'empty, files may be lost'
+  const empty = log.hasLostFiles ? 'empty, files lost' : 'empty'
   // The metadata has no directory for a replica that it knows as corrupt.
   const disk = isOnKnownDisk ? '' : ', new log directory'
   const position = endOffset === 0 ? empty : `epoch ${lastEpoch}, end offset ${endOffset}`

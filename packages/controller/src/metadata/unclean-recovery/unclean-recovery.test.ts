@@ -176,6 +176,11 @@ describe('after a restart of all brokers', () => {
     },
   )
 
+  test('a last leader that has lost its files is not elected after the timeout', () => {
+    const cluster = new Cluster({}, [1, 2]).crash(2, 1).restart([1])
+    expect(cluster.after(FOREVER_MS, { 1: { ...EMPTY, hasLostFiles: true } })).toBeNull()
+  })
+
   test('a log that was always empty proves nothing if its replica had left the ISR', () => {
     expect(new Cluster().crash(3, 2, 1).restart([2]).after(FOREVER_MS, { 2: ALWAYS_EMPTY })).toBeNull()
   })
