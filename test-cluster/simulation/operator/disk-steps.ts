@@ -2,7 +2,7 @@
 import { dirname } from 'node:path/posix'
 import type { Random } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
-import { filesIn, isDiscarded, isOfReplica } from './disk-copies.ts'
+import { filesIn, isDiscarded, isOfReplica, isUploaded } from './disk-copies.ts'
 import { startInAnyOrder } from './node-steps.ts'
 import { pickFrom, pickIfAny } from './operator-load.ts'
 import { ALL_PARTITIONS } from './scene.ts'
@@ -72,13 +72,14 @@ export const loseSegment: Step = async (scene, random) => {
   hosts.start(id)
 }
 
-/** A byte flips in one replica, and the operator then removes all other replicas of that partition for a while. */
+/** A byte flips in a batch that only the replicas have. The operator then removes the intact replicas for a while. */
 export const flipAndShrink: Step = async (scene, random) => {
   const { hosts, copies, commands, cluster, world } = scene
   const topic = (await scene.heal()) ? scene.anyTopic(random) : null
-  const ack = pickIfAny(random, topic?.lineage.acks ?? [])
-  if (topic === null || ack === undefined) return
   copies.audit()
+  const local = topic?.lineage.acks.filter((one) => !one.isTrimmed && !copies.copiesOf(one).some(isUploaded))
+  const ack = pickIfAny(random, local ?? [])
+  if (topic === null || ack === undefined) return
   const copy = pickIfAny(random, copies.copiesOf(ack).filter(isOfReplica))
   const { replicas, partition: partitionIndex } = topic.partitions[ack.batch.partition]!
   if (copy === undefined || replicas.length < 2 || scene.flipped.has(subjectOf(copy.path))) return
