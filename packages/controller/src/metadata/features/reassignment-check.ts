@@ -3,7 +3,7 @@ import type { NodeId } from '@kavka/protocol'
 import type { MetadataImage } from '../image.ts'
 import type { SupportedFeature } from '../records.ts'
 
-/** Registered by every node of a version that verifies its replica (a broker) or waits for the result (a controller). */
+/** Registered by a broker that verifies its replica, and by a controller that waits for the result. */
 export const REASSIGNMENT_CHECK_FEATURE: SupportedFeature = { name: 'kavka.reassignment.check', min: 0, max: 1 }
 
 export function verifiesForReassignments({ brokers }: MetadataImage, brokerId: NodeId): boolean {
