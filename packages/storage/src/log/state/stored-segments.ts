@@ -1,7 +1,8 @@
 /**
- * Owns the `segment-checkpoint` file of one log, which lists the segments that hold records. In a compacted log, nothing
- * else distinguishes a missing segment from a gap. The list is written before the recovery point passes a segment.
- * It can be stale, so startup verifies each entry (`missing-segments.ts`). A log with one segment needs no file.
+ * Owns the `segment-checkpoint` file of one log, which lists the segments that hold records. In a compacted log,
+ * nothing else distinguishes a missing segment from a gap. The list is written before the recovery point passes a
+ * segment. It can be stale, so startup verifies each entry (`missing-segments.ts`). A log with one segment needs no
+ * file.
  */
 import type { FileSystem, Logger } from '@kavka/kernel'
 import { readWithFiller } from '../../files/bad-block-file.ts'
