@@ -13,6 +13,9 @@ type Copies = ReadonlyMap<string, readonly Copy[]>
 
 const placeOf = ({ node, path }: Copy): string => `${node}:${path}`
 
+/** A journal erases its copies after a flush, even if the segment's copy has been destroyed or deleted since. */
+const outlastsJournal = (copies: readonly Copy[] = []): boolean => copies.some(({ path }) => !path.endsWith('.journal'))
+
 export class CopyChecks {
   readonly #cluster: Cluster
   readonly #ledger: Ledger
@@ -58,8 +61,12 @@ export class CopyChecks {
       if (ack.claim === 'nothing') continue
       const key = keyOf(ack)
       const isThere = this.#copies.has(key)
+      if (!outlastsJournal(this.#copies.get(key)) && this.mayBeErased(ack.lineage)) {
+        ack.claim = 'nothing'
+        continue
+      }
       const exemption = this.#destroyed.has(key) ? 'last copy destroyed' : null
-      if (!isThere && (this.mayBeErased(ack.lineage) || this.#cluster.world.exempts(exemption))) ack.claim = 'nothing'
+      if (!isThere && this.#cluster.world.exempts(exemption)) ack.claim = 'nothing'
       else
         this.#cluster.world.judge(predicate, isThere || ack.isTrimmed, () => ({
           lost: describeAck(ack),
@@ -79,7 +86,10 @@ export class CopyChecks {
     fault()
     this.#noteFlippedEpochs(before)
     this.#copies = this.#scan()
-    for (const key of before.keys()) if (!this.#copies.has(key)) this.#destroyed.add(key)
+    for (const [key, copies] of before) {
+      const left = this.#copies.get(key)
+      if (left === undefined || (outlastsJournal(copies) && !outlastsJournal(left))) this.#destroyed.add(key)
+    }
     for (const ack of this.#ledger.acks()) {
       const left = this.copiesOf(ack)
       const isServable = (copy: Copy): boolean => isUploaded(copy) || (isOfReplica(copy) && this.#isAssigned(copy, ack))
