@@ -1,6 +1,26 @@
 /** An operator replaces the partition directories of a stopped node with copies from their leaders. */
+import { dirname } from 'node:path/posix'
 import type { NodeId } from '@kavka/protocol'
+import type { MemoryFileSystem } from '@kavka/testkit'
 import type { Cluster } from '../cluster.ts'
+
+interface Place {
+  readonly disk: MemoryFileSystem
+  readonly directory: string
+}
+
+export function replaceDirectory(source: Place, { disk, directory }: Place): void {
+  disk.removeDirectory(directory)
+  disk.makeDirectory(directory)
+  for (const name of source.disk.list(source.directory)) {
+    const file = disk.open(`${directory}/${name}`, 'create')
+    file.writevSync([source.disk.peek(`${source.directory}/${name}`)], 0)
+    file.syncSync()
+    file.close()
+  }
+  disk.syncDirectory(directory)
+  disk.syncDirectory(dirname(directory))
+}
 
 /** Returns the content of each copied segment, by path. */
 export function copyPartitions(cluster: Cluster, id: NodeId): Map<string, Buffer> {
@@ -14,19 +34,11 @@ export function copyPartitions(cluster: Cluster, id: NodeId): Map<string, Buffer
       if (log === undefined || log.logStartOffset > 0 || log.corruption !== null) continue
       const source = cluster.machine(leader).disk
       if (!disk.exists(log.directory) || !source.exists(log.directory)) continue
-      disk.removeDirectory(log.directory)
-      disk.makeDirectory(log.directory)
-      for (const path of source.list(log.directory).map((name) => `${log.directory}/${name}`)) {
-        const file = disk.open(path, 'create')
-        file.writevSync([source.peek(path)], 0)
-        file.syncSync()
-        file.close()
+      replaceDirectory({ disk: source, directory: log.directory }, { disk, directory: log.directory })
+      for (const path of source.list(log.directory).map((name) => `${log.directory}/${name}`))
         if (path.endsWith('.log')) segments.set(path, source.peek(path))
-      }
-      disk.syncDirectory(log.directory)
     }
   }
-  disk.syncDirectory('/data')
   return segments
 }
 
