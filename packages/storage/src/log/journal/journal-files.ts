@@ -158,8 +158,8 @@ export class JournalFiles {
   }
 
   /**
-   * Frees the files that hold only frames below `firstFrame`, which must be durable in the replay checkpoint. Files that
-   * have stayed free since the previous call are surplus, so their frames are to be erased.
+   * Frees the files that hold only frames below `firstFrame`, which must be durable in the replay checkpoint. Files
+   * that have stayed free since the previous call are surplus, so their frames are to be erased.
    */
   freeBelow(firstFrame: number): void {
     assert(firstFrame <= this.#nextFrame, 'only written frames are given up')

@@ -27,7 +27,7 @@ const FREE_SHARE_MIN = 1 / 4
 const GROWTH_RETRY_MS = 10_000
 /** One file takes new frames while the other is flushed. */
 const FILES_MIN = 2
-/** Leaving a file early wastes its rest. Under load, flushes are shorter than this, and the files fill up by themselves. */
+/** Leaving a file early wastes its rest. Under load, flushes are shorter than this, and the files fill up anyway. */
 const LEAVE_INTERVAL_MS = 1_000
 
 type Job = 'growth' | 'flush'
