@@ -45,6 +45,8 @@ export interface BrokerSelfReport {
   /** Whether all its replicas have been in sync at some time since it started. */
   readonly hasCaughtUp: boolean
   readonly offlineDirectories: readonly string[]
+  /** The log directories that accept no records for lack of space. Absent before 0.6.0. */
+  readonly fullDirectories?: readonly string[] | undefined
   /** The partitions that this broker leads with a corrupt log, and the first unreadable offset. */
   readonly corruptLogs: readonly (TopicPartition & { readonly offset: number })[]
   /** The reasons why this broker cannot replicate from others. */

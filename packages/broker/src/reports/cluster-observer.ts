@@ -50,6 +50,7 @@ export interface ClusterObserverDependencies extends Pick<
   lostQuorum(): LostQuorum | null
   minIsr(topic: string): number
   offlineDirectories(): readonly string[]
+  fullDirectories(): readonly string[]
   replicationProblems(): readonly string[]
   readonly features: readonly FeatureReports[]
 }
@@ -114,6 +115,7 @@ export class ClusterObserver {
       uptimeMs: Math.round(scheduler.monotonicMs() - this.#startedMs),
       hasCaughtUp: this.#hasCaughtUp,
       offlineDirectories: this.#deps.offlineDirectories(),
+      fullDirectories: this.#deps.fullDirectories(),
       corruptLogs,
       replicationProblems: this.#deps.replicationProblems(),
       placementStall: placement.localStatus.progress?.stall?.message ?? null,
@@ -261,5 +263,7 @@ function visibleTo({ isVisible, mayDescribeCluster }: Viewer, self: BrokerSelfRe
   const corruptLogs = self.corruptLogs.filter(({ topic }) => isVisible(topic))
   if (mayDescribeCluster) return { ...self, corruptLogs }
   const offlineDirectories = self.offlineDirectories.map(() => 'a log directory')
-  return { ...self, corruptLogs, offlineDirectories, replicationProblems: [], placementStall: null, build: undefined }
+  const fullDirectories = self.fullDirectories?.map(() => 'a log directory')
+  const hidden = { replicationProblems: [], placementStall: null, build: undefined }
+  return { ...self, corruptLogs, offlineDirectories, fullDirectories, ...hidden }
 }

@@ -17,15 +17,13 @@ export interface ChangeCause {
 
 const LEADER_PROPOSAL = { reason: 'leader-proposal', description: 'the leader proposed a new ISR' }
 const REASSIGNMENT = { reason: 'reassignment', description: 'the partition is being reassigned' }
+const REPLICA_REPORT = { reason: 'replica-offline', description: 'a broker reported a replica as lost or corrupt' }
 const CAUSE_BY_API_KEY = new Map<number, ChangeCause>([
   [ApiKey.AlterPartition, LEADER_PROPOSAL],
   [ApiKey.ElectLeaders, { reason: 'admin-election', description: 'an administrator requested a leader election' }],
   [ApiKey.AlterPartitionReassignments, REASSIGNMENT],
   [ApiKey.AlterPlacement, REASSIGNMENT],
-  [
-    ApiKey.AssignReplicasToDirs,
-    { reason: 'replica-offline', description: 'a broker reported a replica as lost or corrupt' },
-  ],
+  [ApiKey.AssignReplicasToDirs, REPLICA_REPORT],
   [ApiKey.BrokerRegistration, { reason: 'broker-registration', description: 'the broker registered' }],
   [ApiKey.BrokerHeartbeat, { reason: 'broker-heartbeat', description: 'a broker reported a change of its state' }],
   [ApiKey.UnregisterBroker, { reason: 'broker-unregistered', description: 'an administrator requested it' }],
@@ -51,9 +49,11 @@ export function* metadataEvents(
   for (const change of brokerChanges) yield brokerEvent(change, changes)
   for (const feature of optionalFeatures) yield* feature.events?.(records, before) ?? []
   const [first] = brokerChanges
-  const why =
+  const ofOperation =
     first === undefined ? cause : { reason: first.event, description: `broker ${first.brokerId} ${first.what}` }
   for (const change of changes) {
+    // A broker reports a verified replica with the same request as a lost one.
+    const why = cause === REPLICA_REPORT && change.record.replicas !== null ? REASSIGNMENT : ofOperation
     if (change.leader !== change.previous.leader) yield leaderEvent(change, why, verdictOf(change.record))
     // The partition leader logs the changes that it proposes. Its log line includes the lag, which only the leader
     // knows.

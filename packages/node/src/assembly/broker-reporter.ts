@@ -37,6 +37,7 @@ export function createReporter(nodeId: NodeId, broker: BrokerSide, deps: Reporte
     minIsr: (topic) => minInsyncReplicas(image(), { config: deps.dynamicConfig.current }, topic),
     offlineDirectories: () =>
       broker.logs.directories.filter(({ state }) => state === 'offline').map(({ path }) => path),
+    fullDirectories: () => broker.logs.directories.filter(({ isFull }) => isFull).map(({ path }) => path),
     lostQuorum: () => deps.metadata.lostQuorum(),
     controller: broker.gateway,
     probes: broker.channels.channel('probes'),

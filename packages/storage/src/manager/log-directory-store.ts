@@ -43,6 +43,8 @@ export interface LogDirectoryStatus {
   readonly path: string
   readonly directoryId: Uuid
   readonly state: 'online' | 'offline'
+  /** True while the directory accepts no records for lack of space. */
+  readonly isFull: boolean
   /** Compacted logs that cannot be cleaned, and keep growing. */
   readonly uncleanable: readonly UncleanableLog[]
 }
@@ -59,12 +61,14 @@ class StoreStatus implements LogDirectoryStatus {
   readonly path: string
   readonly directoryId: Uuid
   readonly state: 'online' | 'offline'
+  readonly isFull: boolean
   readonly #logs: Iterable<DiskLog>
 
-  constructor({ path, directoryId, state }: LogDirectory, logs: Iterable<DiskLog>) {
+  constructor({ path, directoryId, state, spaceShortage }: LogDirectory, logs: Iterable<DiskLog>) {
     this.path = path
     this.directoryId = directoryId
     this.state = state
+    this.isFull = state === 'online' && spaceShortage !== null
     this.#logs = logs
   }
 

@@ -51,7 +51,7 @@ export function openLogDirectories(
       stores.push(opened.value)
     } else if (opened.error.kind === 'failed' && options.logDirs.length > unusable.length + 1) {
       ports.logger.error({ directory: path }, opened.error.message)
-      unusable.push({ path, directoryId: ZERO_UUID, state: 'offline', uncleanable: [] })
+      unusable.push({ path, directoryId: ZERO_UUID, state: 'offline', isFull: false, uncleanable: [] })
     } else {
       for (const store of stores) store.unlock()
       return opened
@@ -139,9 +139,8 @@ function openStore(
     const opened = LogDirectoryStore.open(path, options, ports)
     return opened.ok ? opened : failure({ kind: 'locked-or-foreign', message: opened.error })
   } catch (error) {
-    return failure({
-      kind: 'failed',
-      message: `${path} cannot be used as a log directory: ${(error as Error).message}`,
-    })
+    const { code, message } = error as NodeJS.ErrnoException
+    const advice = code === 'ENOSPC' ? '. Free a few megabytes on its disk, but remove no file in the directory' : ''
+    return failure({ kind: 'failed', message: `${path} cannot be used as a log directory: ${message}${advice}` })
   }
 }

@@ -1,3 +1,4 @@
+import { roomForCopies } from '@kavka/kernel'
 import { JournalFixture } from '../testing/journal-fixture.ts'
 import { LOG_DIR, PARTITION, TOPIC_ID } from '../testing/log-fixture.ts'
 
@@ -38,4 +39,22 @@ test('a full directory takes no records until space is freed, also after another
   await fixture.scheduler.advance(1_000)
   expect(fixture.logOf(0).spaceShortage).toBeNull()
   expect(fixture.fs.sizeBytes(`${LOG_DIR}/space-reserve`)).toBe(64 * 1024)
+})
+
+test('the reserve survives a power failure', async () => {
+  const fixture = await JournalFixture.start({ capacityBytes: CAPACITY_BYTES })
+  await fixture.scheduler.advance(1_000)
+  fixture.crash()
+  expect(fixture.fs.sizeBytes(`${LOG_DIR}/space-reserve`)).toBe(64 * 1024)
+})
+
+test('the room of the replayed journal does not end the shortage', async () => {
+  const fixture = await filled({}, 1_000)
+  await fixture.open()
+  const reserveBytes = 64 * 1024
+  const lackingBytes = reserveBytes - roomForCopies({ totalBytes: CAPACITY_BYTES, freeBytes: 0 })
+  const { usableBytes } = fixture.fs.space(LOG_DIR)
+  fixture.fs.writeFile(FILLER, Buffer.alloc(fixture.fs.sizeBytes(FILLER) - (lackingBytes - usableBytes) - 16 * 1024))
+  await fixture.scheduler.advance(1_000)
+  expect(fixture.manager.directories[0]!.isFull).toBe(true)
 })

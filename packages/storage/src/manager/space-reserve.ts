@@ -6,6 +6,7 @@
 import { isDiskError, roomForCopies } from '@kavka/kernel'
 import type { FileSystem, Logger, Random } from '@kavka/kernel'
 import { removeAuxiliaryFile } from '../files/auxiliary-files.ts'
+import { listJournalFiles } from '../log/journal/journal-files.ts'
 import type { LogDirectory } from '../log-directory.ts'
 
 const FILE = 'space-reserve'
@@ -35,6 +36,8 @@ export class SpaceReserve {
   readonly #directory: LogDirectory
   readonly #unitBytes: number
   readonly #ports: ReservePorts
+  /** The size of the journal that the start has removed. It grows back, so its room does not end a shortage. */
+  #journalBytes = 0
 
   constructor(directory: LogDirectory, options: { readonly unitBytes: number }, ports: ReservePorts) {
     this.#directory = directory
@@ -42,14 +45,16 @@ export class SpaceReserve {
     this.#ports = ports
   }
 
-  /** Call this if `releaseReserveIfFull` has returned true. */
+  /** Call this if `releaseReserveIfFull` has returned true, before the journal is replayed. */
   rejectRecords(): void {
+    const { fs } = this.#ports
     const { path } = this.#directory
+    for (const name of listJournalFiles(fs, path)) this.#journalBytes += fs.sizeBytes(`${path}/${name}`)
     const problem = `Log directory ${path} is full, and accepts no records until space is freed`
     this.#directory.spaceShortage = problem
     this.#ports.logger.error(
       { event: 'log-directory-full', directory: path },
-      `${problem}. Delete a topic, lower its retention, or enlarge the disk`,
+      `${problem}. Delete a topic or its records, or enlarge the disk`,
     )
   }
 
@@ -59,7 +64,8 @@ export class SpaceReserve {
     const { path, spaceShortage } = this.#directory
     const { totalBytes, usableBytes } = fs.space(path)
     const missingBytes = wantedBytes(this.#unitBytes, logCount, totalBytes) - reservedBytesIn(fs, path)
-    if (spaceShortage !== null && roomForCopies({ totalBytes, freeBytes: usableBytes }) < missingBytes) return
+    const roomBytes = roomForCopies({ totalBytes, freeBytes: usableBytes }) - this.#journalBytes
+    if (spaceShortage !== null && roomBytes < missingBytes) return
     if (missingBytes > 0 && usableBytes >= 2 * missingBytes) this.#extend(missingBytes)
     if (spaceShortage === null) return
     this.#directory.spaceShortage = null
@@ -69,7 +75,7 @@ export class SpaceReserve {
     )
   }
 
-  /** Not synced. If a crash shortens the file, the next review extends it. */
+  /** Synced, because the disk can fill up between a power failure and the next start. */
   #extend(bytes: number): void {
     const { fs, random } = this.#ports
     const pattern = random.bytes(Math.min(PATTERN_BYTES, bytes))
@@ -78,9 +84,11 @@ export class SpaceReserve {
       try {
         const end = file.sizeBytes() + bytes
         for (let at = end - bytes; at < end; at += pattern.length) file.writevSync([pattern.subarray(0, end - at)], at)
+        file.syncSync()
       } finally {
         file.close()
       }
+      fs.syncDirectory(this.#directory.path)
     } catch (error) {
       if (!isDiskError(error) || !['ENOSPC', 'EDQUOT', 'EMFILE', 'ENFILE'].includes(error.code!)) throw error
     }

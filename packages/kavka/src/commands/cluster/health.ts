@@ -60,6 +60,7 @@ const PROBLEMS: Readonly<Partial<Record<VerdictKind, string>>> = {
   'brokers-degraded': 'degraded brokers:',
   'brokers-unreachable': 'unreachable brokers',
   'log-directories-offline': 'offline log directories on brokers:',
+  'log-directories-full': 'full log directories on brokers:',
   'corrupt-logs': 'corrupt logs',
   'offline-partitions': 'offline partitions',
   'under-min-isr': 'partitions under min ISR',

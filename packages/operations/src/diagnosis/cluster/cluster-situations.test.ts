@@ -218,6 +218,13 @@ test.each<[string, Situation, status: string, verdicts: string[], text: string]>
     ['log-directories-offline log-directory 3', 'under-replicated log-directory 3'],
     'Broker 3 reports /b as offline',
   ],
+  [
+    'a restarted follower on a full disk',
+    { brokers: { 3: reporting({ fullDirectories: ['/b'], hasCaughtUp: false }) }, partition: { isr: [1, 2] } },
+    'degraded',
+    ['log-directories-full disk-full 3', 'under-replicated disk-full 3'],
+    'Broker 3 reports /b as full',
+  ],
   ['a corrupt follower', { partition: { isr: [1, 2], lost: [3] } }, 'degraded', ['under-replicated corruption 3'], ''],
   [
     'a controller with a new disk',

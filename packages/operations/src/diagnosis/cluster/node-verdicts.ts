@@ -57,6 +57,7 @@ export function nodeVerdicts(evidence: ClusterEvidence, brokers: Brokers): Verdi
     ...unreachableBrokers(evidence),
     ...fencedBrokers(evidence, brokers),
     ...offlineDirectories(evidence, brokers),
+    ...fullDirectories(evidence, brokers),
     ...absentVoters(evidence, brokers),
   ]
 }
@@ -155,6 +156,16 @@ function offlineDirectories({ brokers: all, irregular }: ClusterEvidence, broker
       count,
       nodes,
     }),
+  ]
+}
+
+function fullDirectories({ brokers: all }: ClusterEvidence, brokers: Brokers): Verdict[] {
+  const nodes = all.filter(({ self }) => self?.fullDirectories?.length).map(({ id }) => id)
+  if (nodes.length === 0) return []
+  const { fix, evidence } = explain('disk-full', nodes, brokers)
+  const cause = `A log directory of ${numbered('broker', nodes)} is full and accepts no records.`
+  return [
+    verdict({ kind: 'log-directories-full', reason: 'disk-full', severity: 'warning', cause, fix, evidence, nodes }),
   ]
 }
 

@@ -29,6 +29,7 @@ export function reasonOfReplica(brokers: Brokers, partition: PartitionEvidence, 
   if (partition.lost.includes(id)) return self?.offlineDirectories.length ? 'log-directory' : 'corruption'
   if (broker.degradation?.isDemoted === true) return 'broker-degraded'
   if (responds === false) return 'broker-unreachable'
+  if (self?.fullDirectories?.length) return 'disk-full'
   if (self?.replicationProblems.length) return 'replication-blocked'
   if (partition.adding.includes(id) || partition.rebuilt.includes(id)) return 'reassignment'
   return self?.hasCaughtUp === false && self.uptimeMs < RESTART_MS ? 'broker-restarted' : 'unknown'
@@ -64,6 +65,13 @@ export function explain(reason: VerdictReason, ids: readonly number[], brokers: 
       'Repair or mount the disk and restart the broker. If the disk is lost, `kavka cluster rebalance` rebuilds the replicas of partitions that have a leader.',
       reports.flatMap(({ id, offlineDirectories }) =>
         offlineDirectories.map((path) => `Broker ${id} reports ${path} as offline.`),
+      ),
+    ],
+    'disk-full': [
+      ` because a log directory of ${named} is full`,
+      'Delete a topic or its records, or enlarge the disk.',
+      reports.flatMap(({ id, fullDirectories = [] }) =>
+        fullDirectories.map((path) => `Broker ${id} reports ${path} as full.`),
       ),
     ],
     corruption: [
