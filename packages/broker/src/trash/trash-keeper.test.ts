@@ -9,7 +9,7 @@ import { TrashKeeper } from './trash-keeper.ts'
 const NO_CHANGES = { topicsDeleted: new Map() } as unknown as MetadataChanges
 
 /** A broker with one log that is no longer live. `publish` returns the suffixes of that log's directories. */
-async function setUp(place: 'stray' | 'trash', leaderEpoch = 0) {
+async function setUp(place: 'stray' | 'trash', leaderEpoch = 0, retentionMs: number | null = null) {
   const fixture = new LogFixture()
   const { scheduler, fs } = fixture
   const log = await fixture.log()
@@ -20,12 +20,22 @@ async function setUp(place: 'stray' | 'trash', leaderEpoch = 0) {
   await fixture.settle()
   if (place === 'stray') logs.markStray(topicPartition)
   else logs.trash.put(new Set([topicId]))
+  let skippedMs = 0
   const keeper = new TrashKeeper(1 as NodeId, {
     logs,
-    scheduler,
+    scheduler: {
+      wallMs: () => scheduler.wallMs(),
+      monotonicMs: () => scheduler.monotonicMs() + skippedMs,
+      after: (delayMs, run) => scheduler.after(delayMs, run),
+      soon: (run) => scheduler.soon(run),
+    },
     logger: silentLogger,
     send: async () => true,
-    config: () => ({ kavkaTopicTrashMinFreeDiskPercent: 10, transactionMaxTimeoutMs: 1 }),
+    config: () => ({
+      kavkaTopicTrashMinFreeDiskPercent: 10,
+      kavkaTopicTrashRetentionMs: retentionMs,
+      transactionMaxTimeoutMs: 1,
+    }),
     brokerEpoch: () => 1,
     isRemovingLogsOf: () => false,
   })
@@ -35,7 +45,7 @@ async function setUp(place: 'stray' | 'trash', leaderEpoch = 0) {
     const names = fs.list(logs.directories[0]!.path).filter((name) => name.startsWith(topicPartition.topic))
     return names.map((name) => name.split('-').at(-1)!)
   }
-  return { topicId, publish }
+  return { topicId, publish, skipHours: (hours: number) => void (skippedMs += hours * 3_600_000) }
 }
 
 /** The deleted topic had its only replica on another broker. */
@@ -64,4 +74,26 @@ test('without the trash, a deletion erases a stray directory, but a snapshot tha
 test('an older metadata backup does not purge a log that was written after a restore with the same ID', async () => {
   const { topicId, publish } = await setUp('stray', 2)
   expect(await publish(imageWith(topicId, 'purged'))).toEqual(['stray'])
+})
+
+test.each([
+  [null, 24],
+  [0, 24],
+  [72 * 3_600_000, 72],
+])('with a trash retention of %s, the log of an unknown topic becomes stray after %i h', async (retentionMs, hours) => {
+  const { publish, skipHours } = await setUp('trash', 0, retentionMs)
+  await publish(emptyImage)
+  skipHours(hours - 1)
+  expect(await publish(emptyImage)).toEqual(['trash'])
+  skipHours(1)
+  expect(await publish(emptyImage)).toEqual(['stray'])
+})
+
+test('a log stays in the trash if the metadata learns of its topic', async () => {
+  const { topicId, publish, skipHours } = await setUp('trash')
+  await publish(emptyImage)
+  await publish(imageWith(topicId, 'kept'))
+  skipHours(48)
+  expect(await publish(imageWith(topicId, 'kept'))).toEqual(['trash'])
+  expect(await publish(emptyImage)).toEqual(['trash'])
 })

@@ -15,10 +15,15 @@ const CHECK_INTERVAL_MS = 1_000
 const ERASURES_PER_TICK_MAX = 4
 /** Each log needs a rename, so a large topic is erased over several ticks. */
 const LOGS_PER_ERASURE_MAX = 128
+/** The default retention of the trash. Metadata that lacks a topic may also lack the retention that applied to it. */
+const UNKNOWN_RETENTION_MS_MIN = 86_400_000
 
 export interface TrashKeeperDependencies extends TrashReportsDependencies {
   readonly logs: Pick<LogManager, 'trash' | 'get' | 'logs' | 'directories'>
-  config(): Pick<BrokerConfig, 'kavkaTopicTrashMinFreeDiskPercent' | 'transactionMaxTimeoutMs'>
+  config(): Pick<
+    BrokerConfig,
+    'kavkaTopicTrashMinFreeDiskPercent' | 'kavkaTopicTrashRetentionMs' | 'transactionMaxTimeoutMs'
+  >
 }
 
 export class TrashKeeper {
@@ -27,7 +32,8 @@ export class TrashKeeper {
   readonly #reports: TrashReports
   /** The topics whose purge this process has seen and whose logs may still be in the trash. */
   readonly #purged = new Set<Uuid>()
-  readonly #reportedUnknown = new Set<Uuid>()
+  /** The monotonic time since which the metadata has not known a topic in the trash. */
+  readonly #unknownSinceMs = new Map<Uuid, number>()
   #image: MetadataImage | null = null
   #timer: TimerHandle | null = null
   #isStopped = false
@@ -107,13 +113,14 @@ export class TrashKeeper {
     const id = currentTopicId(image, topicId)
     const topic = image.topics.byId.get(id)
     const state = image.trash.get(id)?.state
-    if (topic === undefined && state !== 'purged' && !this.#purged.has(topicId)) {
-      if (state === undefined) this.#warnOfUnknown(topicId)
-      return 0
-    }
+    const isKept = topic === undefined && state !== 'purged' && !this.#purged.has(topicId)
+    const isUnknown = isKept && state === undefined
+    if (!isUnknown) this.#unknownSinceMs.delete(topicId)
+    if (isKept && !(isUnknown && this.#hasUnknownExpired(topicId))) return 0
     const held = trash.replicasOf(topicId).map(({ partition }) => partition)
     const some = (partitions: readonly number[]): Set<number> => new Set(partitions.slice(0, LOGS_PER_ERASURE_MAX))
-    if (topic === undefined) trash.erase(topicId, some(held), 'purge')
+    if (isUnknown) trash.markStray(topicId, some(held))
+    else if (topic === undefined) trash.erase(topicId, some(held), 'purge')
     else {
       const withFate = (fate: Fate): Set<number> => some(held.filter((one) => this.#fateOf(image, topic, one) === fate))
       trash.erase(topicId, withFate('erase'), 'reassignment')
@@ -153,14 +160,19 @@ export class TrashKeeper {
     return [...deleted, ...unknown]
   }
 
-  #warnOfUnknown(topicId: Uuid): void {
-    if (this.#reportedUnknown.has(topicId)) return
-    this.#reportedUnknown.add(topicId)
+  /** The topic can be restored if the right metadata log returns, so its logs stay for a whole trash retention. */
+  #hasUnknownExpired(topicId: Uuid): boolean {
+    const nowMs = this.#deps.scheduler.monotonicMs()
+    const retentionMs = Math.max(this.#deps.config().kavkaTopicTrashRetentionMs ?? 0, UNKNOWN_RETENTION_MS_MIN)
+    const sinceMs = this.#unknownSinceMs.get(topicId)
+    if (sinceMs !== undefined) return nowMs - sinceMs >= retentionMs
+    this.#unknownSinceMs.set(topicId, nowMs)
     const { topic } = this.#deps.logs.trash.replicasOf(topicId)[0]!
     this.#deps.logger.warn(
       { event: 'trash-unknown', topic, topicId },
-      `The trash has logs of topic ${topic} (ID ${topicId}), which the metadata does not know. They are kept until the disk space is needed; see docs/operate/backup.md to read or remove them`,
+      `The trash has logs of topic ${topic} (ID ${topicId}), which the metadata does not know. They become stray logs in ${Math.ceil(retentionMs / 3_600_000)} h, unless the disk space is needed first; see docs/operate/backup.md to read or remove them`,
     )
+    return false
   }
 
   #evicted({ isUrgent, ...fields }: TrashEviction): void {

@@ -172,7 +172,7 @@ export class TrashBin {
       const stray = `${this.path}/${leavingDirectoryName(log, Buffer.from(random.bytes(16)).toString('hex'), 'stray')}`
       this.store.journal.revoke({ topicId, name: topicPartitionName(log) })
       fs.rename(path, stray)
-      logger.warn({ path: stray, topicId }, 'Marking a log in the trash as stray because its topic uses another log')
+      logger.warn({ path: stray, topicId }, 'Marking a log in the trash as stray because no topic can use it')
     })
   }
 
