@@ -11,10 +11,12 @@ const NO_SCHEDULE = { 'kavka.scrub.enable': 'false' }
 
 class Orders {
   readonly cluster: TieredCluster
+  readonly topic: string
   #original: Buffer = Buffer.alloc(0)
 
-  constructor(cluster: TieredCluster) {
+  constructor(cluster: TieredCluster, topic = 'orders') {
     this.cluster = cluster
+    this.topic = topic
   }
 
   get partition() {
@@ -24,7 +26,7 @@ class Orders {
   async create(replicas: readonly number[]): Promise<void> {
     await this.cluster.createTopic('orders', {}, replicas)
     await this.cluster.produce('orders', RECORDS, { valueBytes: 3_000 })
-    this.#original = this.#content(replicas[0]!)!
+    this.#original = this.content(replicas[0]!)!
   }
 
   machine(id: number) {
@@ -32,7 +34,9 @@ class Orders {
   }
 
   segments(id: number): string[] {
-    return [...filesIn(this.machine(id).disk)].filter((path) => /\/orders-0\/\d+\.log$/.test(path)).toSorted()
+    return [...filesIn(this.machine(id).disk)]
+      .filter((path) => path.includes(`/${this.topic}-0/`) && /\/\d+\.log$/.test(path))
+      .toSorted()
   }
 
   flip(id: number, segment: number, position = 5_000): void {
@@ -68,14 +72,14 @@ class Orders {
   /** Waits until all replicas are in sync and have the original bytes. */
   async untilIntact(): Promise<void> {
     const isIntact = (id: NodeId): boolean =>
-      this.partition.isr.includes(id) && this.#content(id)?.equals(this.#original) === true
+      this.partition.isr.includes(id) && this.content(id)?.equals(this.#original) === true
     await this.cluster.until(() => this.partition.replicas.every(isIntact))
     // The leadership may still be moving.
     await this.cluster.until(async () => offsetsIn((await this.cluster.fetch({ orders: 5 }))[0]!).includes(5))
   }
 
   /** Null if a block is unreadable. */
-  #content(id: number): Buffer | null {
+  content(id: number): Buffer | null {
     try {
       return Buffer.concat(this.segments(id).map((path) => this.machine(id).disk.readFile(path)))
     } catch {
@@ -229,6 +233,34 @@ test.each([
     await orders.untilIntact()
   }),
 )
+
+test('a replica of __consumer_offsets gets its missing middle segment back', () => {
+  const properties = {
+    ...NO_SCHEDULE,
+    'log.cleaner.enable': 'false',
+    'offsets.topic.num.partitions': '1',
+    'offsets.topic.replication.factor': '3',
+  }
+  return withTieredCluster({ nodeCount: 3, properties }, async (cluster) => {
+    const offsets = new Orders(cluster, '__consumer_offsets')
+    await cluster.createTopic('orders', {})
+    await cluster.ask(1, ApiKey.FindCoordinator, 3, { key: 'group', keyType: 0 })
+    await cluster.until(() => cluster.hosts.image.topics.byName.has(offsets.topic) && cluster.hosts.problem() === null)
+    await cluster.configure(offsets.topic, { 'segment.ms': '1000' })
+    for (let committedOffset = 0; committedOffset < 4; committedOffset++) {
+      const partitions = [{ partitionIndex: 0, committedOffset, committedMetadata: '' }]
+      const body = { groupId: 'group', topics: [{ name: 'orders', partitions }] }
+      await cluster.ask(cluster.leaderOf(offsets.topic), ApiKey.OffsetCommit, 8, body)
+      await cluster.sleep(1_500)
+    }
+    await cluster.hosts.stop(3 as NodeId, 'clean')
+    const original = offsets.content(3)!
+    expect(offsets.segments(3).length).toBeGreaterThan(2)
+    offsets.remove(3, 1)
+    await cluster.heal()
+    await cluster.until(() => offsets.content(3)?.equals(original) === true)
+  })
+})
 
 test('a node whose identity, checkpoint and leader epochs are unreadable rejoins the ISR', () =>
   withOrders([2, 3], NO_SCHEDULE, async (orders, cluster) => {
