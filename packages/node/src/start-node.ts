@@ -28,6 +28,7 @@ import { createBrokerSide, openLogs } from './assembly/broker-side.ts'
 import { settingsErrors } from './assembly/check-node.ts'
 import { clocksOf, withClusterTime } from './assembly/cluster-time.ts'
 import { Fatality } from './assembly/fatality.ts'
+import { expireKeptLogs } from './assembly/corrupt-metadata.ts'
 import { findCluster } from './assembly/find-cluster.ts'
 import { followMetadata } from './assembly/follow-metadata.ts'
 import { createQuotas } from './assembly/node-quotas.ts'
@@ -244,6 +245,13 @@ async function openState(
   const connected = { ...deps, transport, voters, fail }
   const metadata = await createMetadataSide({ ...settings, past, quorumFile: file }, connected)
   stops.add(() => metadata.stop())
+  stops.add(
+    expireKeptLogs(layout.metadataDirectory, {
+      ...withClusterTime(deps),
+      retentionMs: () => dynamicConfig.current.kavkaStrayLogRetentionMs,
+      hasActiveController: () => metadata.quorum.role.leaderId !== null,
+    }),
+  )
 
   const broker =
     logs === null ? null : createBrokerSide(settings, metadata, { logs, dynamicConfig }, { ...connected, trust })

@@ -43,7 +43,7 @@ test('reports a port that is in use', async () => {
   }
 }, 60_000)
 
-test('a corrupt metadata log is reported with file and position, and is re-replicated after it is moved away', async () => {
+test('a corrupt metadata log is reported with file and position, kept, and re-replicated', async () => {
   const cluster = await ProcessCluster.start()
   try {
     const node = cluster.node(3)
@@ -53,11 +53,11 @@ test('a corrupt metadata log is reported with file and position, and is re-repli
     const bytes = readFileSync(join(folder, file))
     bytes[bytes.length >> 1]! ^= 1
     writeFileSync(join(folder, file), bytes)
-    const log = await refusal(node)
-    expect(log).toMatch(new RegExp(`metadata log cannot be used .*move ${folder} away.*${file} has .* at byte \\d+`))
-    rmSync(folder, { recursive: true })
     node.launch()
     await node.serving()
+    expect(node.log()).toMatch(new RegExp(`${file} has .* at byte \\d+\\. Replicating the metadata log`))
+    const kept = readdirSync(cluster.dataDirectory(3)).find((name) => name.endsWith('.corrupt'))!
+    expect(readFileSync(join(cluster.dataDirectory(3), kept, file))).toEqual(bytes)
   } finally {
     await cluster.dispose()
   }

@@ -146,7 +146,7 @@ export class Processes {
     if (machine.isBroken && isHealing) world.scheduler.soon(() => this.#replaceDisk(machine))
   }
 
-  /** R19: a node with a corrupt metadata store refuses to start. */
+  /** R19: a node refuses to start if a value in intact store files is corrupt. It replaces only corrupt files. */
   #judgeDamagedStore(node: NodeId, key: string, problem: string | null): void {
     const { world } = this.#cluster
     world.judge('R19 DamagedStoreIsRefused', problem !== null, { node, key })

@@ -6,7 +6,7 @@ import { startNode } from '@kavka/node'
 import type { NodeParts, NodeSettings, RunningNode, Switchboard } from '@kavka/node'
 import type { LeaderFrame } from '@kavka/replication'
 import type { NodeId } from '@kavka/protocol'
-import { ScheduledBatchWorkers } from '@kavka/storage'
+import { CorruptStoreError, ScheduledBatchWorkers } from '@kavka/storage'
 import { ProcessFileSystem, secretsIn, SecretWatch } from '@kavka/testkit'
 import type { DiskEvents, MemoryFileSystem, MemoryKeyValueStore, SimulatedProcess } from '@kavka/testkit'
 import type { Sockets } from '../world/sockets.ts'
@@ -151,6 +151,9 @@ export class SimulatedNode {
       openStore: (directory) => {
         // This file tells a node that it has a metadata log. The simulated metadata store itself is not on the disk.
         if (!disk.exists(`${directory}/CURRENT`)) replaceFileDurably(disk, `${directory}/CURRENT`, '')
+        // Any content stands for a LevelDB file that fails its verification.
+        if (disk.sizeBytes(`${directory}/CURRENT`) > 0)
+          return Promise.reject(new CorruptStoreError(`${directory} is corrupt: CURRENT has an invalid manifest name`))
         return Promise.resolve(observer === null ? this.store : observedStore(this, observer))
       },
       openObjectStore: () => world.bucket.connect(process),

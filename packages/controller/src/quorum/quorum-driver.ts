@@ -89,6 +89,13 @@ export class QuorumDriver implements Quorum {
     if (core.votersRecord === null && core.voters.ids.length < voters.ids.length)
       this.#logger.warn({ event: 'quorum-membership' }, ignoredVotersAdvice(core.voters.ids, voters.ids))
     this.#core = core
+    this.#directory.progress = () => ({
+      epoch: core.role.epoch,
+      isLeader: core.role.kind === 'leader',
+      logEndOffset: core.logEndOffset,
+      highWatermark: core.highWatermark,
+      voterIds: core.voters.ids,
+    })
     this.#applier = new LogApplier(this.#options, {
       core,
       stateMachine,

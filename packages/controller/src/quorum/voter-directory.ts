@@ -11,6 +11,14 @@ export interface VoterDirectoryOptions<Address> {
   readonly bootstrap?: readonly Address[]
 }
 
+interface QuorumProgress {
+  readonly epoch: number
+  readonly isLeader: boolean
+  readonly logEndOffset: number
+  readonly highWatermark: number
+  readonly voterIds: readonly NodeId[]
+}
+
 const FORMER_ADDRESSES_MAX = 16
 
 /**
@@ -21,6 +29,8 @@ const FORMER_ADDRESSES_MAX = 16
 export class VoterDirectory<Address> {
   /** This node's metadata log, for nodes that ask before they join. The quorum driver sets it. */
   log: LogIdentity | undefined
+  /** This node's place in the quorum, for nodes whose log is corrupt. The quorum driver sets it. */
+  progress: () => QuorumProgress | null = () => null
   readonly #listeners = new Set<() => void>()
   readonly #addressIn: VoterDirectoryOptions<Address>['addressIn']
   readonly #configured: readonly Address[]

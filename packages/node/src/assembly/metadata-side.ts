@@ -36,6 +36,7 @@ import { CorruptStoreError, noteOwner, readOwner } from '@kavka/storage'
 import type { ControllerTransport, NodeTransport, QuorumTransport } from '../world/node-transport.ts'
 import type { World } from '../world/world.ts'
 import { handOver } from './controller-hand-over.ts'
+import { keptLogsIn, logIdNoter, setAsideCorruptLog } from './corrupt-metadata.ts'
 import { readFirstUsers } from './first-users.ts'
 import { holdsMetadata, METADATA_FOLDER, missingMetadataError, noteSecondLog } from './metadata-directory.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
@@ -94,8 +95,7 @@ export async function createMetadataSide(
   deps: MetadataSideDependencies,
 ): Promise<MetadataSide> {
   const { scheduler, loggers, transport } = deps
-  const isNew = !holdsMetadata(settings.layout.metadataDirectory, deps.fs)
-  const store = await openStore(settings, deps)
+  const { store, isNew } = await openStore(settings, deps)
   const loaderLog = loggers.get('org.apache.kafka.image.loader.MetadataLoader')
   const loader = new MetadataLoader({ codec: protobufRecordCodec, scheduler, log: loaderLog })
   const imageChanges = new Signal()
@@ -121,6 +121,7 @@ export async function createMetadataSide(
     { ...deps, quorum, channel, log: loggers.get('org.apache.kafka.raft.KafkaRaftClient') },
   )
   imageChanges.subscribe(joinedNoter(settings, quorum, deps))
+  imageChanges.subscribe(logIdNoter(settings, deps))
   return {
     loader,
     imageChanges,
@@ -173,16 +174,24 @@ function joinedNoter(settings: NodeSettings, quorum: QuorumDriver, { fs }: Pick<
  * A node that has lost its log may contradict its earlier votes and acknowledgments. Raft tolerates this only for a
  * minority of the voters.
  */
-async function openStore(settings: MetadataSideSettings, deps: MetadataSideDependencies): Promise<KeyValueStore> {
+async function openStore(
+  settings: MetadataSideSettings,
+  deps: MetadataSideDependencies,
+): Promise<{ readonly store: KeyValueStore; readonly isNew: boolean }> {
   const directory = `${settings.layout.metadataDirectory}/${METADATA_FOLDER}`
   const refusal = missingMetadataError(settings, deps)
   if (refusal !== null) throw new Error(refusal)
-  makeDirectoryDurably(deps.fs, directory)
+  const open = async () => {
+    const isNew = !holdsMetadata(settings.layout.metadataDirectory, deps.fs)
+    makeDirectoryDurably(deps.fs, directory)
+    return { store: await deps.openStore(directory), isNew }
+  }
   const advice = corruptLogAdvice(directory, idOf(settings), deps.voters.set.ids)
   try {
-    return await deps.openStore(directory)
+    return await open()
   } catch (error) {
     if (!(error instanceof CorruptStoreError)) throw error
+    if (await setAsideCorruptLog(settings, error.message, deps)) return open()
     throw new Error(`the metadata log cannot be used (${advice})`, { cause: error })
   }
 }
@@ -223,8 +232,10 @@ function createQuorum(
   // new ID. The ID of the incarnation is random.
   const owner = settings.quorumFile?.kind === 'joined' ? null : readOwner(fs, settings.layout.metadataDirectory)
   const directoryId = owner?.directoryId ?? incarnation.id
+  // A kept log proves that the cluster exists, also on a node without partitions.
+  const past = keptLogsIn(settings.layout.metadataDirectory, fs).length > 0 ? 'member' : settings.past
   const quorum: QuorumDriver = new QuorumDriver(
-    { ...raftOptions(settings), voters, directoryId },
+    { ...raftOptions({ ...settings, past }), voters, directoryId },
     { store, stateMachine, peers, scheduler, random, logger, onFatal },
   )
   return { peers, quorum, contacts }

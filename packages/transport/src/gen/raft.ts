@@ -38,6 +38,7 @@ export interface ControllerDescription {
   readonly controllers: readonly ControllerAddress[]
   readonly isOnlyVoter: boolean
   readonly log: LogIdentity | null
+  readonly progress: QuorumProgress | null
 }
 
 export function encodeControllerDescription(message: ControllerDescription, writer: Writer): Writer {
@@ -47,6 +48,7 @@ export function encodeControllerDescription(message: ControllerDescription, writ
   for (const element of message.controllers) encodeControllerAddress(element, writer.uint32(34).fork()).ldelim()
   if (message.isOnlyVoter) writer.uint32(40).bool(message.isOnlyVoter)
   if (message.log !== null) encodeLogIdentity(message.log, writer.uint32(50).fork()).ldelim()
+  if (message.progress !== null) encodeQuorumProgress(message.progress, writer.uint32(58).fork()).ldelim()
   return writer
 }
 
@@ -57,6 +59,7 @@ export function decodeControllerDescription(reader: Reader, end: number): Contro
   const controllers: ControllerAddress[] = []
   let isOnlyVoter: boolean = false
   let log: LogIdentity | null = null
+  let progress: QuorumProgress | null = null
   while (reader.pos < end) {
     const tag = reader.uint32()
     switch (tag) {
@@ -78,12 +81,73 @@ export function decodeControllerDescription(reader: Reader, end: number): Contro
       case 50:
         log = decodeLogIdentity(reader, reader.uint32() + reader.pos)
         break
+      case 58:
+        progress = decodeQuorumProgress(reader, reader.uint32() + reader.pos)
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   exactEnd(reader, end)
-  return { clusterId, nodeId, isDynamic, controllers, isOnlyVoter, log }
+  return { clusterId, nodeId, isDynamic, controllers, isOnlyVoter, log, progress }
+}
+
+export interface QuorumProgress {
+  readonly epoch: number
+  readonly isLeader: boolean
+  readonly logEndOffset: number
+  readonly highWatermark: number
+  readonly voterIds: readonly number[]
+}
+
+export function encodeQuorumProgress(message: QuorumProgress, writer: Writer): Writer {
+  if (message.epoch !== 0) writer.uint32(8).int32(message.epoch)
+  if (message.isLeader) writer.uint32(16).bool(message.isLeader)
+  if (message.logEndOffset !== 0) writer.uint32(24).int64(message.logEndOffset)
+  if (message.highWatermark !== 0) writer.uint32(32).int64(message.highWatermark)
+  if (message.voterIds.length > 0) {
+    writer.uint32(42).fork()
+    for (const element of message.voterIds) writer.int32(element)
+    writer.ldelim()
+  }
+  return writer
+}
+
+export function decodeQuorumProgress(reader: Reader, end: number): QuorumProgress {
+  let epoch: number = 0
+  let isLeader: boolean = false
+  let logEndOffset: number = 0
+  let highWatermark: number = 0
+  const voterIds: number[] = []
+  while (reader.pos < end) {
+    const tag = reader.uint32()
+    switch (tag) {
+      case 8:
+        epoch = reader.int32()
+        break
+      case 16:
+        isLeader = reader.bool()
+        break
+      case 24:
+        logEndOffset = safeInteger(reader.int64())
+        break
+      case 32:
+        highWatermark = safeInteger(reader.int64())
+        break
+      case 40:
+        roomFor(voterIds).push(reader.int32())
+        break
+      case 42: {
+        const packedEnd = reader.uint32() + reader.pos
+        while (reader.pos < packedEnd) roomFor(voterIds).push(reader.int32())
+        break
+      }
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  exactEnd(reader, end)
+  return { epoch, isLeader, logEndOffset, highWatermark, voterIds }
 }
 
 export interface LogIdentity {

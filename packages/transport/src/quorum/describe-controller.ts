@@ -30,7 +30,8 @@ export function descriptionOf({ clusterId, nodeId }: Self, voters: VoterDirector
     return address === undefined ? [] : [{ nodeId: id, host: address.host, port: address.port }]
   })
   const { record, set, log = null } = voters
-  return { clusterId, nodeId, isDynamic: record !== null, isOnlyVoter: set.isOnly(nodeId), controllers, log }
+  const progress = voters.progress()
+  return { clusterId, nodeId, isDynamic: record !== null, isOnlyVoter: set.isOnly(nodeId), controllers, log, progress }
 }
 
 /** Never rejects. The error is the reason, for the operator. Aborting `signal` ends the call. */

@@ -162,6 +162,7 @@ export class Switchboard {
       isOnlyVoter: other.voters.set.isOnly(to),
       controllers: [],
       log: other.voters.log ?? null,
+      progress: other.voters.progress(),
     })
   }
 
