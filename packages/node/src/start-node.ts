@@ -245,13 +245,7 @@ async function openState(
   const connected = { ...deps, transport, voters, fail }
   const metadata = await createMetadataSide({ ...settings, past, quorumFile: file }, connected)
   stops.add(() => metadata.stop())
-  stops.add(
-    expireKeptLogs(layout.metadataDirectory, {
-      ...withClusterTime(deps),
-      retentionMs: () => dynamicConfig.current.kavkaStrayLogRetentionMs,
-      hasActiveController: () => metadata.quorum.role.leaderId !== null,
-    }),
-  )
+  stops.add(startKeptLogExpiry(settings, metadata, dynamicConfig, withClusterTime(deps)))
 
   const broker =
     logs === null ? null : createBrokerSide(settings, metadata, { logs, dynamicConfig }, { ...connected, trust })
@@ -262,6 +256,19 @@ async function openState(
     metadata,
     broker,
     failed,
+  })
+}
+
+function startKeptLogExpiry(
+  { layout }: NodeSettings,
+  { quorum }: NodeState['metadata'],
+  dynamicConfig: DynamicConfig,
+  deps: NodeDependencies,
+): () => void {
+  return expireKeptLogs(layout.metadataDirectory, {
+    ...deps,
+    retentionMs: () => dynamicConfig.current.kavkaStrayLogRetentionMs,
+    hasActiveController: () => quorum.role.leaderId !== null,
   })
 }
 
