@@ -45,8 +45,8 @@ export const replicationMutants: readonly Mutant[] = [
   {
     name: 'a follower acknowledges before sync',
     file: 'packages/replication/src/streams/follower-fetcher.ts',
-    find: 'durableEndOffset: log.durableEndOffset,',
-    replace: 'durableEndOffset: log.logEndOffset,',
+    find: '? 0 : log.durableEndOffset,',
+    replace: '? 0 : log.logEndOffset,',
     test: 'packages/replication/src/durable-commit.test.ts',
     title: 'a follower does not acknowledge a record that arrived during its sync',
   },
