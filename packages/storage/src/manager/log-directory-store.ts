@@ -112,7 +112,7 @@ export class LogDirectoryStore {
     const { fs, logger } = ports
     this.directory = directory
     this.journal = new Journal(options.journal, { ...ports, logDirectory: directory })
-    this.reserve = new SpaceReserve(directory, { unitBytes: options.journal.fileBytes }, ports)
+    this.reserve = new SpaceReserve(directory, { unitBytes: reserveUnitBytes(options) }, ports)
     this.#checkpointQueue = new CheckpointQueue(this.logs, options.unsaved)
     this.#unlock = lock.unlock
     this.wasKilled = lock.wasKilled
@@ -136,7 +136,7 @@ export class LogDirectoryStore {
   static open(path: string, options: LogManagerOptions, ports: StorePorts): Result<LogDirectoryStore, string> {
     const { fs, logger } = ports
     makeDirectoryDurably(fs, path)
-    const isFull = releaseReserveIfFull(fs, path, options.journal.fileBytes)
+    const isFull = releaseReserveIfFull(fs, path, reserveUnitBytes(options))
     const wasKilled = wasKilledSinceBoot(path, ports)
     const locked = lockDirectory(path, ports)
     if (!locked.ok) return locked
@@ -395,4 +395,8 @@ function uncleanableOf(logs: Iterable<DiskLog>): readonly UncleanableLog[] {
     const problem = cleaner.isCompacted ? cleaner.problem : null
     return problem === null ? [] : [{ topicPartition, sizeBytes, problem }]
   })
+}
+
+function reserveUnitBytes(options: LogManagerOptions): number {
+  return options.reserveUnitBytes ?? options.journal.fileBytes
 }

@@ -57,6 +57,8 @@ export interface LogManagerOptions {
   readonly indexBytesMax: number
   readonly unsaved: UnsavedBounds
   readonly journal: JournalOptions
+  /** The size of `space-reserve` for a few logs. The default is the size of a journal file. */
+  readonly reserveUnitBytes?: number
   /** Returns the current `log.cleaner.*` settings. */
   readonly cleaner: () => LogCleanerSettings
   /** `num.recovery.threads.per.data.dir`: the number of logs recovered concurrently. */

@@ -82,8 +82,9 @@ export class SpaceReserve {
     try {
       const file = fs.open(`${this.#directory.path}/${FILE}`, 'create')
       try {
-        const end = file.sizeBytes() + bytes
-        for (let at = end - bytes; at < end; at += pattern.length) file.writevSync([pattern.subarray(0, end - at)], at)
+        const pieces = []
+        for (let left = bytes; left > 0; left -= pattern.length) pieces.push(pattern.subarray(0, left))
+        file.writevSync(pieces, file.sizeBytes())
         file.syncSync()
       } finally {
         file.close()

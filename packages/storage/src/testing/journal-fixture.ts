@@ -23,7 +23,7 @@ export class JournalFixture extends LogFixture {
     const errors: string[] = []
     const logger = { ...silentLogger, error: (_facts: unknown, message?: unknown) => void errors.push(String(message)) }
     const journal = { ...logManagerDefaults.journal, fileBytes: 64 * 1024, ...options.journal }
-    super({ ...options, logger, manager: { ...options.manager, journal } })
+    super({ ...options, logger, manager: { ...options.manager, journal, reserveUnitBytes: journal.fileBytes } })
     this.errors = errors
     this.partitions = Array.from({ length: options.partitions ?? 3 }, (_, partition) => partition)
   }

@@ -71,6 +71,7 @@ export class LogFixture {
       logDirs: [LOG_DIR],
       clusterId: 'test-cluster',
       nodeId: 1 as NodeId,
+      reserveUnitBytes: 1_024,
       configOf: () => this.config,
       cleaner: () => ({ ...logManagerDefaults.cleaner(), isEnabled: true }),
       ...this.#options.manager,
