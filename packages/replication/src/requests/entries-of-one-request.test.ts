@@ -20,7 +20,7 @@ function partition(onAppend: () => void = () => {}) {
     role: 'leader',
     lineage: NO_LINEAGE,
     current: { kind: 'leader' },
-    log: {},
+    log: { spaceShortage: null },
     records: { startOffset: 0 },
   }
   return { waiters, led: led as unknown as Partition }

@@ -16,7 +16,7 @@ function write(acks: 1 | -1, durableEndOffset = 1) {
     role: 'leader',
     lineage: NO_LINEAGE,
     current: { kind: 'leader' },
-    log: { durableEndOffset },
+    log: { spaceShortage: null, durableEndOffset },
     records: { startOffset: 0 },
   }
   const broker = { mayBeFencedEarly: true }
