@@ -143,10 +143,14 @@ function writeFully(descriptor: number, buffers: readonly Uint8Array[], position
   let pending = buffers
   let at = position
   while (pending.length > 0) {
-    let written = fs.writevSync(descriptor, pending as Uint8Array[], at)
+    let written =
+      pending.length === 1
+        ? fs.writeSync(descriptor, pending[0]!, 0, pending[0]!.length, at)
+        : fs.writevSync(descriptor, pending as Uint8Array[], at)
     at += written
     let index = 0
     while (index < pending.length && written >= pending[index]!.length) written -= pending[index++]!.length
+    if (index === pending.length) return
     pending = pending.slice(index)
     if (written > 0) pending = [pending[0]!.subarray(written), ...pending.slice(1)]
   }

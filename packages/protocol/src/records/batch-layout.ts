@@ -6,18 +6,21 @@ export const LOG_OVERHEAD_BYTES = 12
 /** The checksum covers the batch from this position, so a leader can rewrite earlier fields without recomputing it. */
 export const CRC_COVERS_FROM = 21
 
-const LENGTH_AT = 8
-const LEADER_EPOCH_AT = 12
-const MAGIC_AT = 16
-const CRC_AT = 17
-const ATTRIBUTES_AT = 21
-const LAST_OFFSET_DELTA_AT = 23
-const BASE_TIMESTAMP_AT = 27
-const MAX_TIMESTAMP_AT = 35
-const PRODUCER_ID_AT = 43
-const PRODUCER_EPOCH_AT = 51
-const BASE_SEQUENCE_AT = 53
-const RECORD_COUNT_AT = 57
+/** The position of each header field. The base offset is at 0. */
+export const BatchField = {
+  length: 8,
+  leaderEpoch: 12,
+  magic: 16,
+  crc: 17,
+  attributes: 21,
+  lastOffsetDelta: 23,
+  baseTimestamp: 27,
+  maxTimestamp: 35,
+  producerId: 43,
+  producerEpoch: 51,
+  baseSequence: 53,
+  recordCount: 57,
+} as const
 const TWO_32 = 0x1_0000_0000
 const INT32_MAX = 0x7fff_ffff
 
@@ -48,27 +51,27 @@ export function batchBaseOffset(buffer: Buffer, at: number): number {
 
 /** The total size, including the header. */
 export function batchSizeBytes(buffer: Buffer, at: number): number {
-  return buffer.readInt32BE(at + LENGTH_AT) + LOG_OVERHEAD_BYTES
+  return buffer.readInt32BE(at + BatchField.length) + LOG_OVERHEAD_BYTES
 }
 
 export function batchLeaderEpoch(buffer: Buffer, at: number): number {
-  return buffer.readInt32BE(at + LEADER_EPOCH_AT)
+  return buffer.readInt32BE(at + BatchField.leaderEpoch)
 }
 
 export function batchMagic(buffer: Buffer, at: number): number {
-  return buffer.readInt8(at + MAGIC_AT)
+  return buffer.readInt8(at + BatchField.magic)
 }
 
 export function batchCrc(buffer: Buffer, at: number): number {
-  return buffer.readUInt32BE(at + CRC_AT)
+  return buffer.readUInt32BE(at + BatchField.crc)
 }
 
 export function batchAttributes(buffer: Buffer, at: number): number {
-  return buffer.readInt16BE(at + ATTRIBUTES_AT)
+  return buffer.readInt16BE(at + BatchField.attributes)
 }
 
 export function batchLastOffsetDelta(buffer: Buffer, at: number): number {
-  return buffer.readInt32BE(at + LAST_OFFSET_DELTA_AT)
+  return buffer.readInt32BE(at + BatchField.lastOffsetDelta)
 }
 
 /** The offset of the batch's original last record. Compaction preserves this offset even if it removes that record. */
@@ -81,35 +84,35 @@ export function batchLastOffset(buffer: Buffer, at: number): number {
  * whether or not the bit is set.
  */
 export function batchBaseTimestamp(buffer: Buffer, at: number): number {
-  return int64At(buffer, at + BASE_TIMESTAMP_AT)
+  return int64At(buffer, at + BatchField.baseTimestamp)
 }
 
 export function batchExactBaseTimestamp(buffer: Buffer, at: number): bigint {
-  return buffer.readBigInt64BE(at + BASE_TIMESTAMP_AT)
+  return buffer.readBigInt64BE(at + BatchField.baseTimestamp)
 }
 
 export function batchMaxTimestamp(buffer: Buffer, at: number): number {
-  return int64At(buffer, at + MAX_TIMESTAMP_AT)
+  return int64At(buffer, at + BatchField.maxTimestamp)
 }
 
 export function batchProducerId(buffer: Buffer, at: number): number {
-  return int64At(buffer, at + PRODUCER_ID_AT)
+  return int64At(buffer, at + BatchField.producerId)
 }
 
 export function batchExactProducerId(buffer: Buffer, at: number): bigint {
-  return buffer.readBigInt64BE(at + PRODUCER_ID_AT)
+  return buffer.readBigInt64BE(at + BatchField.producerId)
 }
 
 export function batchProducerEpoch(buffer: Buffer, at: number): number {
-  return buffer.readInt16BE(at + PRODUCER_EPOCH_AT)
+  return buffer.readInt16BE(at + BatchField.producerEpoch)
 }
 
 export function batchBaseSequence(buffer: Buffer, at: number): number {
-  return buffer.readInt32BE(at + BASE_SEQUENCE_AT)
+  return buffer.readInt32BE(at + BatchField.baseSequence)
 }
 
 export function batchRecordCount(buffer: Buffer, at: number): number {
-  return buffer.readInt32BE(at + RECORD_COUNT_AT)
+  return buffer.readInt32BE(at + BatchField.recordCount)
 }
 
 export function batchTimestampType(buffer: Buffer, at: number): TimestampType {
@@ -162,29 +165,29 @@ export function batchHasUnsafeInt64(buffer: Buffer, at: number): boolean {
 /** Assigns the base offset and leader epoch. The checksum covers neither field, so it stays valid. */
 export function setBaseOffsetAndLeaderEpoch(buffer: Buffer, at: number, baseOffset: number, leaderEpoch: number): void {
   writeInt64At(buffer, at, baseOffset)
-  buffer.writeInt32BE(leaderEpoch, at + LEADER_EPOCH_AT)
+  buffer.writeInt32BE(leaderEpoch, at + BatchField.leaderEpoch)
 }
 
 /** Covered by the checksum; the caller must follow with `sealBatchCrc`. */
 export function setAttributes(buffer: Buffer, at: number, attributes: number): void {
-  buffer.writeInt16BE(attributes, at + ATTRIBUTES_AT)
+  buffer.writeInt16BE(attributes, at + BatchField.attributes)
 }
 
 /** Covered by the checksum; the caller must follow with `sealBatchCrc`. */
 export function setMaxTimestampField(buffer: Buffer, at: number, maxTimestamp: number): void {
-  writeInt64At(buffer, at + MAX_TIMESTAMP_AT, maxTimestamp)
+  writeInt64At(buffer, at + BatchField.maxTimestamp, maxTimestamp)
 }
 
 /** Covered by the checksum; the caller must follow with `sealBatchCrc`. */
 export function setBaseTimestamp(buffer: Buffer, at: number, baseTimestamp: bigint): void {
-  buffer.writeBigInt64BE(baseTimestamp, at + BASE_TIMESTAMP_AT)
+  buffer.writeBigInt64BE(baseTimestamp, at + BatchField.baseTimestamp)
 }
 
 /** Covered by the checksum; the caller must follow with `sealBatchCrc`. */
 export function setProducerId(buffer: Buffer, at: number, producerId: number): void {
-  writeInt64At(buffer, at + PRODUCER_ID_AT, producerId)
+  writeInt64At(buffer, at + BatchField.producerId, producerId)
 }
 
 export function setCrcField(buffer: Buffer, at: number, crc: number): void {
-  buffer.writeUInt32BE(crc, at + CRC_AT)
+  buffer.writeUInt32BE(crc, at + BatchField.crc)
 }

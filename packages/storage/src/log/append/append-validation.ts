@@ -4,9 +4,12 @@
  */
 import {
   BATCH_HEADER_BYTES,
+  BatchField,
   batchStep,
+  CODEC_MASK,
   codecOfId,
   ErrorCode,
+  LOG_OVERHEAD_BYTES,
   setAttributes,
   setMaxTimestamp,
   verifyBatchCrc,
@@ -116,8 +119,8 @@ function checkEnvelope(
 
 function validateBatch(batch: BatchView, context: AppendContext): BatchView | Refusal {
   if (context.origin === 'client') {
-    const refusal = checkClientHeader(batch, context.partition)
-    if (refusal !== null) return refusal
+    const problem = clientHeaderProblem(batch)
+    if (problem !== null) return refuse(ErrorCode.INVALID_RECORD, `${problem} in topic partition ${context.partition}`)
   }
   const codec = batch.isControl ? batch.codecId : targetCodecId(context.config, batch.codecId)
   // Coordinator batches are trusted. Records are inspected only for client batches or for recompression.
@@ -126,27 +129,15 @@ function validateBatch(batch: BatchView, context: AppendContext): BatchView | Re
   return validateRecords(batch, codec, context)
 }
 
-function checkClientHeader(batch: BatchView, partition: string): Refusal | null {
-  const where = `in topic partition ${partition}`
-  if (batch.isControl)
-    return refuse(ErrorCode.INVALID_RECORD, `Clients are not allowed to write control records ${where}`)
-  const { lastOffsetDelta, recordCount } = batch
-  if (lastOffsetDelta < 0)
-    return refuse(ErrorCode.INVALID_RECORD, `Batch has an invalid offset range: [0, ${lastOffsetDelta}] ${where}`)
-  if (recordCount <= 0)
-    return refuse(ErrorCode.INVALID_RECORD, `Invalid reported count for record batch: ${recordCount} ${where}`)
-  if (recordCount !== lastOffsetDelta + 1) {
-    return refuse(
-      ErrorCode.INVALID_RECORD,
-      `Inconsistent batch offset range [0, ${lastOffsetDelta}] and count of records ${recordCount} ${where}`,
-    )
-  }
-  if (batch.producerId >= 0 && batch.baseSequence < 0) {
-    return refuse(
-      ErrorCode.INVALID_RECORD,
-      `Invalid sequence number ${batch.baseSequence} in record batch with producerId ${batch.producerId} ${where}`,
-    )
-  }
+function clientHeaderProblem(batch: BatchView): string | null {
+  const { lastOffsetDelta, recordCount, producerId, baseSequence } = batch
+  if (batch.isControl) return 'Clients are not allowed to write control records'
+  if (lastOffsetDelta < 0) return `Batch has an invalid offset range: [0, ${lastOffsetDelta}]`
+  if (recordCount <= 0) return `Invalid reported count for record batch: ${recordCount}`
+  if (recordCount !== lastOffsetDelta + 1)
+    return `Inconsistent batch offset range [0, ${lastOffsetDelta}] and count of records ${recordCount}`
+  if (producerId >= 0 && baseSequence < 0)
+    return `Invalid sequence number ${baseSequence} in record batch with producerId ${producerId}`
   return null
 }
 
@@ -216,7 +207,7 @@ function correctTimestamps(batch: BatchView, maxTimestampMs: number, context: Ap
   const type = context.config.messageTimestampType
   const timeMs = type === 'LogAppendTime' ? context.nowMs : maxTimestampMs
   if (batch.hasLogAppendTime === (type === 'LogAppendTime') && batch.maxTimestampMs === timeMs) return batch
-  setMaxTimestamp(batch.buffer, batch.position, type, timeMs)
+  batch.setMaxTimestamp(type, timeMs)
   return batch
 }
 
@@ -231,16 +222,12 @@ function repack(
   const sizeBytes = BATCH_HEADER_BYTES + packed.length
   const header = batch.buffer.subarray(batch.position, batch.position + BATCH_HEADER_BYTES)
   const repacked = Buffer.concat([header, packed], sizeBytes)
-  repacked.writeInt32BE(sizeBytes - LOG_OVERHEAD_BYTES, BATCH_LENGTH_POSITION)
+  repacked.writeInt32BE(sizeBytes - LOG_OVERHEAD_BYTES, BatchField.length)
   setAttributes(repacked, 0, (batch.attributes & ~CODEC_MASK) | targetId)
   const type = context.config.messageTimestampType
   setMaxTimestamp(repacked, 0, type, type === 'LogAppendTime' ? context.nowMs : maxTimestampMs)
   return new BatchView(repacked, 0)
 }
-
-const LOG_OVERHEAD_BYTES = 12
-const BATCH_LENGTH_POSITION = 8
-const CODEC_MASK = 0x07
 
 function refuseTooLarge(sizeBytes: number, bytesMax: number, partition: string): Refusal {
   return refuse(

@@ -1,5 +1,5 @@
 /** Selects and validates the replicated batches that a follower appends. Pure. */
-import { batchesIn, BATCH_HEADER_BYTES, ErrorCode, verifyBatchCrc } from '@kavka/protocol'
+import { BATCH_HEADER_BYTES, batchStep, ErrorCode, verifyBatchCrc } from '@kavka/protocol'
 import type { LeaderEpoch } from '@kavka/protocol'
 import type { FollowerAppendOutcome } from '../../partition-log.ts'
 import { BatchView } from '../batches/batch-view.ts'
@@ -22,10 +22,12 @@ export function selectForFollower(
 ): FollowerSelection {
   const batches: BatchView[] = []
   let previousEnd = -1
-  for (const step of batchesIn(records)) {
+  for (let at = 0; at < records.length;) {
+    const step = batchStep(records, at, records.length)
     if (step.kind === 'truncated') break
     if (step.kind === 'corrupt') return refuse(step.fault.errorCode, step.fault.message)
-    const batch = new BatchView(records, step.at)
+    const batch = new BatchView(records, at)
+    at += step.sizeBytes
     const refusal = checkFetched(batch, step.sizeBytes, previousEnd, log.name)
     if (refusal !== null) return refusal
     // A stale response after a leader change. Batches of a later epoch may not belong to the history that this replica

@@ -2,8 +2,8 @@
  * The append path: validates batches, assigns offsets and epochs in place, updates the log state, and stages the bytes
  * for the write at the end of the tick.
  */
-import { assert } from '@kavka/kernel'
-import { ErrorCode, isLossBatch, setBaseOffsetAndLeaderEpoch } from '@kavka/protocol'
+import { assert, rangeOf } from '@kavka/kernel'
+import { ErrorCode, isLossBatch } from '@kavka/protocol'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
 import type { AppendOrigin, FollowerAppendOutcome, LeaderAppendOutcome } from '../../partition-log.ts'
 import { abortedIn } from '../recovery/aborted-rebuild.ts'
@@ -52,7 +52,7 @@ export class LogAppender {
     const firstOffset = log.logEndOffset
     let nextOffset = firstOffset
     for (const batch of batches) {
-      setBaseOffsetAndLeaderEpoch(batch.buffer, batch.position, nextOffset, leaderEpoch)
+      batch.assign(nextOffset, leaderEpoch)
       nextOffset += batch.lastOffsetDelta + 1
     }
     this.#append(batches, 'cached')
@@ -84,7 +84,7 @@ export class LogAppender {
     }
     if (showsCompaction(batches, log)) log.guarded(() => log.compaction.noteRemovedRecords(leaderEpochMax))
     for (const batch of batches)
-      if (isLossBatch(batch.buffer, batch.position))
+      if (batch.recordCount === 0 && isLossBatch(batch.buffer, batch.position))
         log.guarded(() => log.lostOffsets.add(batch.baseOffset, batch.lastOffset + 1))
     if (batches.length > 0) this.#append(batches, caching)
     return { kind: 'appended', logEndOffset: log.logEndOffset as Offset }
@@ -184,22 +184,20 @@ export class LogAppender {
 
   /** Batches that are adjacent in one buffer are written and cached as one run. */
   #stageRun(batches: readonly BatchView[], from: number, to: number, caching: TailCaching): void {
+    let position = this.#log.segments.active.sizeBytes
+    for (let i = from; i < to; i++) position -= batches[i]!.sizeBytes
     for (let start = from; start < to;) {
       let end = start + 1
       while (end < to && isBehind(batches[end - 1]!, batches[end]!)) end++
       const first = batches[start]!
       const last = batches[end - 1]!
-      const records = first.buffer.subarray(first.position, last.position + last.sizeBytes)
-      this.#stageBytes(records, totalBytes(batches.slice(end, to)), last.lastOffset + 1)
+      const records = rangeOf(first.buffer, first.position, last.position + last.sizeBytes)
+      this.#log.recovery.appended(records.length)
+      this.#log.writer.stage(this.#log.segments.active, position, records, last.lastOffset + 1)
+      position += records.length
       if (caching === 'cached') this.#log.tail.add(first.baseOffset, last.lastOffset + 1, records)
       start = end
     }
-  }
-
-  #stageBytes(records: Buffer, bytesBehind: number, nextOffset: number): void {
-    const segment = this.#log.segments.active
-    this.#log.recovery.appended(records.length)
-    this.#log.writer.stage(segment, segment.sizeBytes - bytesBehind - records.length, records, nextOffset)
   }
 }
 

@@ -1,4 +1,5 @@
 /** Decides when to roll the active segment, like Kafka's LogSegment.shouldRoll. Pure. */
+import type { Scheduler } from '@kavka/kernel'
 
 export interface RollInput {
   readonly segmentBytes: number
@@ -10,7 +11,8 @@ export interface RollInput {
   readonly incomingBytes: number
   readonly incomingLastOffset: number
   readonly incomingMaxTimestampMs: number
-  readonly nowMs: number
+  /** Rarely needed, because most segments age by the timestamps of their records. */
+  readonly clock: Pick<Scheduler, 'wallMs'>
 }
 
 export interface RollLimits {
@@ -42,7 +44,9 @@ export function rollReason(question: RollInput, limits: RollLimits): RollReason 
 function isOld(question: RollInput, { segmentMs, isTiered = false }: RollLimits): boolean {
   const isOldByRecords = ageMs(question) > segmentMs
   if (!isTiered) return isOldByRecords
-  return question.nowMs - question.createdMs > (isOldByRecords ? Math.min(segmentMs, TIERED_AGE_MS_MIN) : segmentMs)
+  return (
+    question.clock.wallMs() - question.createdMs > (isOldByRecords ? Math.min(segmentMs, TIERED_AGE_MS_MIN) : segmentMs)
+  )
 }
 
 /**
@@ -53,5 +57,5 @@ function ageMs(question: RollInput): number {
   if (question.firstTimestampMs !== null && question.firstTimestampMs >= 0) {
     return question.incomingMaxTimestampMs - question.firstTimestampMs
   }
-  return question.nowMs - question.createdMs
+  return question.clock.wallMs() - question.createdMs
 }

@@ -20,7 +20,7 @@ export function mustRoll(log: LogState, batch: BatchView): boolean {
       incomingBytes: batch.sizeBytes,
       incomingLastOffset: batch.lastOffset,
       incomingMaxTimestampMs: batch.maxTimestampMs,
-      nowMs: log.ports.scheduler.wallMs(),
+      clock: log.ports.scheduler,
     },
     { segmentBytes, segmentMs, isTiered: config.remoteStorageEnable === true },
   )

@@ -92,7 +92,6 @@ export class ProducerChecks {
     entry: ProducerEntry | undefined,
     transactionVersion: number,
   ): ProducerVerdict | null {
-    const where = `producer ${batch.producerId} at offset ${batch.firstOffset} in partition ${this.#partition}`
     if (entry === undefined || entry.producerEpoch === NO_EPOCH) {
       // KIP-890: a producer that bumps its epoch per transaction must start at sequence 0. Any other value indicates a
       // lost batch.
@@ -100,22 +99,26 @@ export class ProducerChecks {
       if (!mustStartAtZero || batch.firstSequence === 0) return null
       return refused(
         ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-        `Invalid sequence number for ${where}: ${batch.firstSequence} (incoming seq. number), expected 0 of a producer without state`,
+        `Invalid sequence number for ${this.#describe(batch)}: ${batch.firstSequence} (incoming seq. number), expected 0 of a producer without state`,
       )
     }
     if (batch.producerEpoch !== entry.producerEpoch) {
       if (batch.firstSequence === 0) return null
       return refused(
         ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-        `Invalid sequence number for new epoch of ${where}: ${batch.producerEpoch} (request epoch), ${batch.firstSequence} (seq. number), ${entry.producerEpoch} (current producer epoch)`,
+        `Invalid sequence number for new epoch of ${this.#describe(batch)}: ${batch.producerEpoch} (request epoch), ${batch.firstSequence} (seq. number), ${entry.producerEpoch} (current producer epoch)`,
       )
     }
     const lastSequence = entry.batches.at(-1)?.lastSequence ?? NO_SEQUENCE
     if (batch.firstSequence === sequenceAfter(lastSequence, 1)) return null
     return refused(
       ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-      `Out of order sequence number for ${where}: ${batch.firstSequence} (incoming seq. number), ${lastSequence} (current end sequence number)`,
+      `Out of order sequence number for ${this.#describe(batch)}: ${batch.firstSequence} (incoming seq. number), ${lastSequence} (current end sequence number)`,
     )
+  }
+
+  #describe({ producerId, firstOffset }: ProducerBatch): string {
+    return `producer ${producerId} at offset ${firstOffset} in partition ${this.#partition}`
   }
 }
 

@@ -64,7 +64,7 @@ export class TailCache {
       this.#slabBytes = 0
     }
     const copy = this.#slab.subarray(this.#slabBytes, this.#slabBytes + records.length)
-    records.copy(copy)
+    copy.set(records)
     this.#slabBytes += records.length
     return copy
   }
@@ -137,6 +137,7 @@ export class LogTail {
   }
 
   clear(): void {
+    if (this.#runs.length === 0) return
     for (let i = this.#head; i < this.#runs.length; i++) this.#cache.release(cost(this.#runs[i]!.records))
     this.#staleQueueEntries += this.#runs.length - this.#head
     this.#runs = []

@@ -1,4 +1,5 @@
 /** Serves a read from cached runs as views of complete batches. Pure. */
+import { rangeOf } from '@kavka/kernel'
 import { batchBaseOffset, batchLastOffset, nextBatchBytes } from '@kavka/protocol'
 import type { Offset } from '@kavka/protocol'
 import type { LogReadOutcome, LogReadRequest } from '../../partition-log.ts'
@@ -19,7 +20,7 @@ export function readFromTail(runs: readonly CachedRun[], request: LogReadRequest
       ? run.records.length
       : cutOff(run, skipped, { bytesMax: bytesMax - sizeBytes, endOffsetMax, isFirst })
     if (end > skipped) {
-      records.push(run.records.subarray(skipped, end))
+      records.push(rangeOf(run.records, skipped, end))
       sizeBytes += end - skipped
       nextOffset = end === run.records.length ? run.nextOffset : batchBaseOffset(run.records, end)
     }
