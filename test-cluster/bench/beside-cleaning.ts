@@ -4,9 +4,9 @@
 import { parseArgs } from 'node:util'
 import { ClusterClient } from '../support/client/cluster-client.ts'
 import { ProcessCluster } from '../support/process/process-cluster.ts'
-import { consumeLoad } from './consume-load.ts'
+import { consumeLoad } from './load/consume-load.ts'
 import { writeByKey } from './keyed-load.ts'
-import { produceLoad } from './produce-load.ts'
+import { produceLoad } from './load/produce-load.ts'
 
 const KEYS = 200_000
 const { values } = parseArgs({

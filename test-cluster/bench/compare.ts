@@ -1,19 +1,19 @@
-// `npm run bench -- compare`: runs Apache Kafka and Kavka alternately on this host under the same third-party load
-// generators. Absolute figures depend on the host and its other load, so only ratios within one run are meaningful.
+// `npm run bench -- compare`: runs Apache Kafka and Kavka alternately on this host under the same load
+// generator. Absolute figures depend on the host and its other load, so only ratios within one run are meaningful.
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { kafkaClasspath, selectKafkaVersion } from '../support/apache-kafka/kafka-tools.ts'
 import { LATEST_RELEASE } from '../support/process/released-build.ts'
-import { peerVersion } from './compare/clusters/compared-cluster.ts'
+import { isKavka, peerVersion } from './compare/clusters/compared-cluster.ts'
 import { effectiveSizes, parseCompareOptions, usage } from './compare/compare-options.ts'
 import type { CompareOptions } from './compare/compare-options.ts'
 import { Comparison } from './compare/comparison.ts'
 import { probeLimitedDisk } from './compare/disk/limited-disk.ts'
 import { thisMachine } from './compare/machine.ts'
 import { allMeasurements } from './compare/measurements/all-measurements.ts'
-import { commitProblem, commitsOf } from './compare/published.ts'
+import { commitProblem, commitsOf, publishingProblem, wasHostBusy } from './compare/published.ts'
 import { comparisonSvg } from './compare/report/picture.ts'
 import { publish } from './compare/report/publish.ts'
 import { comparisonMarkdown } from './compare/report/table.ts'
@@ -35,7 +35,8 @@ async function main(): Promise<void> {
     return
   }
   const results = new ResultsFile(options.directory)
-  if (options.action === 'publish') requireOneCommit([...(options.resume ? commitsOf(results.read()) : []), commit()])
+  if (options.action === 'publish')
+    refuseIf(commitProblem([...(options.resume ? commitsOf(results.read()) : []), commit()]))
   if (options.action !== 'report') await measure(options, results)
   const lines = results.read()
   if (!lines.some(({ kind }) => kind === 'measured')) {
@@ -55,11 +56,13 @@ function parseOptions(args: readonly string[]): CompareOptions {
 }
 
 async function measure(options: CompareOptions, results: ResultsFile): Promise<void> {
-  requireKafka()
+  if (options.sides.some((side) => !isKavka(side))) requireKafka()
   if (!options.resume) results.archivePrevious()
   const earlier = results.read()
   const sizes = effectiveSizes(options.sizes, earlier.findLast((line) => line.kind === 'run')?.sizes ?? null)
-  const done = new Set(earlier.flatMap((line) => (line.kind === 'measured' ? [resultKey(line)] : [])))
+  const done = new Set(
+    earlier.flatMap((line) => (line.kind === 'measured' && !wasHostBusy(line) ? [resultKey(line)] : [])),
+  )
   const wanted = schedule(options.measurements, options.rounds, done).filter(({ side }) => options.sides.includes(side))
   const disk = wanted.some(({ hasLimitedDisk }) => hasLimitedDisk) ? probeLimitedDisk() : null
   if (disk !== null) console.error(disk.description)
@@ -99,8 +102,7 @@ async function runToEnd(comparison: Comparison): Promise<void> {
   await exiting
 }
 
-function requireOneCommit(commits: readonly string[]): void {
-  const problem = commitProblem(commits)
+function refuseIf(problem: string | null): void {
   if (problem === null) return
   console.error(`Cannot write docs/reference/performance.md: ${problem}.`)
   process.exit(1)
@@ -124,14 +126,14 @@ function commit(checkout = root): string {
   }
 }
 
-function writeReport({ action, section, directory }: CompareOptions, lines: readonly ResultLine[]): void {
+function writeReport({ action, directory }: CompareOptions, lines: readonly ResultLine[]): void {
   const markdown = comparisonMarkdown(allMeasurements, lines)
   writeFileSync(join(directory, 'comparison.md'), `${markdown}\n`)
   writeFileSync(join(directory, 'comparison.svg'), comparisonSvg(allMeasurements, lines))
   console.log(markdown)
   if (action === 'measure') return
-  requireOneCommit(commitsOf(lines))
-  console.log(`\nWrote ${publish(root, section, lines).join(', ')}`)
+  refuseIf(publishingProblem(lines))
+  console.log(`\nWrote ${publish(root, lines).join(', ')}`)
 }
 
 await main()

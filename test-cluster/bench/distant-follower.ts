@@ -12,7 +12,7 @@ import { kavkaCommand } from '../support/process/node-process.ts'
 import { ProcessCluster } from '../support/process/process-cluster.ts'
 import { startDelayingProxy } from './delaying-proxy.ts'
 import { usageOf } from './process-usage.ts'
-import { produceLoad } from './produce-load.ts'
+import { produceLoad } from './load/produce-load.ts'
 
 const THROTTLE_BYTES_PER_SECOND = 10e6
 /** A throttled follower alternates between bursts and pauses, so a short measurement is inexact. */

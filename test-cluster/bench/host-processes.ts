@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util'
 import { ClusterClient } from '../support/client/cluster-client.ts'
 import { HostProcess } from '../support/process/host-process.ts'
 import { usageOf } from './process-usage.ts'
-import { produceLoad } from './produce-load.ts'
+import { produceLoad } from './load/produce-load.ts'
 
 const { values } = parseArgs({
   options: { rounds: { type: 'string', default: '3' }, seconds: { type: 'string', default: '2' } },

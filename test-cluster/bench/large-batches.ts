@@ -12,7 +12,7 @@ import { kavkaCommand } from '../support/process/node-process.ts'
 import { ProcessCluster } from '../support/process/process-cluster.ts'
 import { bystanderLatencies } from './bystander.ts'
 import { usageOf } from './process-usage.ts'
-import { produceLoad } from './produce-load.ts'
+import { produceLoad } from './load/produce-load.ts'
 import { StallProbe } from './stall-probe.ts'
 
 const UNSYNCED = { 'flush.messages': '9223372036854775807' }

@@ -1,10 +1,10 @@
 // `npm run bench -- [load] [--bootstrap HOST:PORT,…] [--seconds N]`: benchmarks a running cluster from this host.
 import { parseArgs } from 'node:util'
 import { ClusterClient } from '../support/client/cluster-client.ts'
-import { consumeLoad } from './consume-load.ts'
+import { consumeLoad } from './load/consume-load.ts'
 import { endToEnd } from './end-to-end.ts'
 import { processesByPort, usageOf } from './process-usage.ts'
-import { produceLoad } from './produce-load.ts'
+import { produceLoad } from './load/produce-load.ts'
 
 const { values } = parseArgs({
   options: {

@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util'
 import { ClusterClient } from '../support/client/cluster-client.ts'
 import { ProcessCluster } from '../support/process/process-cluster.ts'
 import { summarize } from './compare/statistics.ts'
-import { produceLoad } from './produce-load.ts'
+import { produceLoad } from './load/produce-load.ts'
 
 const CONSOLES = 10
 /** Every console polls these once a second, which is more than any one screen does. */

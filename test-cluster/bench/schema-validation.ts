@@ -8,7 +8,7 @@ import { registerSchema } from '../support/client/register-schema.ts'
 import { ProcessCluster } from '../support/process/process-cluster.ts'
 import { summarize } from './compare/statistics.ts'
 import { cpuMillisecondsOf } from './process-usage.ts'
-import { produceLoad } from './produce-load.ts'
+import { produceLoad } from './load/produce-load.ts'
 
 const RECORDS_PER_BATCH = 100
 const ORDER = {

@@ -13,9 +13,9 @@ import { S3Server } from '../support/bucket/s3-server.ts'
 import { ClusterClient } from '../support/client/cluster-client.ts'
 import { eventually } from '../support/process/eventually.ts'
 import { ProcessCluster } from '../support/process/process-cluster.ts'
-import { consumeLoad } from './consume-load.ts'
+import { consumeLoad } from './load/consume-load.ts'
 import { usageOf } from './process-usage.ts'
-import { produceLoad } from './produce-load.ts'
+import { produceLoad } from './load/produce-load.ts'
 
 const { values } = parseArgs({
   options: {

@@ -10,51 +10,52 @@ test('measurement names are unique and usable with --only', () => {
   for (const name of all) expect(name).toMatch(/^[a-z][A-Za-z0-9-]*$/)
 })
 
-test('quick is a subset of full, and full is a subset of matrix', () => {
-  const [quick, full, matrix] = [names('--quick'), names(), names('--profile', 'matrix')]
-  expect(matrix.slice(0, 4)).toEqual(['limited-1000', 'limited-10000', 'limited-production', 'produce'])
+test('each profile includes the smaller ones', () => {
+  const [quick, published, full] = [names('--quick'), names(), names('--profile', 'full')]
   expect(quick).toEqual([
-    'produce',
-    'produce-sync',
+    'produce-keyed',
+    'produce-single',
+    'produce-16K',
+    'produce-128K',
+    'produce-sequential',
+    'produce-java',
     'consume',
-    'end-to-end',
-    'end-to-end-1000',
-    'end-to-end-10000',
-    'idle',
-    'cold-start',
-    'failover',
   ])
-  expect(full).toEqual(expect.arrayContaining(quick))
-  expect(matrix).toEqual(allMeasurements.map(({ name }) => name))
-  expect(full).toEqual(expect.arrayContaining(['produce-p60', 'growth-5000', 'connections-2000', 'recovery']))
-  expect(full).not.toContain('produce-100B-acks1-zstd')
-  expect(matrix).toContain('produce-100B-acks1-zstd')
+  expect(published).toEqual([...quick, 'limited-16K', 'limited-1000', 'limited-10000', 'production'])
+  expect(full).toEqual(allMeasurements.map(({ name }) => name))
 })
 
 test('--only accepts names and prefixes and keeps the table order', () => {
-  expect(names('--only', 'restart,growth-*,produce')).toEqual([
-    'produce',
+  expect(names('--only', 'restart,growth-10*,consume')).toEqual([
+    'consume',
     'restart',
     'growth-10',
     'growth-100',
     'growth-1000',
-    'growth-5000',
   ])
-  expect(names('--only', 'produce-sync*')).not.toContain('produce-sync-zstd')
-  expect(names('--only', 'produce-sync*', '--profile', 'matrix')).toContain('produce-sync-zstd')
-  expect(names('--only', 'produce-sync-zstd')).toEqual(['produce-sync-zstd'])
-  expect(() => names('--only', 'produce,nothing')).toThrow('unknown measurement nothing')
+  expect(() => names('--only', 'consume,nothing')).toThrow('unknown measurement nothing')
 })
 
-test('sizes can be given in megabytes or in 1 KiB records', () => {
-  expect(parse('--megabytes', '50').sizes).toEqual({ megabytes: 50 })
-  expect(parse('--records', '1000').sizes).toEqual({ megabytes: 1.024 })
-  expect(() => parse('--records', '1', '--megabytes', '1')).toThrow('mutually exclusive')
+test('--tune compares two builds briefly, and other options override it', () => {
+  expect(parse('--tune')).toMatchObject({ sides: ['kavka-released', 'kavka'], rounds: 2, sizes: { warmUpStepsMax: 1 } })
+  expect(parse('--tune', '--only', 'consume', '--seconds', '3')).toMatchObject({
+    measurements: [{ name: 'consume' }],
+    sizes: { seconds: 3 },
+  })
+})
+
+test('--publish refuses a short run before it measures', () => {
+  expect(() => parse('--publish', '--rounds', '4')).toThrow('--publish needs at least 5 rounds')
+  expect(() => parse('--publish', '--tune')).toThrow('--publish cannot be combined with --tune')
+})
+
+test('rejects invalid values', () => {
+  expect(() => parse('--baseline', __dirname)).toThrow('is not a checkout of Kavka')
   expect(() => parse('--rounds', '0')).toThrow('--rounds must be a positive number')
   expect(() => parse('--seconds', 'x')).toThrow('--seconds must be a positive number')
   expect(() => parse('--sides', 'kavka,redpanda')).toThrow('kafka, kafka-quick-start, kavka')
   expect(parse('--sides', 'kavka').sides).toEqual(['kavka'])
-  expect(() => parse('--profile', 'all')).toThrow('quick, full, matrix')
+  expect(() => parse('--profile', 'all')).toThrow('quick, published, full')
 })
 
 test('a resumed comparison keeps its original sizes', () => {

@@ -5,14 +5,11 @@ import type { Side } from './clusters/compared-cluster.ts'
 import { baselineCommand } from './clusters/kavka-side.ts'
 import type { LaunchOptions } from './clusters/pass-cluster.ts'
 import type { Measurement, Profile, Sizes } from './measurement.ts'
-import { HEADLINE, PUBLISHED_ROUNDS, publishedMeasurements } from './published.ts'
-import type { Section } from './report/document.ts'
+import { PUBLISHED_ROUNDS_MIN } from './published.ts'
 
 /** The parsed command line. */
 export interface CompareOptions extends LaunchOptions {
   readonly action: 'measure' | 'publish' | 'report' | 'list' | 'help'
-  /** The part of the docs that `publish` and `report` write. */
-  readonly section: Section
   readonly measurements: readonly Measurement[]
   readonly sides: readonly Side[]
   readonly rounds: number
@@ -23,36 +20,42 @@ export interface CompareOptions extends LaunchOptions {
 }
 
 export const defaultSizes: Sizes = {
-  megabytes: 300,
-  warmMegabytes: 1000,
-  seconds: 10,
+  megabytes: 150,
+  warmMegabytes: 500,
+  warmUpStepsMax: 40,
+  seconds: 4,
   idleSeconds: 5,
   recoveryMegabytes: 10_000,
 }
 
-const RECORD_BYTES = 1024
-const PROFILES = ['quick', 'full', 'matrix'] as const
+const PROFILES = ['quick', 'published', 'full'] as const
+/** Two builds of Kavka in about two minutes. */
+const TUNING = {
+  only: 'produce-keyed,produce-single,produce-16K',
+  sides: 'kavka-released,kavka',
+  rounds: 2,
+  sizes: { warmMegabytes: 100, warmUpStepsMax: 1, seconds: 2 },
+}
 
-export const usage = `npm run bench -- compare [OPTIONS]: Apache Kafka and Kavka alternately on this machine under the same load.
-  --publish             measure the second table of docs/reference/performance.md (${PUBLISHED_ROUNDS} rounds, over an hour) and write it there with its chart
-  --headline            the rows with default settings, one round; the limited-disk rows need root on Linux
-                        With --publish or --report, write them into the README and the first table of that page
-  --quick               the core rows, five rounds in about 20 minutes (--profile quick)
-  --profile NAME        quick, full (default), or matrix: every combination of the produce measurements too
-  --only NAME,NAME      these measurements only; a trailing * is a wildcard within the profile
+export const usage = `npm run bench -- compare [OPTIONS]: Apache Kafka, the latest release and this checkout, alternately under the same load.
+  --publish             write the results into the README and docs/reference/performance.md. It needs a clean commit,
+                        a quiet host and at least ${PUBLISHED_ROUNDS_MIN} rounds
+  --tune                compare this checkout with the baseline in about two minutes, without Kafka
+  --quick               leave out the limited disk and the production load (--profile quick)
+  --profile NAME        quick, published (default), or full, which adds startup, failover, transactions and scaling
+  --only NAME,NAME      these measurements only; a trailing * is a wildcard
   --sides NAME,NAME     some of ${allSides.join(', ')} (default all)
-  --baseline DIR        run the built checkout in DIR as kavka-released, in every selected measurement
-                        (with --headline, only in those on a warm cluster)
+  --baseline DIR        run the built checkout in DIR instead of the latest release, in every selected measurement
   --cpu-prof DIR        write CPU profiles of Kavka's nodes to DIR
-  --rounds N            default 5
-  --megabytes N         data volume of a produce measurement (default ${defaultSizes.megabytes}); --records N: the same in records of 1 KiB
-  --warm-megabytes N    data volume of one warm-up step; warm-up ends when the CPU cost stops falling (default ${defaultSizes.warmMegabytes})
-  --seconds N           duration of fixed-rate measurements (default ${defaultSizes.seconds})
+  --rounds N            default ${PUBLISHED_ROUNDS_MIN}
+  --seconds N           duration of each load (default ${defaultSizes.seconds})
+  --megabytes N         data volume of Java's producer (default ${defaultSizes.megabytes})
+  --warm-megabytes N    size of the topic that consumers read (default ${defaultSizes.warmMegabytes})
   --idle-seconds N      duration of idle measurements (default ${defaultSizes.idleSeconds})
   --recovery-megabytes N  data volume to recover after a kill (default ${defaultSizes.recoveryMegabytes})
   --out DIR             directory for results.jsonl, comparison.md and comparison.svg (default .cache/compare)
-  --resume              continue the run in DIR, skipping completed measurements
-  --report              measure nothing; write the results in DIR into docs/reference/performance.md and its chart
+  --resume              continue the run in DIR; repeat only what has failed or ran on a busy host
+  --report              measure nothing; publish the results in DIR
   --list                list the measurements`
 
 /** Throws an error with a user-facing message if the arguments are invalid. */
@@ -65,7 +68,7 @@ export function parseCompareOptions(
     args: [...args],
     options: {
       publish: { type: 'boolean', default: false },
-      headline: { type: 'boolean', default: false },
+      tune: { type: 'boolean', default: false },
       quick: { type: 'boolean', default: false },
       profile: { type: 'string' },
       only: { type: 'string' },
@@ -74,7 +77,6 @@ export function parseCompareOptions(
       'cpu-prof': { type: 'string' },
       rounds: { type: 'string' },
       megabytes: { type: 'string' },
-      records: { type: 'string' },
       'warm-megabytes': { type: 'string' },
       seconds: { type: 'string' },
       'idle-seconds': { type: 'string' },
@@ -86,41 +88,37 @@ export function parseCompareOptions(
       help: { type: 'boolean', default: false },
     },
   })
-  if (values.megabytes !== undefined && values.records !== undefined)
-    throw new Error('--megabytes and --records are mutually exclusive')
-  const isFixedTable = values.publish && !values.headline
-  const selection = (
-    [...(isFixedTable ? (['only', 'sides'] as const) : []), 'profile', 'quick', 'report', 'cpu-prof'] as const
-  ).find((option) => values[option])
+  const selection = (['tune', 'baseline', 'report', 'cpu-prof'] as const).find((option) => values[option])
   if (values.publish && selection !== undefined) throw new Error(`--publish cannot be combined with --${selection}`)
-  const records = positive('records', values.records)
-  const megabytes = records === undefined ? positive('megabytes', values.megabytes) : (records * RECORD_BYTES) / 1e6
-  const profile = profileOf(values.profile ?? (values.quick ? 'quick' : 'full'))
-  const only = values.only ?? (values.headline ? HEADLINE.join(',') : undefined)
-  const selected = only === undefined ? ofProfile(all, profile) : chosen(all, profile, only)
-  const measurements = isFixedTable ? publishedMeasurements(all) : selected
+  const preset = values.tune ? TUNING : undefined
+  const rounds = positive('rounds', values.rounds) ?? preset?.rounds ?? PUBLISHED_ROUNDS_MIN
+  if (values.publish && rounds < PUBLISHED_ROUNDS_MIN)
+    throw new Error(`--publish needs at least ${PUBLISHED_ROUNDS_MIN} rounds`)
+  const profile = profileOf(values.profile ?? (values.quick ? 'quick' : 'published'))
+  const only = values.only ?? preset?.only
+  const measurements = only === undefined ? ofProfile(all, profile) : chosen(all, only)
   const baseline = values.baseline === undefined ? undefined : resolve(values.baseline)
   // A wrong path must fail now, not after the other sides were measured.
   if (baseline !== undefined) baselineCommand(baseline)
   return {
     action: (['help', 'list', 'report', 'publish'] as const).find((action) => values[action]) ?? 'measure',
-    section: values.headline ? 'headline' : 'comparison',
-    measurements: measurements.map((one) =>
-      baseline !== undefined && (!values.headline || one.phase === 'warm') ? withBaseline(one) : one,
-    ),
+    measurements: baseline === undefined ? measurements : measurements.map(withBaseline),
     baseline,
     cpuProfiles: values['cpu-prof'] === undefined ? undefined : resolve(values['cpu-prof']),
-    sides: values.sides === undefined ? allSides : values.sides.split(',').map(sideOf),
-    rounds: positive('rounds', values.rounds) ?? (values.headline ? 1 : values.publish ? PUBLISHED_ROUNDS : 5),
+    sides: (values.sides ?? preset?.sides)?.split(',').map(sideOf) ?? allSides,
+    rounds,
     directory: values.out,
     resume: values.resume,
-    sizes: given({
-      megabytes,
-      warmMegabytes: positive('warm-megabytes', values['warm-megabytes']),
-      seconds: positive('seconds', values.seconds),
-      idleSeconds: positive('idle-seconds', values['idle-seconds']),
-      recoveryMegabytes: positive('recovery-megabytes', values['recovery-megabytes']),
-    }),
+    sizes: {
+      ...preset?.sizes,
+      ...given({
+        megabytes: positive('megabytes', values.megabytes),
+        warmMegabytes: positive('warm-megabytes', values['warm-megabytes']),
+        seconds: positive('seconds', values.seconds),
+        idleSeconds: positive('idle-seconds', values['idle-seconds']),
+        recoveryMegabytes: positive('recovery-megabytes', values['recovery-megabytes']),
+      }),
+    },
   }
 }
 
@@ -157,7 +155,7 @@ function ofProfile(all: readonly Measurement[], profile: Profile): Measurement[]
   return all.filter((one) => PROFILES.indexOf(one.profile) <= PROFILES.indexOf(profile))
 }
 
-function chosen(all: readonly Measurement[], profile: Profile, only: string): Measurement[] {
+function chosen(all: readonly Measurement[], only: string): Measurement[] {
   const patterns = only
     .split(',')
     .map((pattern) => pattern.trim())
@@ -165,10 +163,7 @@ function chosen(all: readonly Measurement[], profile: Profile, only: string): Me
   for (const pattern of patterns) {
     if (!all.some(({ name }) => matches(name, pattern))) throw new Error(`unknown measurement ${pattern} (see --list)`)
   }
-  const ofAny = ofProfile(all, profile)
-  return all.filter((one) =>
-    patterns.some((pattern) => one.name === pattern || (ofAny.includes(one) && matches(one.name, pattern))),
-  )
+  return all.filter(({ name }) => patterns.some((pattern) => matches(name, pattern)))
 }
 
 function matches(name: string, pattern: string): boolean {
@@ -182,6 +177,6 @@ function positive(name: string, text: string | undefined): number | undefined {
   return value
 }
 
-function given(sizes: { readonly [Key in keyof Sizes]: Sizes[Key] | undefined }): Partial<Sizes> {
+function given(sizes: { readonly [Key in keyof Sizes]?: Sizes[Key] | undefined }): Partial<Sizes> {
   return Object.fromEntries(Object.entries(sizes).filter(([, value]) => value !== undefined))
 }

@@ -3,30 +3,19 @@ import { KafkaClient, readPropertiesFile, throwUnlessNone } from '@kavka/client'
 import { listTrash, purgeTopic } from '@kavka/operations'
 import { eventually } from '../../support/process/eventually.ts'
 import { isKavka } from './clusters/compared-cluster.ts'
-import type { ComparedCluster, Side } from './clusters/compared-cluster.ts'
+import type { ComparedCluster } from './clusters/compared-cluster.ts'
 import { firstWrites } from './load/first-writes.ts'
 import type { Bench } from './measurement.ts'
 
-export type Durability = 'page cache' | 'sync before ack'
-
-/** By default, Kavka syncs before it acknowledges and Kafka does not. */
-export function defaultDurability(side: Side): Durability {
-  return isKavka(side) && side !== 'kavka-unsynced' ? 'sync before ack' : 'page cache'
-}
-
-/** A flush interval so large that it is never reached. Flushing is then left to the OS. */
-export const FLUSH_NEVER = '9223372036854775807'
-
 /**
  * A new leader may not be ready yet, so topics with up to this many partitions are probed with one record per
- * partition. Kafka's tools retry by themselves.
+ * partition.
  */
-const WRITTEN_PARTITIONS_MAX = 100
+const WRITTEN_PARTITIONS_MAX = 200
 const REMOVAL_MS_MAX = 120_000
 
 export interface ComparedTopicOptions {
   readonly partitions: number
-  readonly durability?: Durability
   readonly replicationFactor?: number
 }
 
@@ -34,16 +23,13 @@ export interface ComparedTopicOptions {
  * Creates a topic for one measurement, with the same settings on both sides. Resolves to its name once it is writable.
  */
 export async function comparedTopic(bench: Bench, name: string, options: ComparedTopicOptions): Promise<string> {
-  const { partitions, durability = 'page cache', replicationFactor = 3 } = options
+  const { partitions, replicationFactor = 3 } = options
   const topic = `${name}-${bench.round}`
   bench.topics.push(topic)
   await bench.client.createTopic(topic, {
     partitions,
     replicationFactor,
-    configs: {
-      'flush.messages': durability === 'page cache' ? FLUSH_NEVER : '1',
-      'min.insync.replicas': String(Math.min(2, replicationFactor)),
-    },
+    configs: { 'min.insync.replicas': String(Math.min(2, replicationFactor)) },
   })
   if (partitions <= WRITTEN_PARTITIONS_MAX) await firstWrites(bench, topic, partitions)
   return topic
@@ -86,10 +72,7 @@ function isOf(entry: string, topics: readonly string[]): boolean {
 }
 
 /**
- * Node settings for both sides. Writes are acknowledged from the page cache unless the topic overrides this. Segments
- * are deleted promptly rather than during a later measurement.
+ * The only setting that differs from the defaults. Segments are deleted promptly rather than during a later
+ * measurement.
  */
-export const comparedProperties: Readonly<Record<string, string>> = {
-  'log.flush.interval.messages': FLUSH_NEVER,
-  'log.segment.delete.delay.ms': '500',
-}
+export const comparedProperties: Readonly<Record<string, string>> = { 'log.segment.delete.delay.ms': '500' }

@@ -1,4 +1,3 @@
-import { loadavg } from 'node:os'
 import { dirname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterClient } from '../../support/client/cluster-client.ts'
@@ -10,8 +9,10 @@ import { removeTopics } from './compared-topic.ts'
 import { freeze, thaw, unfreeze } from './frozen-cluster.ts'
 import type { Bench, Figures, Measurement, Sizes } from './measurement.ts'
 import { warmUp } from './measurements/warm-up.ts'
+import { watchOtherLoad } from './other-load.ts'
 import { settleDisk } from './page-cache.ts'
 import type { ResultLine } from './results-file.ts'
+import { clusterKindOf } from './schedule.ts'
 import type { Pass } from './schedule.ts'
 
 export interface ComparisonOptions extends LaunchOptions {
@@ -36,7 +37,6 @@ const MEASUREMENT_MS_MAX = 45 * 60_000
 /** A cluster and its lifecycle stage. */
 interface Live {
   readonly bench: Bench
-  readonly load: number
   readonly stage: 'made' | 'started' | 'warm'
   readonly isFrozen: boolean
 }
@@ -60,9 +60,11 @@ export class Comparison {
   }
 
   async run(): Promise<void> {
+    let kind = ''
     for (const pass of this.#options.passes) {
       // While a cluster is measured, the only other clusters that may exist are the long-lived ones.
-      if (pass.cluster === 'fresh') await this.#disposeOfAll()
+      if (pass.cluster === 'fresh' || kind !== clusterKindOf(pass)) await this.#disposeOfAll()
+      kind = clusterKindOf(pass)
       this.#freezeOthers(pass.side)
       for (const measurement of pass.measurements) {
         if (!this.#isAborted) await this.#survive(pass, measurement)
@@ -117,12 +119,13 @@ export class Comparison {
   }
 
   /** Returns the side's cluster after creating, starting and warming it up as far as the measurement requires. */
-  async #readyFor(pass: Pass, { phase }: Measurement): Promise<Live> {
+  async #readyFor(pass: Pass, measurement: Measurement): Promise<Live> {
+    const { phase } = measurement
     let live = this.#live.get(pass.side) ?? (await this.#track(this.#make(pass)))
     if (this.#isAborted) throw new Error('the comparison was aborted')
     if (live.isFrozen) live = await this.#thaw(live)
     if (live.stage === 'made' && phase !== 'start') live = await this.#launch(live)
-    if (live.stage !== 'warm' && phase === 'warm') live = await this.#warm(live)
+    if (live.stage !== 'warm' && phase === 'warm') live = await this.#warm(live, measurement)
     const ready: Live = { ...live, bench: { ...live.bench, round: pass.round } }
     this.#live.set(pass.side, ready)
     return ready
@@ -130,12 +133,10 @@ export class Comparison {
 
   async #make(pass: Pass): Promise<Live> {
     const { side, round } = pass
-    const load = loadavg()[0]!
     const cluster = await clusterFor(pass, this.#options)
     const client = new ClusterClient(cluster.bootstrap, cluster.security)
     const live: Live = {
       bench: { side, round, cluster, client, sizes: this.#options.sizes, topics: [], warmTopic: '' },
-      load,
       stage: 'made',
       isFrozen: false,
     }
@@ -153,17 +154,18 @@ export class Comparison {
     return { ...live, isFrozen: false }
   }
 
-  async #warm(live: Live): Promise<Live> {
-    const { topic, costs } = await warmUp(live.bench)
+  async #warm(live: Live, measurement: Measurement): Promise<Live> {
+    const { topic, costs } = await (measurement.warmUp?.(live.bench) ?? warmUp(live.bench))
     this.#dependencies.log(
-      `${live.bench.side} is warm; CPU s/GB of each step: ${costs.map((cost) => cost.toFixed(1)).join(' ')}`,
+      `${live.bench.side} is warm; CPU µs per record of each step: ${costs.map((cost) => cost.toFixed(1)).join(' ')}`,
     )
     return { ...live, stage: 'warm', bench: { ...live.bench, warmTopic: topic } }
   }
 
-  async #measure(pass: Pass, measurement: Measurement, { bench, load, stage }: Live): Promise<void> {
+  async #measure(pass: Pass, measurement: Measurement, { bench, stage }: Live): Promise<void> {
     await settleDisk(dirname(bench.cluster.dataDirectory(bench.cluster.nodeIds[0]!)))
     const startedMs = performance.now()
+    const otherCores = watchOtherLoad()
     const figures = await withinTime(measurement, bench)
     const seconds = (performance.now() - startedMs) / 1000
     const { round, side } = pass
@@ -175,10 +177,10 @@ export class Comparison {
       measurement: measurement.name,
       figures,
       seconds,
-      load,
+      otherCores: otherCores(),
     })
     this.#dependencies.log(`round ${round}, ${side}, ${measurement.name} (${seconds.toFixed(0)} s): ${told(figures)}`)
-    if (stage === 'made') this.#live.set(side, { bench, load, stage: 'started', isFrozen: false })
+    if (stage === 'made') this.#live.set(side, { bench, stage: 'started', isFrozen: false })
     if (measurement.phase === 'warm') await removeTopics(bench)
   }
 

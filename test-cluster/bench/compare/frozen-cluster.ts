@@ -2,6 +2,7 @@
  * Pauses a warm cluster while the other side is measured. Three idle Kafka brokers use a quarter of a core, which would
  * skew the result, and stopping them would discard their JIT-compiled code.
  */
+import { eventually } from '../../support/process/eventually.ts'
 import { allInSync, untilClusterReady } from './clusters/whole-cluster.ts'
 import type { ComparedCluster } from './clusters/compared-cluster.ts'
 import type { Bench } from './measurement.ts'
@@ -20,12 +21,15 @@ export async function thaw({ cluster, client, warmTopic }: Bench): Promise<void>
   signalAll(cluster, 'SIGCONT')
   await untilClusterReady(cluster, THAW_MS_MAX)
   await allInSync(client, [warmTopic], THAW_MS_MAX)
-  const connection = await client.anyConnection()
-  await connection.requestInVersion('ElectLeaders', 2, {
-    electionType: PREFERRED,
-    topicPartitions: null,
-    timeoutMs: 30_000,
-  })
+  await eventually(
+    async () => {
+      const connection = await client.anyConnection()
+      const election = { electionType: PREFERRED, topicPartitions: null, timeoutMs: 30_000 }
+      await connection.requestInVersion('ElectLeaders', 2, election)
+      return (await client.partitions(warmTopic)).every(({ leaderId, replicaNodes }) => leaderId === replicaNodes[0])
+    },
+    { what: 'the preferred replicas lead again', withinMs: THAW_MS_MAX, everyMs: 500 },
+  )
   await settled(cluster)
 }
 

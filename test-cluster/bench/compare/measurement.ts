@@ -19,10 +19,13 @@ export interface Row {
     | 'bytes/byte'
     | 'ms of CPU'
     | 'records/s'
+    | 'µs/record'
     | 'writes/s'
   readonly better: 'higher' | 'lower'
   /** The target for Kavka ÷ Kafka: a minimum if higher is better, and a maximum if lower is better. */
   readonly target?: number
+  /** The same for Kavka ÷ the baseline release. */
+  readonly releaseTarget?: number
   /** An absolute upper bound on Kavka's median, independent of Kafka's result. */
   readonly kavkaMax?: number
   /** The label in the chart. Only rows with a label appear there. */
@@ -36,13 +39,13 @@ export interface Row {
  *
  * - `start`: created but not started; the measurement starts it
  * - `fresh`: running, with no load so far
- * - `warm`: JIT-compiled, with its memory paged in
+ * - `warm`: JIT-compiled, with its memory paged in. Measurements with the same disk and security share the cluster.
  * - `own`: a dedicated fresh cluster, which the measurement may break
  */
 export type Phase = 'start' | 'fresh' | 'warm' | 'own'
 
-/** The smallest profile that includes a measurement: the core rows, the whole table, or every combination. */
-export type Profile = 'quick' | 'full' | 'matrix'
+/** The smallest profile that includes a measurement: the core rows, the published table, or all. */
+export type Profile = 'quick' | 'published' | 'full'
 
 export interface Measurement {
   /** The name that `--only` matches. */
@@ -52,27 +55,36 @@ export interface Measurement {
   readonly phase: Phase
   readonly profile: Profile
   readonly sides: readonly Side[]
-  /** Limits `--rounds` for a slow measurement. */
-  readonly roundsMax?: number
   /** The size of a dedicated cluster. Defaults to three. */
   readonly nodes?: number
   /** Setting overrides for a dedicated cluster. */
   readonly properties?: Readonly<Record<string, string>>
-  /** If set, the dedicated cluster uses TLS for client and inter-node connections. */
+  /** If set, the cluster uses TLS for client and inter-node connections. */
   readonly securityProtocol?: TlsProtocol
-  /** If true, each node of the dedicated cluster has its own `LimitedDisk` and its default durability. */
+  /** If true, each node has its own `LimitedDisk`. */
   readonly hasLimitedDisk?: boolean
   readonly rows: Readonly<Record<string, Row>>
+  /** Replaces the default warm-up, if this is the first measurement on its cluster. */
+  warmUp?(bench: Bench): Promise<WarmedUp>
   measure(bench: Bench): Promise<Figures>
+}
+
+export interface WarmedUp {
+  /** Becomes `warmTopic`. */
+  readonly topic: string
+  /** The CPU time per record of each step, in microseconds. */
+  readonly costs: readonly number[]
 }
 
 /** Workload sizes from the command line. */
 export interface Sizes {
-  /** The data volume of a produce or consume measurement. */
+  /** The data volume of a measurement with Java's producer or with compaction. */
   readonly megabytes: number
-  /** The data volume of one warm-up step (see `warmUp`) and of the topic that consumers read. */
+  /** The size of the topic that consumers read. */
   readonly warmMegabytes: number
-  /** The duration of fixed-rate measurements. */
+  /** After this many steps, a cluster is measured even if its CPU time per record is still falling. */
+  readonly warmUpStepsMax: number
+  /** The duration of each load. */
   readonly seconds: number
   /** The duration of idle measurements. */
   readonly idleSeconds: number
@@ -97,3 +109,4 @@ export interface Bench {
 }
 
 export const bothSides: readonly Side[] = ['kafka', 'kavka']
+export const withRelease: readonly Side[] = [...bothSides, 'kavka-released']

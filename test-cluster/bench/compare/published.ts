@@ -1,42 +1,15 @@
-/** The measurements of the two tables in docs/reference/performance.md. */
-import assert from 'node:assert/strict'
-import type { Measurement } from './measurement.ts'
-import type { ResultLine } from './results-file.ts'
+/** Decides which results may go into the README and docs/reference/performance.md. */
+import type { MeasuredLine, ResultLine } from './results-file.ts'
 
-export const PUBLISHED_ROUNDS = 3
+export const PUBLISHED_ROUNDS_MIN = 5
+/** Other processes may use this much of a core during a measurement. */
+const OTHER_CORES_MAX = 0.2
 
-/** Together with the core rows, these include the loads in which Kafka is strongest. */
-const BEYOND_QUICK = [
-  'production',
-  'produce-batch128K',
-  'produce-batch128K-zstd',
-  'consume-fan-out',
-  'consume-cold',
-  'transactions',
-  'transactions-sync',
-  'recovery',
-]
-
-/** One round of each takes about as long as a round of all other measurements. */
-const FEWER_ROUNDS: Readonly<Record<string, number>> = { recovery: 1, production: 2 }
-
-export function publishedMeasurements(all: readonly Measurement[]): Measurement[] {
-  assert(BEYOND_QUICK.every((name) => all.some((one) => one.name === name)))
-  return all
-    .filter(({ name, profile }) => profile === 'quick' || BEYOND_QUICK.includes(name))
-    .map((one) => (one.name in FEWER_ROUNDS ? { ...one, roundsMax: FEWER_ROUNDS[one.name]! } : one))
+/** Returns why these results cannot be published, or null. */
+export function publishingProblem(lines: readonly ResultLine[]): string | null {
+  const measured = lines.filter((line) => line.kind === 'measured')
+  return commitProblem(commitsOf(lines)) ?? busyHostProblem(measured) ?? roundsProblem(measured)
 }
-
-/** The rows with default settings on both sides. */
-export const HEADLINE = [
-  'limited-1000',
-  'limited-10000',
-  'limited-production',
-  'production-5000',
-  'produce-defaults',
-  'produce-defaults-batch128K',
-  'end-to-end-defaults',
-]
 
 /** Returns why figures from these commits (`git describe --dirty`) cannot be published, or null. */
 export function commitProblem(commits: readonly string[]): string | null {
@@ -48,4 +21,25 @@ export function commitProblem(commits: readonly string[]): string | null {
 
 export function commitsOf(lines: readonly ResultLine[]): string[] {
   return lines.flatMap((line) => (line.kind === 'run' ? [line.commit] : []))
+}
+
+/** A resumed run repeats such a measurement. */
+export function wasHostBusy({ otherCores }: MeasuredLine): boolean {
+  return otherCores > OTHER_CORES_MAX
+}
+
+function busyHostProblem(measured: readonly MeasuredLine[]): string | null {
+  const latest = new Map(measured.map((line) => [`${line.round} ${line.side} ${line.measurement}`, line]))
+  const busy = [...latest.values()].find(wasHostBusy)
+  if (busy === undefined) return null
+  return `the host was busy: other work used ${busy.otherCores.toFixed(2)} cores during round ${busy.round} of ${busy.measurement}. Stop that work, and repeat the measurement with --resume`
+}
+
+function roundsProblem(measured: readonly MeasuredLine[]): string | null {
+  const roundsOf = ({ side, measurement }: MeasuredLine): number =>
+    new Set(measured.filter((one) => one.side === side && one.measurement === measurement).map(({ round }) => round))
+      .size
+  const short = measured.find((line) => roundsOf(line) < PUBLISHED_ROUNDS_MIN)
+  if (short === undefined) return null
+  return `${short.measurement} has ${roundsOf(short)} of at least ${PUBLISHED_ROUNDS_MIN} rounds on ${short.side}. Measure the others with --resume`
 }

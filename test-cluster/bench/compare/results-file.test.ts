@@ -12,7 +12,7 @@ const line: MeasuredLine = {
   measurement: 'produce',
   figures: { rate: 90.5 },
   seconds: 4,
-  load: 0.1,
+  otherCores: 0.1,
 }
 
 let directory = ''

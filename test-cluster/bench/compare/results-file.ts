@@ -27,8 +27,8 @@ export interface MeasuredLine {
   readonly measurement: string
   readonly figures: Figures
   readonly seconds: number
-  /** The host's one-minute load average before the cluster started, which indicates unrelated load. */
-  readonly load: number
+  /** The cores that other work used during the measurement. */
+  readonly otherCores: number
 }
 
 export interface FailedLine {

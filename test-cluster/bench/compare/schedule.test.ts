@@ -10,7 +10,7 @@ const told = (...args: Parameters<typeof schedule>): string[] =>
 
 test('sides alternate, and fresh clusters come before warm ones', () => {
   const bothRounds = (lines: (round: number) => string[]): string[] => [1, 2].flatMap(lines)
-  expect(told(only('produce', 'failover', 'idle', 'cold-start', 'recovery', 'growth-10'), 2, new Set())).toEqual([
+  expect(told(only('produce-16K', 'failover', 'idle', 'cold-start', 'recovery', 'growth-10'), 2, new Set())).toEqual([
     ...bothRounds((round) => [
       `${round} kafka ×3 fresh: cold-start idle`,
       `${round} kavka ×3 fresh: cold-start idle`,
@@ -24,12 +24,25 @@ test('sides alternate, and fresh clusters come before warm ones', () => {
       `${round} kafka ×3 fresh: growth-10`,
       `${round} kavka ×3 fresh: growth-10`,
     ]),
-    ...bothRounds((round) => [`${round} kafka ×3 kept: produce`, `${round} kavka ×3 kept: produce`]),
+    ...bothRounds((round) => [
+      `${round} kafka ×3 kept: produce-16K`,
+      `${round} kavka-released ×3 kept: produce-16K`,
+      `${round} kavka ×3 kept: produce-16K`,
+    ]),
   ])
 })
 
 test('skips completed measurements and unneeded clusters', () => {
   expect(
-    told(only('produce', 'consume'), 1, new Set(['1 kafka produce', '1 kavka produce', '1 kavka consume'])),
-  ).toEqual(['1 kafka ×3 kept: consume'])
+    told(only('produce-16K', 'consume'), 1, new Set(['1 kafka produce-16K', '1 kavka produce-16K', '1 kavka consume'])),
+  ).toEqual(['1 kafka ×3 kept: consume', '1 kavka-released ×3 kept: produce-16K consume'])
+})
+
+test('each kind of warm cluster has all its rounds before the next kind starts', () => {
+  const passes = told(only('consume', 'limited-1000', 'limited-16K', 'production'), 2, new Set())
+  expect(passes.filter((pass) => pass.includes(' kafka '))).toEqual(
+    ['consume', 'limited-16K limited-1000', 'production'].flatMap((names) =>
+      [1, 2].map((round) => `${round} kafka ×3 kept: ${names}`),
+    ),
+  )
 })

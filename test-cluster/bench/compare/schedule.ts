@@ -11,13 +11,16 @@ export interface Pass {
   readonly securityProtocol: TlsProtocol | 'PLAINTEXT'
   readonly properties: Readonly<Record<string, string>>
   readonly hasLimitedDisk: boolean
-  /** `fresh` creates a cluster for this pass. `kept` uses the side's warm cluster, which runs until its last pass. */
+  /**
+   * `fresh` creates a cluster for this pass. `kept` uses the side's warm cluster, which runs until its last pass of
+   * that kind.
+   */
   readonly cluster: 'fresh' | 'kept'
   readonly measurements: readonly Measurement[]
 }
 
 const NODES = 3
-const sides: readonly Side[] = ['kafka', 'kavka', 'kafka-quick-start', 'kavka-unsynced', 'kavka-released']
+const sides: readonly Side[] = ['kafka', 'kavka-released', 'kavka', 'kafka-quick-start']
 
 /**
  * Returns the passes of all rounds, skipping the results in `done` (see `resultKey`). Sides alternate, so that host
@@ -27,10 +30,13 @@ const sides: readonly Side[] = ['kafka', 'kavka', 'kafka-quick-start', 'kavka-un
 export function schedule(measurements: readonly Measurement[], rounds: number, done: ReadonlySet<string>): Pass[] {
   const of = (...phases: Phase[]): Measurement[] =>
     phases.flatMap((phase) => measurements.filter((one) => one.phase === phase))
+  const warm = of('warm')
   const stages = [
     { cluster: 'fresh', together: [of('start', 'fresh')] },
     { cluster: 'fresh', together: of('own').map((one) => [one]) },
-    { cluster: 'kept', together: [of('warm')] },
+    ...[...new Set(warm.map(clusterKindOf))].map(
+      (kind) => ({ cluster: 'kept', together: [warm.filter((one) => clusterKindOf(one) === kind)] }) as const,
+    ),
   ] as const
   return stages
     .flatMap(({ cluster, together }) =>
@@ -45,14 +51,19 @@ export function schedule(measurements: readonly Measurement[], rounds: number, d
             hasLimitedDisk: group[0]?.hasLimitedDisk ?? false,
             cluster,
             measurements: group.filter(
-              (one) =>
-                round <= (one.roundsMax ?? rounds) &&
-                one.sides.includes(side) &&
-                !done.has(resultKey({ round, side, measurement: one.name })),
+              (one) => one.sides.includes(side) && !done.has(resultKey({ round, side, measurement: one.name })),
             ),
           })),
         ),
       ),
     )
     .filter((pass) => pass.measurements.length > 0)
+}
+
+/** Warm measurements of one kind share their clusters. */
+export function clusterKindOf({
+  hasLimitedDisk = false,
+  securityProtocol = 'PLAINTEXT',
+}: Partial<Pick<Pass, 'hasLimitedDisk' | 'securityProtocol'>>): string {
+  return `${securityProtocol}${hasLimitedDisk ? ' on a limited disk' : ''}`
 }

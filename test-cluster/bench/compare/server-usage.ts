@@ -1,6 +1,5 @@
 import { usageOf } from '../process-usage.ts'
 import type { ComparedCluster } from './clusters/compared-cluster.ts'
-import { CpuTrack } from './cpu-track.ts'
 
 const SAMPLE_EVERY_MS = 100
 
@@ -11,8 +10,6 @@ export interface ServerUsage {
   readonly seconds: number
   /** The highest sampled value of the mean resident memory per node. */
   readonly rssMegabytesMax: number
-  /** CPU time over wall-clock time (`Date.now()`). */
-  readonly track: CpuTrack
 }
 
 /** Runs `work` and measures the usage of the running nodes. Throws with a node's log if that node exits. */
@@ -24,18 +21,14 @@ export async function withServerUsage<T>(
   const nodeIds = cluster.nodeIds.filter((nodeId) => cluster.isRunning(nodeId))
   const before = totals(cluster, nodeIds)
   let rssMegabytesMax = before.rssMegabytes
-  const track = new CpuTrack()
-  track.add(Date.now(), before.cpuSeconds)
   const sampling = setInterval(() => {
     const now = totalsIfAlive(cluster, nodeIds)
     if (now === null) return
     rssMegabytesMax = Math.max(rssMegabytesMax, now.rssMegabytes)
-    track.add(Date.now(), now.cpuSeconds)
   }, SAMPLE_EVERY_MS)
   try {
     const result = await work()
     const after = totals(cluster, nodeIds)
-    track.add(Date.now(), after.cpuSeconds)
     return {
       result,
       usage: {
@@ -43,7 +36,6 @@ export async function withServerUsage<T>(
         writtenBytes: after.writtenBytes - before.writtenBytes,
         seconds: (performance.now() - startedMs) / 1000,
         rssMegabytesMax: Math.max(rssMegabytesMax, after.rssMegabytes),
-        track,
       },
     }
   } finally {

@@ -9,7 +9,7 @@ import type { KafkaCluster } from '../../support/apache-kafka/kafka-cluster.ts'
 import { runCommand } from '../../support/apache-kafka/kafka-tools.ts'
 import { eventually } from '../../support/process/eventually.ts'
 import { usageOf } from '../process-usage.ts'
-import { produceLoad } from '../produce-load.ts'
+import { produceLoad } from '../load/produce-load.ts'
 import { createTopic, linkTopic, recordsIn, withTarget } from './linked-target.ts'
 
 /** Startup and most of the JIT compilation happen during this share of the backlog, which is not measured. */

@@ -7,14 +7,13 @@ import type { DiskWrites } from '../disk/limited-disk.ts'
 export const peerVersion = process.env['KAFKA_VERSION'] ?? '4.4.0'
 
 /** A column of the table. */
-export type Side = 'kafka' | 'kafka-quick-start' | 'kavka' | 'kavka-unsynced' | 'kavka-released'
+export type Side = 'kafka' | 'kafka-quick-start' | 'kavka' | 'kavka-released'
 
 export const sideTitles: Readonly<Record<Side, string>> = {
   kafka: `Apache Kafka ${peerVersion}`,
   'kafka-quick-start': 'Kafka tuned for startup',
-  kavka: 'Kavka',
-  'kavka-unsynced': 'Kavka without syncs',
   'kavka-released': 'Baseline Kavka',
+  kavka: 'Kavka',
 }
 
 /** All sides in column order. */

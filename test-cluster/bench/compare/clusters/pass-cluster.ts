@@ -26,8 +26,7 @@ export async function clusterFor(pass: Pass, options: LaunchOptions): Promise<Co
 function plainCluster(pass: Pass, { baseline, cpuProfiles }: LaunchOptions): Promise<ComparedCluster> {
   const { side, nodes, securityProtocol, measurements, round } = pass
   const properties = {
-    // On a limited disk, the syncs of internal topics count too, so the nodes keep their defaults.
-    ...(pass.hasLimitedDisk && side !== 'kavka-unsynced' ? {} : comparedProperties),
+    ...comparedProperties,
     ...(securityProtocol === 'PLAINTEXT' ? {} : tlsProperties(securityProtocol)),
     ...pass.properties,
   }

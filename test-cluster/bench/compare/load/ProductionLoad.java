@@ -19,8 +19,8 @@ import org.apache.kafka.common.serialization.ByteBufferDeserializer;
 /**
  * Runs producers and tailing consumer groups in one process, which stays warm between steps.
  * Arguments: client properties file, topic, record size, producers, groups.
- * Each input line is a step: records per second, seconds, and whether another group reads from the start.
- * Each output line is its result: records sent, end-to-end p99 in ms, and records per second of that other group.
+ * Each input line is a step: records per second and seconds.
+ * Each output line is its result: records sent and end-to-end p99 in ms.
  */
 public class ProductionLoad {
   static final Properties common = new Properties();
@@ -28,11 +28,8 @@ public class ProductionLoad {
   static String topic;
   static byte[] value;
   static int groups;
-  static long sentTotal;
   static long[] latencies;
   static int received;
-  static volatile boolean isSending;
-  static volatile double catchUpRate;
 
   public static void main(String[] arguments) throws Exception {
     Thread.setDefaultUncaughtExceptionHandler((thread, error) -> fail(error));
@@ -44,26 +41,23 @@ public class ProductionLoad {
     groups = Integer.parseInt(arguments[4]);
     CountDownLatch assigned = new CountDownLatch(groups);
     for (int index = 0; index < groups; index++) {
-      String group = topic + "-tail-" + index;
+      // The members and offsets of an earlier process are still in its groups.
+      String group = topic + "-" + ProcessHandle.current().pid() + "-" + index;
       new Thread(() -> tail(group, assigned)).start();
     }
     assigned.await();
     for (Scanner input = new Scanner(System.in); input.hasNext(); )
-      step(input.nextInt(), Double.parseDouble(input.next()), input.nextBoolean());
+      step(input.nextInt(), Double.parseDouble(input.next()));
     System.exit(0);
   }
 
-  static void step(int rate, double seconds, boolean hasCatchUp) throws Exception {
+  static void step(int rate, double seconds) throws Exception {
     int records = (int) Math.ceil(rate * seconds), sent = 0;
     synchronized (ProductionLoad.class) {
       latencies = new long[records * groups];
       received = 0;
     }
-    isSending = true;
-    catchUpRate = 0;
-    Thread late = new Thread(ProductionLoad::catchUp);
-    if (hasCatchUp) late.start();
-    for (long started = System.nanoTime(); sent < records && isSending; sent++) {
+    for (long started = System.nanoTime(); sent < records; sent++) {
       // Latency counts from the time at which a record was due, so a blocked producer hides nothing.
       long due = started + (long) (sent * 1e9 / rate);
       while (System.nanoTime() < due) LockSupport.parkNanos(1_000_000);
@@ -72,18 +66,15 @@ public class ProductionLoad {
         if (error != null) fail(error);
       });
     }
-    isSending = false;
-    late.join();
-    sentTotal += sent;
     synchronized (ProductionLoad.class) {
       while (received < sent * groups) ProductionLoad.class.wait(10);
       Arrays.sort(latencies, 0, received);
-      System.out.println(sent + " " + latencies[(int) (received * 0.99)] / 1e6 + " " + catchUpRate);
+      System.out.println(sent + " " + latencies[(int) (received * 0.99)] / 1e6);
     }
   }
 
   static void tail(String group, CountDownLatch assigned) {
-    KafkaConsumer<ByteBuffer, ByteBuffer> consumer = consumer(group, "latest");
+    KafkaConsumer<ByteBuffer, ByteBuffer> consumer = consumer(group);
     while (consumer.assignment().isEmpty()) consumer.poll(Duration.ofMillis(100));
     consumer.assignment().forEach(consumer::position);
     assigned.countDown();
@@ -95,16 +86,6 @@ public class ProductionLoad {
     records.forEach(record -> latencies[received++] = now - record.value().getLong());
   }
 
-  /** Ends the step early if the backlog has been read. */
-  static void catchUp() {
-    long started = System.nanoTime(), read = 0;
-    try (KafkaConsumer<ByteBuffer, ByteBuffer> consumer = consumer(topic + "-late-" + sentTotal, "earliest")) {
-      while (isSending && read < sentTotal) read += consumer.poll(Duration.ofMillis(100)).count();
-      isSending = false;
-      catchUpRate = read * 1e9 / (System.nanoTime() - started);
-    }
-  }
-
   static KafkaProducer<byte[], byte[]> producer() {
     Properties settings = (Properties) common.clone();
     settings.put("acks", "all");
@@ -114,10 +95,9 @@ public class ProductionLoad {
     return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
   }
 
-  static KafkaConsumer<ByteBuffer, ByteBuffer> consumer(String group, String reset) {
+  static KafkaConsumer<ByteBuffer, ByteBuffer> consumer(String group) {
     Properties settings = (Properties) common.clone();
     settings.put("group.id", group);
-    settings.put("auto.offset.reset", reset);
     var consumer = new KafkaConsumer<>(settings, new ByteBufferDeserializer(), new ByteBufferDeserializer());
     consumer.subscribe(List.of(topic));
     return consumer;

@@ -16,15 +16,12 @@ export interface ProductionLoadOptions {
 export interface LoadStep {
   readonly recordsPerSecond: number
   readonly seconds: number
-  /** If true, another group reads the topic from the start. The step ends early when that group has caught up. */
-  readonly hasCatchUp?: boolean
 }
 
 export interface StepResult {
   readonly records: number
   /** The end-to-end latency of the tailing groups. */
   readonly p99Ms: number
-  readonly catchUpRecordsPerSecond: number
 }
 
 const program = fileURLToPath(new URL('ProductionLoad.java', import.meta.url))
@@ -45,12 +42,12 @@ export class ProductionLoad {
   }
 
   /** Resolves when every tailing group has received every record of the step. */
-  async run({ recordsPerSecond, seconds, hasCatchUp = false }: LoadStep): Promise<StepResult> {
-    this.#child.stdin.write(`${Math.round(recordsPerSecond)} ${seconds} ${hasCatchUp}\n`)
+  async run({ recordsPerSecond, seconds }: LoadStep): Promise<StepResult> {
+    this.#child.stdin.write(`${Math.round(recordsPerSecond)} ${seconds}\n`)
     const line = await this.#lines.next()
     if (line.done === true) throw new Error(`the load generator failed: ${this.#errors}`)
-    const [records, p99Ms, catchUp] = line.value.split(' ').map(Number)
-    return { records: records!, p99Ms: p99Ms!, catchUpRecordsPerSecond: catchUp! }
+    const [records, p99Ms] = line.value.split(' ').map(Number)
+    return { records: records!, p99Ms: p99Ms! }
   }
 
   close(): void {

@@ -10,7 +10,7 @@ export const coldStart: Measurement = {
   name: 'cold-start',
   group: 'Startup, failover and recovery',
   phase: 'start',
-  profile: 'quick',
+  profile: 'full',
   sides: ['kafka', 'kafka-quick-start', 'kavka'],
   rows: {
     seconds: {

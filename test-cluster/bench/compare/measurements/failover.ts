@@ -58,7 +58,7 @@ export const failover: Measurement = {
   name: 'failover',
   group,
   phase: 'own',
-  profile: 'quick',
+  profile: 'full',
   sides: bothSides,
   rows: {
     gap: {

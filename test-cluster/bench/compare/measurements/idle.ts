@@ -10,7 +10,7 @@ export const idle: Measurement = {
   name: 'idle',
   group: 'Idle cluster',
   phase: 'fresh',
-  profile: 'quick',
+  profile: 'full',
   sides: ['kafka', 'kafka-quick-start', 'kavka'],
   rows: {
     rss: {

@@ -1,152 +1,144 @@
-import type { Measurement } from '../measurement.ts'
-import { baseCase, produceMeasurement, produceRows } from './produce-case.ts'
-import type { ProduceCase } from './produce-case.ts'
+/** Produce throughput, CPU time and latency with default settings. */
+import { addressed } from '../clusters/compared-cluster.ts'
+import { comparedTopic } from '../compared-topic.ts'
+import { withRelease } from '../measurement.ts'
+import type { Measurement, Row } from '../measurement.ts'
+import { withServerUsage } from '../server-usage.ts'
+import { producerPerformance } from '../tools/producer-performance.ts'
+import { produceStep, RECORD_BYTES, shapes } from './produce-shapes.ts'
+import type { ProduceShape } from './produce-shapes.ts'
 
-const PRODUCE = 'Produce, page cache'
-const SYNC = 'Produce, sync before ack'
-const DEFAULTS = 'Produce, default settings (Kavka syncs, Kafka does not)'
+/** The first writes to a new topic open its files, and are not measured. */
+const LEAD_IN_SECONDS = 1
+const TWICE_THE_RELEASE = { rate: { releaseTarget: 2 }, cpu: { releaseTarget: 0.6 } }
+const warm = { phase: 'warm', profile: 'quick', sides: withRelease } as const
 
-const base: Measurement = produceMeasurement(
-  baseCase,
-  'quick',
-  {
-    rate: {
-      title: '1 KiB records, 16 KiB batches',
-      unit: 'MB/s',
-      better: 'higher',
-      target: 1.5,
-      inPicture: 'Produce, throughput',
+interface ProduceCase {
+  readonly name: string
+  readonly group: string
+  /** Names the load in the README and in the chart. */
+  readonly label: string
+  readonly shape: ProduceShape
+  /** The rate for the latency row. Every side sustains it. */
+  readonly fixedRate: number
+  readonly rate?: Partial<Row>
+  readonly cpu?: Partial<Row>
+  readonly moreRows?: Measurement['rows']
+}
+
+function produce({ name, group, label, shape, fixedRate, rate, cpu, moreRows }: ProduceCase): Measurement {
+  const p99 = `p99 at ${fixedRate.toLocaleString('en-US')} records/s`
+  return {
+    ...warm,
+    name,
+    group,
+    rows: {
+      rate: { title: 'Highest rate', unit: 'records/s', better: 'higher', inPicture: label, inReadme: label, ...rate },
+      cpu: { title: 'CPU time at that rate', unit: 'µs/record', better: 'lower', ...cpu },
+      p99: { title: p99, unit: 'ms', better: 'lower', target: 1, inPicture: `${label}, p99` },
+      ...moreRows,
     },
-    p99: { title: '1 KiB records, 16 KiB batches, p99', unit: 'ms', better: 'lower' },
-    cpu: {
-      title: '1 KiB records, 16 KiB batches',
-      unit: 'CPU s/GB',
+    async measure(bench) {
+      const { seconds } = bench.sizes
+      const topic = await comparedTopic(bench, name, shape)
+      await produceStep(bench, topic, shape, { seconds: LEAD_IN_SECONDS, recordsPerSecond: fixedRate })
+      // The fixed rate comes first, so that it does not wait behind the writeback of the highest rate.
+      const fixed = await produceStep(bench, topic, shape, { seconds, recordsPerSecond: fixedRate })
+      const highest = await produceStep(bench, topic, shape, { seconds })
+      return {
+        rate: highest.recordsPerSecond,
+        cpu: highest.cpuMicrosPerRecord,
+        p99: fixed.latencies.at(0.99),
+        fixedCpu: fixed.cpuMicrosPerRecord,
+        rss: highest.rssMegabytesMax,
+      }
+    },
+  }
+}
+
+const sequential: Measurement = {
+  ...warm,
+  name: 'produce-sequential',
+  group: 'Produce one record at a time, each after the previous acknowledgment',
+  rows: {
+    p50: {
+      title: 'p50',
+      unit: 'ms',
       better: 'lower',
-      target: 0.5,
-      inPicture: 'Produce, broker CPU time',
+      inPicture: 'One record at a time, p50',
+      inReadme: 'Latency of one record at a time',
     },
-    written: { title: '1 KiB records, 16 KiB batches, write amplification', unit: 'bytes/byte', better: 'lower' },
-    rss: {
-      title: 'Memory per node under load',
-      unit: 'MB',
-      better: 'lower',
-      target: 0.25,
-      inPicture: 'Memory per node under load',
-    },
+    p99: { title: 'p99', unit: 'ms', better: 'lower' },
   },
-  PRODUCE,
-)
-
-/** Cases that vary one parameter at a time, plus the important pairs. */
-const varied: readonly Partial<ProduceCase>[] = [
-  { recordBytes: 100 },
-  { recordBytes: 10_240 },
-  { batchBytes: 131_072 },
-  { recordBytes: 100, batchBytes: 131_072 },
-  { recordBytes: 10_240, batchBytes: 131_072 },
-  { acks: '1' },
-  { acks: '1', batchBytes: 131_072 },
-  { partitions: 1 },
-  { partitions: 60 },
-  { producers: 4 },
-  { compression: 'lz4' },
-  { compression: 'zstd' },
-  { batchBytes: 131_072, compression: 'zstd' },
-]
-
-const sync: Measurement = produceMeasurement(
-  { ...baseCase, durability: 'sync before ack' },
-  'quick',
-  {
-    rate: {
-      title: '1 KiB records, 16 KiB batches',
-      unit: 'MB/s',
-      better: 'higher',
-      target: 5,
-      inPicture: 'Produce, sync before ack',
-    },
-    p99: { title: '1 KiB records, 16 KiB batches, p99', unit: 'ms', better: 'lower' },
-    cpu: { title: '1 KiB records, 16 KiB batches', unit: 'CPU s/GB', better: 'lower' },
-    written: { title: '1 KiB records, 16 KiB batches, write amplification', unit: 'bytes/byte', better: 'lower' },
+  async measure(bench) {
+    const topic = await comparedTopic(bench, 'produce-sequential', shapes.sequential)
+    const { latencies } = await produceStep(bench, topic, shapes.sequential, { seconds: bench.sizes.seconds / 2 })
+    return { p50: latencies.at(0.5), p99: latencies.at(0.99) }
   },
-  SYNC,
-)
+}
 
-const syncVaried: readonly Partial<ProduceCase>[] = [
-  { batchBytes: 131_072 },
-  { partitions: 1 },
-  { partitions: 100 },
-  { partitions: 1000 },
-  { producers: 4 },
-]
+/** Shows what a real client makes of it. On a small host, the client takes much of the CPU time itself. */
+const java: Measurement = {
+  ...warm,
+  name: 'produce-java',
+  group: "Produce with Java's ProducerPerformance and its default 16 KiB batches",
+  rows: {
+    rate: { title: 'Highest rate', unit: 'records/s', better: 'higher', inPicture: "Produce with Java's client" },
+    cpu: { title: 'CPU time at that rate', unit: 'µs/record', better: 'lower' },
+  },
+  async measure(bench) {
+    const topic = await comparedTopic(bench, 'produce-java', shapes.batch16K)
+    const records = Math.ceil((bench.sizes.megabytes * 1e6) / RECORD_BYTES)
+    const run = { topic, records, warmupRecords: Math.ceil(records / 4), recordBytes: RECORD_BYTES }
+    const { result, usage } = await withServerUsage(bench.cluster, () =>
+      producerPerformance({ ...addressed(bench.cluster), ...run }),
+    )
+    return { rate: (result.megabytesPerSecond * 1e6) / RECORD_BYTES, cpu: (usage.cpuSeconds * 1e6) / records }
+  },
+}
 
-const defaults: ProduceCase = { ...baseCase, durability: 'default' }
-const largeDefaults: ProduceCase = { ...defaults, batchBytes: 131_072 }
+const LIGHT_LOAD = 'CPU time at 1,000 requests/s'
+const MEMORY = 'Memory per node under load'
 
-/** Produce throughput, latency and CPU cost: the base case, then the variations, then every combination. */
-export const produceMeasurements: readonly Measurement[] = withoutRepeats([
-  base,
-  ...varied.map((change) =>
-    produceMeasurement(
-      { ...baseCase, ...change },
-      'full',
-      produceRows({ ...baseCase, ...change }, { rate: 1 }),
-      PRODUCE,
-    ),
-  ),
-  sync,
-  ...syncVaried.map((change) => {
-    const one: ProduceCase = { ...baseCase, durability: 'sync before ack', ...change }
-    return produceMeasurement(one, 'full', produceRows(one), SYNC)
+export const produceMeasurements: readonly Measurement[] = [
+  produce({
+    name: 'produce-keyed',
+    group: 'Produce keyed records: ten of 102 partitions per request, one record each',
+    label: 'Produce keyed records',
+    shape: shapes.keyed,
+    fixedRate: 4_000,
+    ...TWICE_THE_RELEASE,
   }),
-  produceMeasurement(
-    defaults,
-    'full',
-    {
-      rate: {
-        title: '1 KiB records, 16 KiB batches',
-        unit: 'MB/s',
-        better: 'higher',
-        target: 1.5,
-        inPicture: 'Produce, defaults (only Kavka syncs)',
-        inReadme: 'Produce with 16 KiB batches',
-      },
-      cpu: { title: '1 KiB records, 16 KiB batches', unit: 'CPU s/GB', better: 'lower' },
-      rss: { title: 'Memory per node under load', unit: 'MB', better: 'lower', inReadme: 'Memory per node under load' },
+  produce({
+    name: 'produce-single',
+    group: 'Produce one record per request, 102 partitions',
+    label: 'Produce one record per request',
+    shape: shapes.single,
+    fixedRate: 1_000,
+    ...TWICE_THE_RELEASE,
+    moreRows: {
+      fixedCpu: { title: LIGHT_LOAD, unit: 'µs/record', better: 'lower', target: 0.5, inPicture: LIGHT_LOAD },
     },
-    DEFAULTS,
-  ),
-  produceMeasurement(largeDefaults, 'full', produceRows(largeDefaults), DEFAULTS),
-  ...everyCase().map((one) =>
-    produceMeasurement(one, 'matrix', produceRows(one), `Produce, ${one.durability}, every combination`),
-  ),
-])
-
-function everyCase(): ProduceCase[] {
-  return (['page cache', 'sync before ack'] as const).flatMap((durability) =>
-    ([100, 1024, 10_240] as const).flatMap((recordBytes) =>
-      ([16_384, 131_072] as const).flatMap((batchBytes) =>
-        (['all', '1'] as const).flatMap((acks) =>
-          [1, 12, 60].flatMap((partitions) =>
-            ([1, 4] as const).flatMap((producers) =>
-              (['none', 'lz4', 'zstd'] as const).map((compression) => ({
-                durability,
-                recordBytes,
-                batchBytes,
-                acks,
-                partitions,
-                producers,
-                compression,
-              })),
-            ),
-          ),
-        ),
-      ),
-    ),
-  )
-}
-
-/** The full matrix includes the earlier cases, so remove the duplicates. */
-function withoutRepeats(measurements: readonly Measurement[]): Measurement[] {
-  return measurements.filter(({ name }, index) => measurements.findIndex((one) => one.name === name) === index)
-}
+  }),
+  produce({
+    name: 'produce-16K',
+    group: 'Produce 16 KiB batches',
+    label: 'Produce 16 KiB batches',
+    shape: shapes.batch16K,
+    fixedRate: 8_000,
+    ...TWICE_THE_RELEASE,
+    moreRows: {
+      rss: { title: MEMORY, unit: 'MB', better: 'lower', releaseTarget: 1, inPicture: MEMORY, inReadme: MEMORY },
+    },
+  }),
+  produce({
+    name: 'produce-128K',
+    group: 'Produce 128 KiB batches',
+    label: 'Produce 128 KiB batches',
+    shape: shapes.batch128K,
+    fixedRate: 20_000,
+    rate: { target: 1.5 },
+  }),
+  sequential,
+  java,
+]

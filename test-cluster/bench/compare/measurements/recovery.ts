@@ -5,8 +5,7 @@ import { firstWrites } from '../load/first-writes.ts'
 import { bothSides } from '../measurement.ts'
 import type { Measurement } from '../measurement.ts'
 import { evictFromPageCache, segmentsOf } from '../page-cache.ts'
-import { producerPerformance } from '../tools/producer-performance.ts'
-import { baseCase } from './produce-case.ts'
+import { produceStep, shapes } from './produce-shapes.ts'
 
 const PARTITIONS = 12
 const SETTLE_MS = 1000
@@ -32,17 +31,8 @@ export const recovery: Measurement = {
   async measure(bench) {
     const topic = await comparedTopic(bench, 'recovery', { partitions: PARTITIONS, replicationFactor: 1 })
     const { cluster, sizes } = bench
-    await producerPerformance({
-      ...baseCase,
-      bootstrap: cluster.bootstrap,
-      topic,
-      records: Math.ceil((sizes.recoveryMegabytes * 1e6) / 10_240),
-      recordBytes: 10_240,
-      batchBytes: 131_072,
-      acks: '1',
-      warmupRecords: 0,
-      throughput: -1,
-    })
+    for (let bytes = 0; bytes < sizes.recoveryMegabytes * 1e6;)
+      bytes += (await produceStep(bench, topic, shapes.batch128K, { seconds: 1 })).bytes
     await sleep(SETTLE_MS)
     const nodeId = cluster.nodeIds[0]!
     await cluster.end(nodeId, 'SIGKILL')

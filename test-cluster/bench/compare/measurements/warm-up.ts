@@ -1,55 +1,61 @@
-import { addressed } from '../clusters/compared-cluster.ts'
+/** Warms up the JIT compiler and the memory of a cluster, in steps until its CPU time per record stops falling. */
+import { isKavka } from '../clusters/compared-cluster.ts'
 import { comparedTopic, removeTopics } from '../compared-topic.ts'
-import type { Bench, Sizes } from '../measurement.ts'
-import { withServerUsage } from '../server-usage.ts'
-import { consumerPerformance } from '../tools/consumer-performance.ts'
-import { producerPerformance } from '../tools/producer-performance.ts'
-import { baseCase } from './produce-case.ts'
+import type { Bench, WarmedUp } from '../measurement.ts'
+import { consumeStep } from './consume.ts'
+import { produceStep, shapes } from './produce-shapes.ts'
 
-/** After this many steps, the cluster is measured even if it has not reached a steady state. */
-const STEPS_MAX = 10
-/** The number of consecutive steps without improvement after which a cluster is warm. */
-const CALM_STEPS = 2
-/** A step is an improvement only if its cost is below this fraction of the best cost so far. */
+/** A step is an improvement only if its cost is below this fraction of the last improvement's. */
 const WORTHWHILE = 0.95
+/** Three JVMs on a small host compile for minutes, with pauses between their gains. */
+const CALM_STEPS = { kafka: 4, kavka: 2 }
+const FILL_SECONDS = 0.5
+const SECONDS_PER_SHAPE = [
+  [shapes.keyed, 4],
+  [shapes.single, 4],
+  [shapes.batch16K, 2],
+  [shapes.batch128K, 1],
+] as const
 
-/** How many records the consumers read. */
-export function warmRecords({ warmMegabytes }: Sizes): number {
-  return Math.ceil((warmMegabytes * 1e6) / baseCase.recordBytes)
-}
-
-/**
- * Warms up the JIT compiler and memory by producing and consuming in steps until the CPU cost stops falling. Resolves
- * to the topic that consumers read and the CPU seconds per GB of each step.
- */
-export async function warmUp(bench: Bench): Promise<{ readonly topic: string; readonly costs: readonly number[] }> {
-  const topic = await comparedTopic(bench, 'warm', { partitions: baseCase.partitions })
-  bench.topics.splice(bench.topics.indexOf(topic), 1)
-  const costs = [await step(bench, topic, topic, 0)]
-  while (costs.length < STEPS_MAX && !isSteadyState(costs)) {
-    const more = await comparedTopic(bench, `warm-more-${costs.length}`, { partitions: baseCase.partitions })
-    costs.push(await step(bench, more, topic, costs.length))
+/** Each step runs every load of the comparison. It also fills the topic that consumers read. */
+export async function warmUp(cold: Bench): Promise<WarmedUp> {
+  const topic = await keptTopic(cold, 'warm', shapes.batch16K.partitions)
+  const bench = { ...cold, warmTopic: topic }
+  for (let bytes = 0; bytes < bench.sizes.warmMegabytes * 1e6;)
+    bytes += (await produceStep(bench, topic, shapes.batch16K, { seconds: FILL_SECONDS })).bytes
+  const costs = await untilSteady(bench, async (index) => {
+    const written = await comparedTopic(bench, `warm-step-${index}`, shapes.keyed)
+    const micros = []
+    for (const [shape, seconds] of SECONDS_PER_SHAPE)
+      micros.push((await produceStep(bench, written, shape, { seconds })).cpuMicrosPerRecord)
+    await consumeStep(bench, { secondsMax: 1, repeats: true })
     // Otherwise these topics would evict the consumers' topic from the page cache.
     await removeTopics(bench)
-  }
+    return micros.reduce((product, one) => product * one) ** (1 / micros.length)
+  })
   return { topic, costs }
 }
 
-/** Returns true if the most recent steps showed no improvement. */
-export function isSteadyState(costs: readonly number[]): boolean {
+/** Creates a topic that lasts as long as its cluster. */
+export async function keptTopic(bench: Bench, name: string, partitions: number): Promise<string> {
+  const topic = await comparedTopic(bench, name, { partitions })
+  bench.topics.splice(bench.topics.indexOf(topic), 1)
+  return topic
+}
+
+/** `step` returns its CPU time per record. Returns the costs of all steps. */
+export async function untilSteady({ side, sizes }: Bench, step: (index: number) => Promise<number>): Promise<number[]> {
+  const costs: number[] = []
+  const calmSteps = isKavka(side) ? CALM_STEPS.kavka : CALM_STEPS.kafka
+  while (costs.length < sizes.warmUpStepsMax && !isSteadyState(costs, calmSteps)) costs.push(await step(costs.length))
+  return costs
+}
+
+/** Returns true if the last `calmSteps` steps showed no improvement. */
+export function isSteadyState(costs: readonly number[], calmSteps: number): boolean {
   const best = costs.reduce<{ readonly cost: number; readonly at: number }>(
     (known, cost, at) => (cost < known.cost * WORTHWHILE ? { cost, at } : known),
     { cost: Infinity, at: -1 },
   )
-  return costs.length - 1 - best.at >= CALM_STEPS
-}
-
-async function step({ cluster, sizes, round }: Bench, written: string, read: string, index: number): Promise<number> {
-  const address = addressed(cluster)
-  const records = warmRecords(sizes)
-  const { usage } = await withServerUsage(cluster, () =>
-    producerPerformance({ ...baseCase, ...address, topic: written, records, warmupRecords: 0, throughput: -1 }),
-  )
-  await consumerPerformance({ ...address, topic: read, records, group: `warm-up-${round}-${index}` })
-  return usage.cpuSeconds / (sizes.warmMegabytes / 1000)
+  return costs.length - 1 - best.at >= calmSteps
 }

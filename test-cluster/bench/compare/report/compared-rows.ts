@@ -12,6 +12,8 @@ export interface ComparedRow {
   readonly summaries: Readonly<Partial<Record<Side, Summary>>>
   /** Kavka ÷ Kafka. */
   readonly ratio: Ratio | null
+  /** Kavka ÷ the baseline. */
+  readonly releaseRatio: Ratio | null
   readonly goal: Goal | null
 }
 
@@ -48,15 +50,31 @@ function comparedRow(measurement: Measurement, row: Row, key: string, lines: rea
     }),
   ) as ComparedRow['summaries']
   const ratio = ratioOf(values('kafka'), values('kavka'))
-  return { group: measurement.group, row, summaries, ratio, goal: goalOf(row, ratio, summaries.kavka) }
+  const releaseRatio = ratioOf(values('kavka-released'), values('kavka'))
+  const goal = goalOf(row, ratio, summaries.kavka) ?? ratioGoal(row, row.releaseTarget, releaseRatio, ' baseline')
+  return { group: measurement.group, row, summaries, ratio, releaseRatio, goal }
 }
 
 function goalOf(row: Row, ratio: Ratio | null, kavka: Summary | undefined): Goal | null {
   if (row.kavkaMax !== undefined)
     return kavka === undefined ? null : { text: `≤ ${row.kavkaMax} ${row.unit}`, reached: kavka.median <= row.kavkaMax }
-  if (row.target === undefined || ratio === null) return null
-  if (row.better === 'higher') return { text: `≥ ${row.target}×`, reached: ratio.ofMedians >= row.target }
-  return { text: `≤ ${Number(row.target.toFixed(3))}×`, reached: ratio.ofMedians <= row.target }
+  return ratioGoal(row, row.target, ratio, '')
+}
+
+function ratioGoal({ better }: Row, target: number | undefined, ratio: Ratio | null, of: string): Goal | null {
+  if (target === undefined || ratio === null) return null
+  if (better === 'higher') return { text: `≥ ${target}×${of}`, reached: ratio.ofMedians >= target }
+  return { text: `≤ ${Number(target.toFixed(3))}×${of}`, reached: ratio.ofMedians <= target }
+}
+
+/** The rounds disagree on which side is ahead. */
+export function isTie(ratio: Ratio | null): boolean {
+  const range = ratio?.ofRounds ?? null
+  return range !== null && range.min <= 1 && range.max >= 1
+}
+
+export function ratioText(ratio: Ratio | null): string {
+  return ratio === null ? '' : isTie(ratio) ? 'tie' : short(ratio.ofMedians)
 }
 
 /**

@@ -2,12 +2,12 @@
 import { sideTitles } from '../clusters/compared-cluster.ts'
 import type { Measurement } from '../measurement.ts'
 import type { MeasuredLine, ResultLine, RunLine } from '../results-file.ts'
-import { comparedRows, short, timesBetter } from './compared-rows.ts'
+import { comparedRows, isTie, short, timesBetter } from './compared-rows.ts'
 import type { ComparedRow } from './compared-rows.ts'
 
 const WIDTH = 1010
 const LEFT = 320
-const RIGHT = 220
+const RIGHT = 270
 const TOP = 96
 const STEP = 34
 const BAR = 16
@@ -83,7 +83,7 @@ function bar(row: ComparedRow, y: number, axis: Axis): string[] {
   const goal = goalBetter(row)
   return [
     text(24, middle + 5, row.row.inPicture!, 'class="ink"'),
-    `<rect class="${better >= 1 ? 'better' : 'worse'}" x="${from}" y="${middle - BAR / 2}" width="${round(Math.max(1.5, to - from))}" height="${BAR}" rx="2"/>`,
+    `<rect class="${isTie(row.ratio) ? 'faint' : better >= 1 ? 'better' : 'worse'}" x="${from}" y="${middle - BAR / 2}" width="${round(Math.max(1.5, to - from))}" height="${BAR}" rx="2"/>`,
     ...(low === undefined
       ? []
       : [
@@ -123,7 +123,7 @@ function conditions(lines: readonly ResultLine[]): string {
 function legend(y: number, rows: readonly ComparedRow[]): string[] {
   const spread = (x: number): string[] => [
     `<line class="spread" x1="${x}" y1="${y - 5}" x2="${x + 28}" y2="${y - 5}" stroke-width="2"/>`,
-    text(x + 36, y, 'range of the per-round ratios', 'class="faint"'),
+    text(x + 36, y, 'range of the per-round ratios; a gray bar is a tie', 'class="faint"'),
   ]
   if (rows.every(({ goal }) => goal === null)) return spread(24)
   return [

@@ -15,27 +15,21 @@ beforeEach(() => {
 
 afterEach(() => rmSync(root, { recursive: true }))
 
-test('a partial headline run puts the limited disk first and keeps the other table', () => {
-  const rest = read(PAGE).split('<!-- headline: end -->')[1]!
-  publish(root, 'headline', [
+test('one run replaces the table, the chart and the headlines, and keeps the text around them', () => {
+  const rest = read(PAGE).split('<!-- comparison: end -->')[1]!
+  publish(root, [
     sampleResults[0]!,
-    measured(1, 'kavka', 'produce-defaults', { rate: 60 }),
-    measured(1, 'kafka', 'limited-1000', { p99: 40 }),
-    measured(1, 'kavka', 'limited-1000', { p99: 20 }),
-    measured(1, 'kavka-unsynced', 'limited-1000', { p99: 15 }),
+    ...[1, 2].flatMap((round) => [
+      measured(round, 'kafka', 'produce-keyed', { rate: 40 }),
+      measured(round, 'kavka', 'produce-keyed', { rate: 80 }),
+      measured(round, 'kafka', 'consume', { rate: 100 }),
+      measured(round, 'kavka', 'consume', { rate: round === 1 ? 90 : 130 }),
+    ]),
   ])
   expect(read(PAGE)).toContain(rest)
-  expect(/^\| \*\*.*/m.exec(read(PAGE))![0]).toContain('Limited disk')
-  expect(read(PAGE)).toContain('| Produce p99, ms | 40.0 | 20.0 | 15.0 | 0.50')
-  expect(read('README.md')).toMatch(
-    /---:\|\n\| Limited disk.* \| 40\.0 ms \| 20\.0 ms \| 0\.50 \|\n.*no result \| 60\.0 MB\/s/,
-  )
-})
-
-test('the other table leaves the headline section and the README unchanged', () => {
-  const [readme, headline] = [read('README.md'), read(PAGE).split('<!-- comparison: begin')[0]!]
-  publish(root, 'comparison', sampleResults)
-  expect(read(PAGE)).toContain('at commit abc1234')
-  expect(read(PAGE)).toContain(headline)
-  expect(read('README.md')).toBe(readme)
+  expect(read(PAGE)).toContain('| tie (0.90–1.30) |')
+  expect(read(PAGE)).toContain('Kavka is not behind Kafka in any row.')
+  expect(read('docs/reference/performance.svg')).toContain('Produce keyed records')
+  expect(read('README.md')).toContain('| Produce keyed records | 40.0 records/s | 80.0 records/s | 2.00 |')
+  expect(read('README.md')).toContain('| Consume from the page cache | 100 records/s | 110 records/s | tie |')
 })

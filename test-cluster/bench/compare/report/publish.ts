@@ -3,22 +3,20 @@ import { join } from 'node:path'
 import { allMeasurements } from '../measurements/all-measurements.ts'
 import type { ResultLine } from '../results-file.ts'
 import { withComparison, withoutGoals } from './document.ts'
-import type { Section } from './document.ts'
 import { comparisonSvg } from './picture.ts'
 import { readmeTable } from './readme-table.ts'
 import { comparisonMarkdown } from './table.ts'
 
-/** Writes the results into one section of the docs below `root`. Returns the paths of the changed files. */
-export function publish(root: string, section: Section, lines: readonly ResultLine[]): string[] {
+/** Writes the results into the docs below `root`. Returns the paths of the changed files. */
+export function publish(root: string, lines: readonly ResultLine[]): string[] {
   const measurements = withoutGoals(allMeasurements)
   const edited = (path: string, text: string) =>
-    [path, withComparison(readFileSync(join(root, path), 'utf8'), text, section)] as const
-  const chart = section === 'headline' ? 'performance-defaults.svg' : 'performance.svg'
+    [path, withComparison(readFileSync(join(root, path), 'utf8'), text)] as const
   const table = comparisonMarkdown(measurements, lines)
   const files = new Map([
-    edited('docs/reference/performance.md', `![Ratios of Kavka to Apache Kafka](${chart})\n\n${table}`),
-    [`docs/reference/${chart}`, comparisonSvg(measurements, lines)],
-    ...(section === 'headline' ? [edited('README.md', readmeTable(measurements, lines))] : []),
+    edited('docs/reference/performance.md', `![Ratios of Kavka to Apache Kafka](performance.svg)\n\n${table}`),
+    ['docs/reference/performance.svg', comparisonSvg(measurements, lines)],
+    edited('README.md', readmeTable(measurements, lines)),
   ])
   for (const [path, content] of files) writeFileSync(join(root, path), content)
   return [...files.keys()]

@@ -1,7 +1,7 @@
 import { sideTitles } from '../clusters/compared-cluster.ts'
 import type { Measurement } from '../measurement.ts'
 import type { ResultLine } from '../results-file.ts'
-import { comparedRows, short } from './compared-rows.ts'
+import { comparedRows, ratioText, short } from './compared-rows.ts'
 
 /** Renders the medians of the rows that have a README title. */
 export function readmeTable(measurements: readonly Measurement[], lines: readonly ResultLine[]): string {
@@ -11,7 +11,7 @@ export function readmeTable(measurements: readonly Measurement[], lines: readonl
     const cells = [summaries.kafka, summaries.kavka].map((summary) =>
       summary === undefined ? 'no result' : `${short(summary.median)} ${row.unit}`,
     )
-    return `| ${row.inReadme} | ${cells.join(' | ')} | ${ratio === null ? '' : short(ratio.ofMedians)} |`
+    return `| ${row.inReadme} | ${cells.join(' | ')} | ${ratioText(ratio)} |`
   })
   return [`| | ${sideTitles.kafka} | Kavka | Kavka ÷ Kafka |`, '|---|---:|---:|---:|', ...rows].join('\n')
 }

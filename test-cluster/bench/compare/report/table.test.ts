@@ -19,9 +19,9 @@ test('a row has medians, a ratio and a goal', () => {
   const rate = rows[0]!
   expect(rate.summaries.kafka).toEqual({ median: 38, min: 36, max: 40, count: 3 })
   expect(rate.ratio).toEqual({ ofMedians: 1.5, ofRounds: { min: 1.5, max: 1.8 } })
-  expect(rate.goal).toEqual({ text: '≥ 1.5×', reached: true })
-  const cpu = rows.find(({ row }) => row.unit === 'CPU s/GB')!
-  expect(cpu.goal).toEqual({ text: '≤ 0.5×', reached: true })
+  expect(rate.goal).toEqual({ text: '≥ 2× baseline', reached: false })
+  const cpu = rows.find(({ row }) => row.unit === 'µs/record')!
+  expect(rows.find(({ row }) => row.unit === 'ms')!.goal).toEqual({ text: '≤ 1×', reached: true })
   expect(timesBetter(cpu)).toBe(2)
   const failover = rows.find(({ group, row }) => group.startsWith('Scaling') && row.title.startsWith('Failover'))!
   expect(failover.ratio).toBeNull()
@@ -31,7 +31,7 @@ test('a row has medians, a ratio and a goal', () => {
 test('the published table has ratios and no goals', () => {
   const published = comparisonMarkdown(withoutGoals(allMeasurements), sampleResults)
   const rows = published.split('\n').filter((line) => line.startsWith('|'))
-  expect(rows[0]).toContain('| Kavka ÷ Kafka | Rounds |')
+  expect(rows[0]).toContain('| Kavka ÷ Kafka | Kavka ÷ baseline | Rounds |')
   expect(new Set(rows.map((row) => row.split('|').length)).size).toBe(1)
   expect(published).not.toMatch(/goal|[✓✗]/i)
 })

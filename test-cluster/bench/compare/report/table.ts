@@ -5,12 +5,9 @@ import { describeMachine } from '../machine.ts'
 import type { Measurement } from '../measurement.ts'
 import type { FailedLine, MeasuredLine, ResultLine, RunLine } from '../results-file.ts'
 import { resultKey } from '../results-file.ts'
-import type { Summary } from '../statistics.ts'
-import { comparedRows, short, timesBetter } from './compared-rows.ts'
+import type { Ratio, Summary } from '../statistics.ts'
+import { comparedRows, isTie, ratioText, short, timesBetter } from './compared-rows.ts'
 import type { ComparedRow } from './compared-rows.ts'
-
-/** A ratio between this value and 1 is too close to 1 to report that Kavka is worse than Kafka. */
-const BEHIND_FROM = 0.97
 
 /** Renders the test conditions, the table and the missed targets. */
 export function comparisonMarkdown(measurements: readonly Measurement[], lines: readonly ResultLine[]): string {
@@ -18,7 +15,12 @@ export function comparisonMarkdown(measurements: readonly Measurement[], lines: 
   const rows = comparedRows(measurements, measured)
   const sides = allSides.filter((side) => rows.some(({ summaries }) => summaries[side] !== undefined))
   const hasGoals = rows.some(({ goal }) => goal !== null)
-  const titles = [...sides.map((side) => sideTitles[side]), 'Kavka ÷ Kafka', ...(hasGoals ? ['Goal'] : []), 'Rounds']
+  const titles = [
+    ...sides.map((side) => sideTitles[side]),
+    ...ratioColumns(sides).map(({ title }) => title),
+    ...(hasGoals ? ['Goal'] : []),
+    'Rounds',
+  ]
   return [
     ...conditions(lines, measured),
     '',
@@ -39,24 +41,23 @@ function conditions(lines: readonly ResultLine[], measured: readonly MeasuredLin
   const days = [...new Set(lines.map(({ at }) => at.slice(0, 10)))].sort()
   const machines = [...new Set(runs.map(({ machine }) => describeMachine(machine)))]
   const commits = [...new Set(runs.map(({ commit }) => commit))]
-  const loads = measured.map(({ load }) => load)
-  const { megabytes, warmMegabytes, seconds, recoveryMegabytes } = runs[0]!.sizes
-  const has = (name: RegExp): boolean => measured.some(({ measurement }) => name.test(measurement))
-  const recovery = has(/^recovery$/) ? ` The recovered node holds ${short(recoveryMegabytes)} MB.` : ''
-  const roundRobin = has(/^limited-\d/) ? `, or ${3 * seconds} s with round robin` : ''
+  const otherCores = Math.max(...new Map(measured.map((line) => [resultKey(line), line.otherCores])).values())
+  const { seconds, recoveryMegabytes } = runs[0]!.sizes
+  const hasRecovery = measured.some(({ measurement }) => measurement === 'recovery')
+  const recovery = hasRecovery ? ` The recovered node holds ${short(recoveryMegabytes)} MB.` : ''
   return [
     `Measured on ${days.join(' and ')} with ${machines.join('; ')}. The figures apply to Kavka at commit ${commits.join(' and ')}.`,
     'Three nodes and the load generator share one host. Topics have replication factor 3, min.insync.replicas=2 and 12 partitions unless a row says otherwise.',
     ...new Set(runs.flatMap(({ baseline }) => (baseline === undefined ? [] : `The baseline is commit ${baseline}.`))),
     ...new Set(runs.flatMap(({ limitedDisk }) => limitedDisk ?? [])),
-    `Each produce measurement writes ${short(megabytes)} MB, after a warm-up in steps of ${short(warmMegabytes)} MB. Each fixed-rate measurement lasts ${seconds} s${roundRobin}.${recovery} Kafka runs with the flags of its start script (G1, 1 GiB heap).`,
-    `Each value is a median, followed by the minimum and maximum. Each ratio compares the medians, followed by the range of the per-round ratios. The load average before a cluster started was ${short(Math.min(...loads))} to ${short(Math.max(...loads))}.`,
+    `Records have 1 KiB, and each load lasts ${seconds} s unless a row says otherwise.${recovery} Kafka runs with the flags of its start script (G1, 1 GiB heap).`,
+    `Each value is a median, followed by the minimum and maximum. Each ratio compares the medians, followed by the range of the per-round ratios. A ratio whose range includes 1 is a tie. Other work used at most ${otherCores.toFixed(2)} cores during a measurement.`,
   ]
 }
 
 function summary(rows: readonly ComparedRow[]): string[] {
   const goals = rows.flatMap(({ goal }) => (goal === null ? [] : [goal]))
-  const behind = rows.filter((row) => (timesBetter(row) ?? 1) < BEHIND_FROM)
+  const behind = rows.filter((row) => (timesBetter(row) ?? 1) < 1 && !isTie(row.ratio))
   const reached =
     goals.length === 0 ? '' : `**${goals.filter((goal) => goal.reached).length} of ${goals.length} goals are met.** `
   if (rows.every((row) => timesBetter(row) === null)) return [`${reached}No row compares Kavka with Kafka.`]
@@ -68,15 +69,25 @@ function behindText(row: ComparedRow): string {
   return `- ${row.group}: ${row.row.title} (${row.row.unit}, ${short(row.ratio!.ofMedians)}×)`
 }
 
-function tableRow({ row, summaries, ratio, goal }: ComparedRow, sides: readonly Side[], hasGoals: boolean): string {
+function tableRow(compared: ComparedRow, sides: readonly Side[], hasGoals: boolean): string {
+  const { row, summaries, goal } = compared
   const cells = sides.map((side) => (summaries[side] === undefined ? '' : spread(summaries[side])))
-  const ratioText =
-    ratio === null
-      ? ''
-      : `${short(ratio.ofMedians)}${ratio.ofRounds === null ? '' : ` (${short(ratio.ofRounds.min)}–${short(ratio.ofRounds.max)})`}`
+  const ratios = ratioColumns(sides).map(({ key }) => withRange(compared[key]))
   const runs = [...new Set(Object.values(summaries).map(({ count }) => count))].join('/')
   const goalText = goal === null ? '' : `${goal.text} ${goal.reached ? '✓' : '✗'}`
-  return `| ${row.title}, ${row.unit} | ${[...cells, ratioText, ...(hasGoals ? [goalText] : []), runs].join(' | ')} |`
+  return `| ${row.title}, ${row.unit} | ${[...cells, ...ratios, ...(hasGoals ? [goalText] : []), runs].join(' | ')} |`
+}
+
+function ratioColumns(sides: readonly Side[]): readonly { title: string; key: 'ratio' | 'releaseRatio' }[] {
+  return [
+    ...(sides.includes('kafka') ? ([{ title: 'Kavka ÷ Kafka', key: 'ratio' }] as const) : []),
+    ...(sides.includes('kavka-released') ? ([{ title: 'Kavka ÷ baseline', key: 'releaseRatio' }] as const) : []),
+  ]
+}
+
+function withRange(ratio: Ratio | null): string {
+  const range = ratio?.ofRounds ?? null
+  return `${ratioText(ratio)}${range === null ? '' : ` (${short(range.min)}–${short(range.max)})`}`
 }
 
 function spread({ median, min, max, count }: Summary): string {

@@ -1,4 +1,3 @@
-import { baseCase } from '../measurements/produce-case.ts'
 import { parseProducerPerformance, producerArguments } from './producer-performance.ts'
 
 const WITHOUT_WARMUP = [
@@ -43,10 +42,10 @@ test('returns null for an unfinished run', () => {
 })
 
 test('converts a case to tool arguments', () => {
-  const run = { ...baseCase, bootstrap: 'a:1', topic: 't', records: 10, warmupRecords: 0, throughput: -1 }
+  const run = { bootstrap: 'a:1', topic: 't', records: 10, warmupRecords: 0, recordBytes: 1024 }
   expect(producerArguments(run).join(' ')).toBe(
     '--topic t --num-records 10 --record-size 1024 --throughput -1 --bootstrap-server a:1 ' +
-      '--command-property acks=all batch.size=16384 compression.type=none request.timeout.ms=120000 delivery.timeout.ms=600000',
+      '--command-property request.timeout.ms=120000 delivery.timeout.ms=600000',
   )
   expect(producerArguments({ ...run, warmupRecords: 3 })).toEqual(expect.arrayContaining(['--warmup-records', '3']))
 })

@@ -10,13 +10,6 @@ export interface ProducerRun {
   /** The number of initial `records` that are not measured. They open connections and warm up the producer. */
   readonly warmupRecords: number
   readonly recordBytes: number
-  readonly batchBytes: number
-  readonly acks: 'all' | '1'
-  readonly compression: 'none' | 'lz4' | 'zstd'
-  /** Records per second, or -1 for unlimited. */
-  readonly throughput: number
-  /** If true, each record goes to the next partition. By default, the producer fills one batch at a time. */
-  readonly isRoundRobin?: boolean
 }
 
 /** The final results of ProducerPerformance. */
@@ -66,14 +59,10 @@ export function producerArguments(run: ProducerRun): string[] {
     '--record-size',
     String(run.recordBytes),
     '--throughput',
-    String(run.throughput),
+    '-1',
     ...(run.warmupRecords > 0 ? ['--warmup-records', String(run.warmupRecords)] : []),
     ...connecting(run),
     '--command-property',
-    `acks=${run.acks}`,
-    `batch.size=${run.batchBytes}`,
-    `compression.type=${run.compression}`,
-    ...(run.isRoundRobin === true ? ['partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner'] : []),
     ...LONG_TIMEOUTS,
   ]
 }
