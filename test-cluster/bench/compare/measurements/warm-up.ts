@@ -9,6 +9,8 @@ import { produceStep, shapes } from './produce-shapes.ts'
 const WORTHWHILE = 0.95
 /** Three JVMs on a small host compile for minutes, with pauses between their gains. */
 const CALM_STEPS = { kafka: 4, kavka: 2 }
+/** While the JVMs compile, their cost can even rise for several steps. */
+const STEPS_MIN = { kafka: 20, kavka: 0 }
 const FILL_SECONDS = 0.5
 const SECONDS_PER_SHAPE = [
   [shapes.keyed, 4],
@@ -46,8 +48,9 @@ export async function keptTopic(bench: Bench, name: string, partitions: number):
 /** `step` returns its CPU time per record. Returns the costs of all steps. */
 export async function untilSteady({ side, sizes }: Bench, step: (index: number) => Promise<number>): Promise<number[]> {
   const costs: number[] = []
-  const calmSteps = isKavka(side) ? CALM_STEPS.kavka : CALM_STEPS.kafka
-  while (costs.length < sizes.warmUpStepsMax && !isSteadyState(costs, calmSteps)) costs.push(await step(costs.length))
+  const product = isKavka(side) ? 'kavka' : 'kafka'
+  const isWarm = (): boolean => costs.length >= STEPS_MIN[product] && isSteadyState(costs, CALM_STEPS[product])
+  while (costs.length < sizes.warmUpStepsMax && !isWarm()) costs.push(await step(costs.length))
   return costs
 }
 

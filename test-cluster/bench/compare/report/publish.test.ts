@@ -29,7 +29,7 @@ test('one run replaces the table, the chart and the headlines, and keeps the tex
   expect(read(PAGE)).toContain(rest)
   expect(read(PAGE)).toContain('| tie (0.90–1.30) |')
   expect(read(PAGE)).toContain('Kavka is not behind Kafka in any row.')
-  expect(read('docs/reference/performance.svg')).toContain('Produce keyed records')
+  expect(read(PAGE.replace('.md', '.svg'))).toContain('Produce keyed records')
   expect(read('README.md')).toContain('| Produce keyed records | 40.0 records/s | 80.0 records/s | 2.00 |')
   expect(read('README.md')).toContain('| Consume from the page cache | 100 records/s | 110 records/s | tie |')
 })
