@@ -7,7 +7,7 @@ function started(
   voters: string,
   clientAddress: string,
   httpUrl: string,
-  data = `data/node-${id}`,
+  data = `absent/node-${id}`,
 ): StartedMember {
   const properties = new Map([
     ['node.id', String(id)],
