@@ -17,6 +17,7 @@ import type { ReplayCheckpoint } from './replay-checkpoint.ts'
 
 /** Larger writes make Linux cache the file in larger pages, which every small sync would have to process. */
 const ZEROS = Buffer.alloc(16 * 1024)
+const BLOCK_BYTES = 4096
 /** A larger sync would delay the acknowledgments on a disk with limited throughput. */
 const FILL_STEP_BYTES = 512 * 1024
 /** The journal takes at most this share of the space that would be free without it. */
@@ -137,7 +138,7 @@ export class JournalFiles {
     const frameBytes = frame.reduce((sum, { length }) => sum + length, 0)
     assert(current !== null && frameBytes === this.#reservedBytes, 'a frame has the size of its reserved room')
     assert(current.framesEnd + frameBytes <= this.#size.fileBytes, 'a frame never extends its file')
-    current.file.writevSync(frame, current.framesEnd)
+    current.file.writevSync(this.#padded(frame, current.framesEnd, frameBytes), current.framesEnd)
     current.framesEnd += frameBytes
     current.usedEnd = Math.max(current.usedEnd, current.framesEnd)
     current.lastFrame = this.#nextFrame++
@@ -217,6 +218,17 @@ export class JournalFiles {
 
   close(): void {
     for (const { file } of this.#all.splice(0)) file.close()
+  }
+
+  /**
+   * Appends zeros up to the end of a block that the frame enters. A reused file may have left the page cache, and a
+   * write to a part of a block would then read that block on the event loop. The zeros replace only stale bytes.
+   */
+  #padded(frame: readonly Buffer[], start: number, frameBytes: number): readonly Buffer[] {
+    const end = start + frameBytes
+    const blockEnd = Math.ceil(end / BLOCK_BYTES) * BLOCK_BYTES
+    if (blockEnd - BLOCK_BYTES < start) return frame
+    return [...frame, ZEROS.subarray(0, Math.min(blockEnd, this.#size.fileBytes) - end)]
   }
 
   #leaveCurrent(): void {
