@@ -11,7 +11,7 @@ import { markAsJournaled } from '../../files/meta-properties.ts'
 import { ReplacedFile } from '../../files/replaced-file.ts'
 import type { LogDirectory } from '../../log-directory.ts'
 import { syncFile } from '../sync/background-sync.ts'
-import { dueShare } from './flush-plan.ts'
+import { dueShare, takeSyncGroup } from './flush-plan.ts'
 import { JournalFiles, removeJournal } from './journal-files.ts'
 import type { JournalFile, JournalSize } from './journal-files.ts'
 import { JOURNAL_ID_BYTES } from './journal-frame.ts'
@@ -20,8 +20,6 @@ import type { JournaledSegment } from './journaled-segments.ts'
 import { formatReplayCheckpoint, REPLAY_CHECKPOINT_FILE } from './replay-checkpoint.ts'
 
 const FLUSH_STEP_MS = 100
-/** Concurrent syncs share one commit of the file system. Half of the thread pool stays free. */
-const SYNCS_AT_ONCE = 8
 /** The journal grows while less than this share of it is free. */
 const FREE_SHARE_MIN = 1 / 4
 const GROWTH_RETRY_MS = 10_000
@@ -112,7 +110,7 @@ export class JournalSpace {
     this.files.close()
     if (logDirectory.failure !== null || !fs.exists(this.#checkpoint.path)) return
     const left = this.segments.all.filter(({ path }) => !isSynced(path))
-    while (left.length > 0) await this.#sync(left.splice(0, SYNCS_AT_ONCE))
+    while (left.length > 0) await this.#sync(takeSyncGroup(left))
     removeJournal(fs, logDirectory.path, [...this.incomplete])
   }
 
@@ -171,8 +169,7 @@ export class JournalSpace {
       const erased = this.isActive ? files.eraseSurplus() : null
       if (erased !== null) await syncFile(fs, erased)
       share = dueShare({ ...facts, elapsedMs: scheduler.monotonicMs() - startMs, offeredBytes: this.#offeredBytes })
-      while (this.isActive && left.length > facts.segmentCount * (1 - share))
-        await this.#sync(left.splice(0, SYNCS_AT_ONCE))
+      while (this.isActive && left.length > facts.segmentCount * (1 - share)) await this.#sync(takeSyncGroup(left))
       if (!this.isActive) return
     }
     assert(left.length === 0, 'frames are given up only after all their segments are synced')
@@ -185,6 +182,7 @@ export class JournalSpace {
 
   /** Uses its own descriptors. Linux reports a failed write once per descriptor, and the log must see it too. */
   #sync(segments: readonly JournaledSegment[]): Promise<unknown> {
+    for (const segment of segments) segment.unflushedBytes = 0
     return Promise.all(segments.map(({ path }) => syncFile(this.#ports.fs, path)))
   }
 

@@ -102,6 +102,7 @@ export class Journal implements WriterJournal, SyncedLog {
     this.#frame.add(segment.id, segment.address, run)
     this.#counts.writtenBytes += run.sizeBytes
     segment.lastFrame = space.files.nextFrame
+    segment.unflushedBytes += run.sizeBytes
     this.#waiting.push({ writer, generation: writer.generation, endOffset: run.endOffset })
     if (this.#state === 'idle') this.#requestSync()
     return true
@@ -183,6 +184,9 @@ export class Journal implements WriterJournal, SyncedLog {
     } catch (error) {
       logDirectory.fail(error)
     }
+    if (logDirectory.failure !== null) return
+    // Before the end of the tick, so that the acknowledgments leave in this tick and ahead of the next frame's write.
+    for (const { writer, generation, endOffset } of this.#syncing) writer.journaled(endOffset, generation)
   }
 
   /** For SyncQueue. */
@@ -195,7 +199,6 @@ export class Journal implements WriterJournal, SyncedLog {
     else this.#onIdle?.()
     if (this.#ports.logDirectory.failure !== null) return
     if (synced.length > 0 && this.#confirmation === null) this.#confirmWhenIdle()
-    for (const { writer, generation, endOffset } of synced) writer.journaled(endOffset, generation)
   }
 
   #requestSync(): void {

@@ -14,6 +14,8 @@ export interface JournaledSegment {
   path: string
   /** The last frame with an entry for it, or -1. */
   lastFrame: number
+  /** The bytes that it has journaled since a flush last synced it. */
+  unflushedBytes: number
 }
 
 export class JournaledSegments {
@@ -43,6 +45,7 @@ export class JournaledSegments {
       source,
       path,
       lastFrame: -1,
+      unflushedBytes: 0,
     }
     this.#bySource.set(source, added)
     this.#byLog.set(logKey(log), [...this.find(log), added])
