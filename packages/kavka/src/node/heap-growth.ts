@@ -21,8 +21,11 @@ const HEAP_AT_START_BYTES = 20 * 1024 * 1024
  * modules, which doubles their load time. V8 reads the flag whenever it recomputes the limit, which happens after each
  * full collection.
  */
-export function addBufferHeadroom(): void {
+export function tuneHeapGrowth(): void {
   setGrowth(HEAP_AT_START_BYTES)
+  // A slow period teaches V8 that the bookkeeping of a batch lives long. Under load, it would then fill the old
+  // generation with short-lived objects.
+  setFlagsFromString('--no-allocation-site-pretenuring')
   const observer = new PerformanceObserver((list) => {
     const collections = list.getEntries() as GcEntry[]
     const wasFull = collections.some(({ detail }) => detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR)

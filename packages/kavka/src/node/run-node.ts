@@ -5,7 +5,7 @@ import type { Monitoring, ProcessMonitoring, RunningNode } from '@kavka/node'
 import type { Serving } from '../supervisor/messages.ts'
 import { UsageError } from '../usage-error.ts'
 import { BUILD } from '../version.ts'
-import { addBufferHeadroom } from './heap-growth.ts'
+import { tuneHeapGrowth } from './heap-growth.ts'
 import { collectFully, collectWhenIdle, sinceLastCall, usedByObjects } from './idle-collection.ts'
 import { REST_PROXY, SCHEMA_REGISTRY } from './local-console.ts'
 import { createLogger } from './logger.ts'
@@ -65,7 +65,7 @@ export async function runNode(settings: LoadedNodeSettings, host: HostChannel | 
   channel?.serving({ kind: 'serving', clusterId, text, clientAddress, httpUrl, consoleUrl })
   // Node.js writes its compile cache only at exit, and only if the V8 flags are unchanged. `kill -9` skips that write.
   flushCompileCache()
-  addBufferHeadroom()
+  tuneHeapGrowth()
   const collecting = collectWhenIdle({
     scheduler: systemScheduler,
     utilization: sinceLastCall(),

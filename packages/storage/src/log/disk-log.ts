@@ -222,7 +222,7 @@ export class DiskLog implements PartitionLog {
     if (unavailable !== null) return { kind: 'failed', errorCode: ErrorCode.KAFKA_STORAGE_ERROR, message: unavailable }
     if (isOutOfRange(log, request)) return { kind: 'offset-out-of-range' }
     if (startOffset >= log.logEndOffset || startOffset >= request.endOffsetMax) return emptyRead(startOffset)
-    const runs = request.source === 'files' ? null : log.tail.from(startOffset)
+    const runs = request.source === 'files' ? null : log.tail.from(startOffset, request.bytesMax)
     return runs === null ? readStored(log, request) : readFromTail(runs, request)
   }
 

@@ -55,6 +55,24 @@ test('evicts the oldest entries across all logs', () => {
   expect(one.from(15)!.map(({ baseOffset }) => baseOffset)).toEqual([15, 16, 17, 18, 19])
 })
 
+test('finds the run of every cached offset, also after evictions', () => {
+  const tail = new TailCache({ bytesMax: 100 * KIBIBYTE }).tail()
+  for (let run = 0; run < 1_500; run++) tail.add(3 * run, 3 * run + 3, Buffer.alloc(100, run))
+  const start = tail.startOffset!
+  expect([tail.from(start - 1), tail.from(4_500)]).toEqual([null, null])
+  for (let offset = start; offset < 4_500; offset++) {
+    const run = Math.floor(offset / 3)
+    const { baseOffset, nextOffset, records } = tail.from(offset, 0)![0]!
+    expect([baseOffset, nextOffset, records.length, records[99]]).toEqual([3 * run, 3 * run + 3, 100, run % 256])
+  }
+})
+
+test('returns enough runs for a read that skips most of the first one, and no more', () => {
+  const tail = new TailCache({ bytesMax: 100 * KIBIBYTE }).tail()
+  for (let offset = 0; offset < 20; offset++) tail.add(offset, offset + 1, Buffer.alloc(100))
+  expect(tail.from(5, 250)!.map(({ baseOffset }) => baseOffset)).toEqual([5, 6, 7, 8])
+})
+
 test('clearing a tail frees its memory, and its stale queue entries evict nothing', () => {
   const cache = new TailCache({ bytesMax: 100 * KIBIBYTE })
   const [cleared, other] = [cache.tail(), cache.tail()]

@@ -3,7 +3,7 @@
  * appends are copied into slabs. Otherwise a batch would keep its socket buffer in memory until an old-generation
  * garbage collection. That buffer is up to four times larger than the batch.
  */
-import { assert } from '@kavka/kernel'
+import { assert, rangeOf } from '@kavka/kernel'
 
 /** The overhead per entry, which also bounds the number of tiny batches. */
 const ENTRY_OVERHEAD_BYTES = 256
@@ -13,6 +13,8 @@ const SLAB_BYTES = 256 * 1024
 const COPIED_BYTES_MAX = SLAB_BYTES / 4
 const PINNED_FACTOR_MAX = 1.25
 const HOLES_COMPACTED_AT = 1_024
+/** The numbers that describe a run. `start` is its position in its buffer. */
+const RUN = { baseOffset: 0, nextOffset: 1, start: 2, sizeBytes: 3, size: 4 } as const
 
 export interface CachedRun {
   readonly baseOffset: number
@@ -51,22 +53,21 @@ export class TailCache {
     return new LogTail(this)
   }
 
-  /** For LogTail: returns the records in a buffer that retains little other memory. */
-  memoryFor(records: Buffer): Buffer {
-    if (this.#bytesMax === 0) return records
-    if (records.length <= COPIED_BYTES_MAX) return this.#copyIntoSlab(records)
-    return records.buffer.byteLength > records.length * PINNED_FACTOR_MAX ? copyOf(records) : records
-  }
-
-  #copyIntoSlab(records: Buffer): Buffer {
+  /** For LogTail: returns where the records are in a buffer that retains little other memory. */
+  memoryFor(records: Buffer): { readonly buffer: Buffer; readonly start: number } {
+    if (this.#bytesMax === 0) return { buffer: records, start: 0 }
+    if (records.length > COPIED_BYTES_MAX) {
+      const isLoose = records.buffer.byteLength > records.length * PINNED_FACTOR_MAX
+      return { buffer: isLoose ? copyOf(records) : records, start: 0 }
+    }
     if (this.#slab === null || this.#slabBytes + records.length > SLAB_BYTES) {
       this.#slab = Buffer.allocUnsafeSlow(SLAB_BYTES)
       this.#slabBytes = 0
     }
-    const copy = this.#slab.subarray(this.#slabBytes, this.#slabBytes + records.length)
-    copy.set(records)
+    const start = this.#slabBytes
+    this.#slab.set(records, start)
     this.#slabBytes += records.length
-    return copy
+    return { buffer: this.#slab, start }
   }
 
   /** For LogTail. */
@@ -99,7 +100,12 @@ export class TailCache {
 /** The recent runs of batches of one log. Together they form a gapless suffix of the appended data. */
 export class LogTail {
   readonly #cache: TailCache
-  #runs: CachedRun[] = []
+  /**
+   * One buffer and `RUN.size` numbers for each run. Objects would outlive the young generation, and every full garbage
+   * collection would have to mark them. The runs before `#head` are evicted.
+   */
+  #buffers: Buffer[] = []
+  #numbers: number[] = []
   #head = 0
   /**
    * The number of eviction queue entries that belong to runs that were already removed. These entries come before the
@@ -113,35 +119,38 @@ export class LogTail {
 
   /** The first cached offset, or null if the tail is empty. */
   get startOffset(): number | null {
-    return this.#runs[this.#head]?.baseOffset ?? null
+    return this.#head < this.#buffers.length ? this.#number(this.#head, RUN.baseOffset) : null
   }
 
   add(baseOffset: number, nextOffset: number, records: Buffer): void {
-    const kept = this.#cache.memoryFor(records)
-    this.#runs.push({ baseOffset, nextOffset, records: kept })
-    this.#cache.charge(this, cost(kept))
+    const { buffer, start } = this.#cache.memoryFor(records)
+    this.#buffers.push(buffer)
+    this.#numbers.push(baseOffset, nextOffset, start, records.length)
+    this.#cache.charge(this, records.length + ENTRY_OVERHEAD_BYTES)
   }
 
-  /** Returns the runs from the one that contains `offset`, or null if `offset` is not cached. */
-  from(offset: number): readonly CachedRun[] | null {
-    const first = this.#runs[this.#head]
-    if (first === undefined || offset < first.baseOffset || offset >= this.#runs.at(-1)!.nextOffset) return null
-    let low = this.#head
-    let high = this.#runs.length - 1
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if (this.#runs[middle]!.nextOffset <= offset) low = middle + 1
-      else high = middle
+  /**
+   * Returns the runs from the one that contains `offset`, or null if `offset` is not cached. They end when those after
+   * the first one exceed `bytesMax`.
+   */
+  from(offset: number, bytesMax = Infinity): readonly CachedRun[] | null {
+    const first = this.#indexOf(offset)
+    if (first < 0) return null
+    const end = Math.min(this.#buffers.length, first + RUNS_PER_READ_MAX)
+    const runs = [this.#run(first)]
+    for (let index = first + 1, bytes = 0; index < end && bytes <= bytesMax; index++) {
+      runs.push(this.#run(index))
+      bytes += this.#number(index, RUN.sizeBytes)
     }
-    return this.#runs.slice(low, Math.min(this.#runs.length, low + RUNS_PER_READ_MAX))
+    return runs
   }
 
   clear(): void {
-    if (this.#runs.length === 0) return
-    for (let i = this.#head; i < this.#runs.length; i++) this.#cache.release(cost(this.#runs[i]!.records))
-    this.#staleQueueEntries += this.#runs.length - this.#head
-    this.#runs = []
-    this.#head = 0
+    const count = this.#buffers.length
+    if (count === 0) return
+    for (let index = this.#head; index < count; index++) this.#release(index)
+    this.#staleQueueEntries += count - this.#head
+    this.#dropBefore(count)
   }
 
   /** Evicts the runs that begin below `offset`, because the segments that held them were compacted or deleted. */
@@ -162,26 +171,58 @@ export class LogTail {
   }
 
   #evictOldest(): void {
-    const oldest = this.#runs[this.#head]
-    assert(oldest !== undefined, 'an eviction queue entry must have a run')
-    this.#cache.release(cost(oldest.records))
+    assert(this.#head < this.#buffers.length, 'an eviction queue entry must have a run')
+    this.#release(this.#head)
     // Release the records before the array is compacted, or the cache could retain twice its limit.
-    this.#runs[this.#head++] = SPENT
-    if (this.#head >= HOLES_COMPACTED_AT || this.#head === this.#runs.length) {
-      this.#runs = this.#runs.slice(this.#head)
-      this.#head = 0
+    this.#buffers[this.#head++] = SPENT
+    if (this.#head >= HOLES_COMPACTED_AT || this.#head === this.#buffers.length) this.#dropBefore(this.#head)
+  }
+
+  #dropBefore(index: number): void {
+    this.#buffers = this.#buffers.slice(index)
+    this.#numbers = this.#numbers.slice(index * RUN.size)
+    this.#head = 0
+  }
+
+  #release(index: number): void {
+    this.#cache.release(this.#number(index, RUN.sizeBytes) + ENTRY_OVERHEAD_BYTES)
+  }
+
+  /** Returns -1 if `offset` is not cached. Most readers are near the end, so the search starts there. */
+  #indexOf(offset: number): number {
+    let high = this.#buffers.length - 1
+    if (high < this.#head || offset >= this.#number(high, RUN.nextOffset)) return -1
+    let low = high
+    for (let step = 1; offset < this.#number(low, RUN.baseOffset); step *= 2) {
+      if (low === this.#head) return -1
+      low = Math.max(this.#head, low - step)
     }
+    while (low < high) {
+      const middle = (low + high) >>> 1
+      if (this.#number(middle, RUN.nextOffset) <= offset) low = middle + 1
+      else high = middle
+    }
+    return low
+  }
+
+  #run(index: number): CachedRun {
+    const start = this.#number(index, RUN.start)
+    return {
+      baseOffset: this.#number(index, RUN.baseOffset),
+      nextOffset: this.#number(index, RUN.nextOffset),
+      records: rangeOf(this.#buffers[index]!, start, start + this.#number(index, RUN.sizeBytes)),
+    }
+  }
+
+  #number(index: number, field: number): number {
+    return this.#numbers[index * RUN.size + field]!
   }
 }
 
-const SPENT: CachedRun = { baseOffset: -1, nextOffset: -1, records: Buffer.alloc(0) }
+const SPENT = Buffer.alloc(0)
 
 /** The maximum number of runs per read. */
 const RUNS_PER_READ_MAX = 4_096
-
-function cost(records: Buffer): number {
-  return records.length + ENTRY_OVERHEAD_BYTES
-}
 
 function copyOf(records: Buffer): Buffer {
   const copy = Buffer.allocUnsafeSlow(records.length)
