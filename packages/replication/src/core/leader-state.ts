@@ -312,13 +312,13 @@ export class LeaderState {
    * replicas that are about to join the ISR.
    */
   #advanceHighWatermark(nowMs: number): Offset | null {
-    if (this.isUnderMinIsr) return null
     let committed = this.#durableEnd
     for (const follower of this.#followers.values()) {
       if (follower.durableEnd < committed && this.#holdsBack(follower, nowMs)) committed = follower.durableEnd
     }
-    if (this.#isr.isr.some((id) => id !== this.#localId && !this.#followers.has(id))) return null
     if (committed <= this.#highWatermark) return null
+    if (this.isUnderMinIsr) return null
+    if (this.#isr.isr.some((id) => id !== this.#localId && !this.#followers.has(id))) return null
     this.#highWatermark = committed
     return offset(committed)
   }

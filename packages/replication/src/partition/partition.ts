@@ -233,10 +233,11 @@ export class Partition extends PartitionStatus implements PartitionView {
   acknowledged(
     follower: NodeId,
     position: { readonly durableEndOffset: number; readonly logStartOffset: number; readonly brokerEpoch: number },
+    nowMs = this.#nowMs(),
   ): void {
     const state = this.leaderState
     if (state === null) return
-    this.#take(state.acknowledged(follower, position, this.#nowMs()))
+    this.#take(state.acknowledged(follower, position, nowMs))
     this.#completeDeletions()
   }
 

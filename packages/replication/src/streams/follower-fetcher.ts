@@ -3,6 +3,7 @@ import { assert } from '@kavka/kernel'
 import type { Logger, Random, Scheduler, TimerHandle } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
+import { FifoQueue } from '../core/fifo-queue.ts'
 import { PartitionTable } from '../core/partition-table.ts'
 import { RetryBackoff } from '../core/retry-backoff.ts'
 import { OncePerTick } from '../once-per-tick.ts'
@@ -46,6 +47,8 @@ interface Followed extends PartitionKey {
   /** When the position must be sent to the leader again. */
   announce: 'now' | 'after-back-off' | 'when-allowed' | 'done'
   hasAcknowledgment: boolean
+  /** True while its position is to be sent. `#toSend` then holds it, and skips it otherwise. */
+  isQueued: boolean
   /** True once the leader has requested the cleaned offset for the announced position. */
   reportsCleaned: boolean
 }
@@ -65,7 +68,7 @@ export class FollowerFetcher {
   readonly #dependencies: FollowerFetcherDependencies
   readonly #partitions = new PartitionTable<Followed>()
   /** Partitions with a pending announcement or acknowledgment. */
-  readonly #toSend = new Set<Followed>()
+  readonly #toSend = new FifoQueue<Followed>()
   #removed: PartitionKey[] = []
   #connection: Connection = { kind: 'closed' }
   /** Identifies the current stream, so that events from abandoned streams are ignored. */
@@ -108,6 +111,7 @@ export class FollowerFetcher {
       hosted: partition,
       announce: 'now',
       hasAcknowledgment: false,
+      isQueued: false,
       reportsCleaned: false,
     }
     assert(followed.hosted === partition, 'one replica of a partition', { partition: partition.name })
@@ -120,7 +124,7 @@ export class FollowerFetcher {
     const followed = this.#partitions.get(partition)
     if (followed === undefined) return
     this.#partitions.delete(followed)
-    this.#toSend.delete(followed)
+    followed.isQueued = false
     if (this.#partitions.size === 0) {
       this.#close()
     } else if (this.#connection.kind === 'open') {
@@ -134,7 +138,7 @@ export class FollowerFetcher {
     const followed = this.#partitions.get(partition)
     if (followed === undefined || followed.announce !== 'done') return
     followed.hasAcknowledgment = true
-    this.#toSend.add(followed)
+    this.#queue(followed)
     this.#flush.request()
   }
 
@@ -166,8 +170,13 @@ export class FollowerFetcher {
 
   #announce(followed: Followed): void {
     followed.announce = 'now'
-    this.#toSend.add(followed)
+    this.#queue(followed)
     this.#flush.request()
+  }
+
+  #queue(followed: Followed): void {
+    if (!followed.isQueued) this.#toSend.push(followed)
+    followed.isQueued = true
   }
 
   #close(): void {
@@ -186,7 +195,7 @@ export class FollowerFetcher {
     this.#removed = []
     for (const followed of this.#partitions.values()) {
       followed.announce = 'now'
-      this.#toSend.add(followed)
+      this.#queue(followed)
     }
   }
 
@@ -242,8 +251,8 @@ export class FollowerFetcher {
     }
     // The last partition may have been removed from this fetcher while its frame was being applied.
     if (!hasRecords || this.#connection.kind !== 'open') return
-    this.#credits++
-    this.#flush.request()
+    // While the leader has at least half of its credits, this one can wait for the acknowledgment of the records.
+    if (2 * ++this.#credits > this.#options.framesInFlightMax) this.#flush.request()
   }
 
   /**
@@ -298,7 +307,7 @@ export class FollowerFetcher {
     if (followed.announce !== 'done' || throttle.waitMs(followed.hosted, localId) === 0) return
     followed.announce = 'when-allowed'
     followed.hasAcknowledgment = false
-    this.#toSend.delete(followed)
+    followed.isQueued = false
     this.#removed.push({ topicId: followed.topicId, partition: followed.partition })
     this.#flush.request()
     this.#announceWhenAllowed(followed)
@@ -316,7 +325,7 @@ export class FollowerFetcher {
   #announceLater(followed: Followed): void {
     followed.announce = 'after-back-off'
     followed.hasAcknowledgment = false
-    this.#toSend.delete(followed)
+    followed.isQueued = false
     if (this.#announceTimer !== null) return
     const { scheduler } = this.#dependencies
     // A persistent error recurs immediately. A much later error is a new problem, so the backoff is reset.
@@ -338,7 +347,7 @@ export class FollowerFetcher {
     if (this.#partitions.size === 0 || this.#connection.kind === 'waiting') return
     const stream = this.#connection.kind === 'open' ? this.#connection.stream : this.#open()
     if (stream === null) return
-    while (this.#toSend.size > 0 || this.#credits > 0 || this.#removed.length > 0) {
+    while (this.#toSend.length > 0 || this.#credits > 0 || this.#removed.length > 0) {
       const positions = this.#takePositions()
       const removed = this.#removed
       const creditFrames = this.#credits
@@ -351,9 +360,10 @@ export class FollowerFetcher {
 
   #takePositions(): FollowerPosition[] {
     const positions: FollowerPosition[] = []
-    for (const followed of this.#toSend) {
-      if (positions.length === POSITIONS_PER_FRAME_MAX) break
-      this.#toSend.delete(followed)
+    while (this.#toSend.length > 0 && positions.length < POSITIONS_PER_FRAME_MAX) {
+      const followed = this.#toSend.shift()!
+      if (!followed.isQueued) continue
+      followed.isQueued = false
       if (followed.announce === 'now' && followed.hosted.hasLog && followed.hosted.store.awaitsProducers()) {
         this.#announceLater(followed)
         continue

@@ -126,22 +126,18 @@ export class ServedPosition implements FollowerPositionListener, PartitionKey {
     this.judge()
   }
 
-  acknowledge(position: FollowerPosition): void {
+  acknowledge(position: FollowerPosition, nowMs?: number): void {
     if (position.currentLeaderEpoch !== this.leaderEpoch) return
+    const { durableEndOffset, logStartOffset } = position
     if (!this.isServing) {
       // The follower learned of this epoch first and synced its log before this broker became leader. The follower will
       // not repeat this acknowledgment.
-      const { durableEndOffset, logStartOffset } = position
       this.announced = { ...this.announced, durableEndOffset, logStartOffset }
       return
     }
-    this.hosted?.acknowledged(this.#owner.followerId, {
-      durableEndOffset: position.durableEndOffset,
-      logStartOffset: position.logStartOffset,
-      brokerEpoch: this.#owner.followerBrokerEpoch,
-    })
-    if (position.cleanedEndOffset !== undefined)
-      this.hosted?.followerCleaned(this.#owner.followerId, position.cleanedEndOffset)
+    const { followerId, followerBrokerEpoch: brokerEpoch } = this.#owner
+    this.hosted?.acknowledged(followerId, { durableEndOffset, logStartOffset, brokerEpoch }, nowMs)
+    if (position.cleanedEndOffset !== undefined) this.hosted?.followerCleaned(followerId, position.cleanedEndOffset)
   }
 
   refuse(errorCode: number): void {

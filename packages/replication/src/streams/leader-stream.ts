@@ -83,12 +83,14 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
     if (this.#state === 'closed') return
     if (frame.creditFrames < 0 || this.#window.credits + frame.creditFrames > CREDIT_FRAMES_MAX)
       return this.close('invalid flow control credit')
-    if (frame.creditFrames > 0) this.#window.credited(frame.creditFrames, this.#dependencies.scheduler.monotonicMs())
+    const nowMs = this.#dependencies.scheduler.monotonicMs()
+    if (frame.creditFrames > 0) this.#window.credited(frame.creditFrames, nowMs)
     for (const key of frame.removed) this.#remove(key)
     for (const position of frame.positions) {
-      if (!this.#isPlausible(position)) return this.close('position out of bounds')
+      const served = this.#positions.get(position)
+      if (!isPlausible(position, served)) return this.close('position out of bounds')
       if (position.intent === 'restart') this.#restart(position)
-      else this.#positions.get(position)?.acknowledge(position)
+      else served?.acknowledge(position, nowMs)
     }
     if (this.#withData.length > 0) this.#flush.request()
   }
@@ -149,19 +151,6 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
   #updatesDue(): void {
     this.#updatesAreDue = true
     this.#flush.request()
-  }
-
-  /** Validates network input, so that an invalid position cannot trigger an assertion in the core state machines. */
-  #isPlausible(position: FollowerPosition): boolean {
-    const { fetchOffset, durableEndOffset } = position
-    if (!Number.isSafeInteger(fetchOffset) || fetchOffset < 0 || durableEndOffset < 0) return false
-    if (position.intent === 'restart') return durableEndOffset <= fetchOffset
-    const served = this.#positions.get(position)
-    return (
-      served === undefined ||
-      served.leaderEpoch !== position.currentLeaderEpoch ||
-      durableEndOffset <= served.nextOffset
-    )
   }
 
   #restart(announced: FollowerPosition): void {
@@ -321,4 +310,12 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
 
 function hasMore(position: ServedPosition): boolean {
   return position.hosted !== null && position.hosted.hasLog && position.nextOffset < position.hosted.log.logEndOffset
+}
+
+/** Validates network input, so that an invalid position cannot trigger an assertion in the core state machines. */
+function isPlausible(position: FollowerPosition, served: ServedPosition | undefined): boolean {
+  const { fetchOffset, durableEndOffset } = position
+  if (!Number.isSafeInteger(fetchOffset) || fetchOffset < 0 || durableEndOffset < 0) return false
+  if (position.intent === 'restart') return durableEndOffset <= fetchOffset
+  return served?.leaderEpoch !== position.currentLeaderEpoch || durableEndOffset <= served.nextOffset
 }

@@ -1,6 +1,6 @@
 /** Tests the frames exchanged between one real side of a stream and a scripted peer. */
 import { seededRandom, silentLogger } from '@kavka/kernel'
-import { ErrorCode, leaderEpoch, nodeId } from '@kavka/protocol'
+import { buildBatch, ErrorCode, leaderEpoch, nodeId, setBaseOffsetAndLeaderEpoch } from '@kavka/protocol'
 import type { LogManager } from '@kavka/storage'
 import { VirtualScheduler, topicDefaults } from '@kavka/testkit'
 import { RetryBackoff } from '../core/retry-backoff.ts'
@@ -379,6 +379,33 @@ describe('the follower side', () => {
     opened[0]!.events.frame({ partitions: [] })
     scheduler.advanceSync(1)
     expect(opened[0]!.sent.length).toBe(1)
+  })
+
+  function dataFrame(baseOffset: number, epoch = 0): LeaderFrame {
+    const records = buildBatch([{ timestamp: 0, key: null, value: Buffer.from('value') }])
+    setBaseOffsetAndLeaderEpoch(records, 0, baseOffset, epoch)
+    const data = { errorCode: ErrorCode.NONE, baseOffset, logEndOffset: baseOffset + 1, records: [records] }
+    return { partitions: [{ ...refusal.partitions[0]!, ...data, leaderEpoch: leaderEpoch(epoch) }] }
+  }
+
+  test('returns a single credit in the same message as the acknowledgment', async () => {
+    const { scheduler, partition, opened, fetcher } = await following()
+    fetcher.follow(partition)
+    scheduler.advanceSync(1)
+    opened[0]!.events.frame(dataFrame(0))
+    await scheduler.advance(100)
+    fetcher.acknowledge(partition)
+    scheduler.advanceSync(1)
+    expect(opened[0]!.sent.slice(1)).toMatchObject([{ creditFrames: 1, positions: [{ durableEndOffset: 1 }] }])
+  })
+
+  test('returns credits for frames that it ignores, before the leader runs out of them', async () => {
+    const { scheduler, partition, opened, fetcher } = await following()
+    fetcher.follow(partition)
+    scheduler.advanceSync(1)
+    for (const baseOffset of [0, 1]) opened[0]!.events.frame(dataFrame(baseOffset, 9))
+    scheduler.advanceSync(1)
+    expect(opened[0]!.sent.slice(1)).toMatchObject([{ creditFrames: 2, positions: [] }])
   })
 
   test('reconnects with increasing backoff, and immediately on new metadata', async () => {

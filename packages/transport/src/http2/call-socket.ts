@@ -19,6 +19,9 @@ const CLOSE_TIMEOUT_MS = 5_000
  */
 const ANSWERS_UNREAD_BYTES_MAX = 1024 * 1024
 
+/** Up to this size, a copy costs less than the bookkeeping of a vectored write in Node.js. */
+const JOINED_BYTES_MAX = 16 * 1024
+
 export interface CallSocketOptions {
   readonly role: 'client' | 'server'
   readonly messageBytesMax: number
@@ -51,7 +54,6 @@ export class CallSocket {
   #remoteAddress: string | null = null
   #socket: Socket | null = null
   #isOpen = true
-  #isCorked = false
   #wasFull = false
   /** The total number of acknowledgment bytes at the time when the socket's write buffer was last empty. */
   #answersReadBytes = 0
@@ -202,21 +204,16 @@ export class CallSocket {
     this.#deps.events.drained()
   }
 
-  /** Combines all writes of one tick into a single vectored write. */
+  /** Each end sends at most a few messages per tick, so each is written at once, with one system call. */
   #write(buffers: readonly Buffer[]): void {
     const socket = this.#socket
-    if (socket === null) {
-      this.#early.push(...buffers)
-      return
-    }
-    if (!this.#isCorked) {
-      this.#isCorked = true
-      socket.cork()
-      process.nextTick(() => {
-        this.#isCorked = false
-        socket.uncork()
-      })
-    }
+    if (socket === null) return void this.#early.push(...buffers)
+    if (buffers.length === 1) return void socket.write(buffers[0]!)
+    let bytes = 0
+    for (const { length } of buffers) bytes += length
+    if (bytes <= JOINED_BYTES_MAX) return void socket.write(Buffer.concat(buffers, bytes))
+    socket.cork()
     for (const buffer of buffers) socket.write(buffer)
+    socket.uncork()
   }
 }
