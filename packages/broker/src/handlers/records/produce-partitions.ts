@@ -23,8 +23,9 @@ export function checkPartitions(produce: ProduceState): void {
     const topicId = produce.usesTopicIds ? topic.topicId : null
     const rejection = topicRejection(produce, name, found !== undefined)
     const rules = rejection === null ? topicSchemaRules(name, services.image()) : null
+    const delayMs = rejection === null ? deliveryDelayMs(name, services.image()) : null
     for (const partition of topic.partitionData) {
-      const checked = rejection === null ? checkBatch(produce, found!, partition) : failure(rejection)
+      const checked = rejection === null ? checkBatch(produce, found!, partition, delayMs) : failure(rejection)
       rejections.push(checked.ok ? null : checked.error)
       if (!checked.ok) continue
       const entry = { topicPartition: { topic: name, partition: partition.index }, topicId, records: checked.value }
@@ -50,10 +51,10 @@ function checkBatch(
   { request, context, services }: ProduceState,
   { name, partitions }: TopicImage,
   { index, records }: TopicRequest['partitionData'][number],
+  delayMs: number | null,
 ): Result<Buffer, BatchRejection> {
   if (index < 0 || index >= partitions.length) return failure(coded(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION))
   const checked = checkClientBatch(records, context.apiVersion, request.transactionalId)
-  const delayMs = deliveryDelayMs(name, services.image())
   if (!checked.ok || delayMs === null) return checked
   const config = services.replicas.partition({ topic: name, partition: index })?.log.config
   const rejection =
