@@ -7,8 +7,8 @@
  * keeps up, and it shrinks when the follower is slow, throttled or stalled. Followers do not check credits, so this
  * works with followers of every version.
  *
- * A single credit waits for the follower's next acknowledgment, so the RTT of a quiet stream includes a sync. The
- * estimate is a minimum, which the credits of a busy stream correct.
+ * The credit for a small frame can wait for the follower's next acknowledgment, so the RTT of a quiet stream includes a
+ * sync. The estimate is a minimum, which the credits of a busy stream correct.
  */
 import { FifoQueue } from './fifo-queue.ts'
 

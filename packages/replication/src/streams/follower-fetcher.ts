@@ -62,6 +62,8 @@ type Connection =
   | { readonly kind: 'waiting'; readonly timer: TimerHandle }
 
 const POSITIONS_PER_FRAME_MAX = 4096
+/** A leader that sends frames of this size may have a backlog, for which it needs all its credits. */
+const BULK_FRAME_BYTES = 64 * 1024
 
 export class FollowerFetcher {
   readonly #options: FollowerFetcherOptions
@@ -193,8 +195,10 @@ export class FollowerFetcher {
     this.#streamNumber++
     this.#credits = 0
     this.#removed = []
+    this.#toSend.clear()
     for (const followed of this.#partitions.values()) {
       followed.announce = 'now'
+      followed.isQueued = false
       this.#queue(followed)
     }
   }
@@ -240,9 +244,9 @@ export class FollowerFetcher {
 
   #frame(frame: LeaderFrame): void {
     this.#streamBackoff.reset()
-    let hasRecords = false
+    let recordBytes = 0
     for (const entry of frame.partitions) {
-      if (entry.records.length > 0) hasRecords = true
+      for (const { length } of entry.records) recordBytes += length
       const followed = this.#partitions.get(entry)
       if (followed === undefined) continue
       this.#truncations.settle(followed)
@@ -250,9 +254,11 @@ export class FollowerFetcher {
       else this.#apply(entry, followed)
     }
     // The last partition may have been removed from this fetcher while its frame was being applied.
-    if (!hasRecords || this.#connection.kind !== 'open') return
-    // While the leader has at least half of its credits, this one can wait for the acknowledgment of the records.
-    if (2 * ++this.#credits > this.#options.framesInFlightMax) this.#flush.request()
+    if (recordBytes === 0 || this.#connection.kind !== 'open') return
+    this.#credits++
+    // Otherwise the credit waits for the acknowledgment of the records, which saves a message.
+    const isNeeded = recordBytes >= BULK_FRAME_BYTES || 2 * this.#credits > this.#options.framesInFlightMax
+    if (isNeeded) this.#flush.request()
   }
 
   /**

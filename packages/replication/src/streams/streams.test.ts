@@ -381,8 +381,8 @@ describe('the follower side', () => {
     expect(opened[0]!.sent.length).toBe(1)
   })
 
-  function dataFrame(baseOffset: number, epoch = 0): LeaderFrame {
-    const records = buildBatch([{ timestamp: 0, key: null, value: Buffer.from('value') }])
+  function dataFrame(baseOffset: number, epoch = 0, valueBytes = 5): LeaderFrame {
+    const records = buildBatch([{ timestamp: 0, key: null, value: Buffer.alloc(valueBytes) }])
     setBaseOffsetAndLeaderEpoch(records, 0, baseOffset, epoch)
     const data = { errorCode: ErrorCode.NONE, baseOffset, logEndOffset: baseOffset + 1, records: [records] }
     return { partitions: [{ ...refusal.partitions[0]!, ...data, leaderEpoch: leaderEpoch(epoch) }] }
@@ -397,6 +397,15 @@ describe('the follower side', () => {
     fetcher.acknowledge(partition)
     scheduler.advanceSync(1)
     expect(opened[0]!.sent.slice(1)).toMatchObject([{ creditFrames: 1, positions: [{ durableEndOffset: 1 }] }])
+  })
+
+  test('returns the credit for a large frame before its records are durable', async () => {
+    const { scheduler, partition, opened, fetcher } = await following()
+    fetcher.follow(partition)
+    scheduler.advanceSync(1)
+    opened[0]!.events.frame(dataFrame(0, 0, 100_000))
+    scheduler.advanceSync(1)
+    expect(opened[0]!.sent.slice(1)).toMatchObject([{ creditFrames: 1, positions: [] }])
   })
 
   test('returns credits for frames that it ignores, before the leader runs out of them', async () => {
