@@ -76,6 +76,21 @@ describe('syncs', () => {
     expect(fixture.values(fixture.logOf(0))).toEqual([...START, 'flushed'])
   })
 
+  test.each([
+    ['small segments together', 10, 1],
+    ['large segments one at a time', 1_200_000, 3],
+  ])('a flush syncs %s', async (_title, bytes, groups) => {
+    const fixture = await JournalFixture.start({ journal: { fileBytes: 4 * 2 ** 20, writeBytesMax: 2 ** 20 } })
+    await fixture.scheduler.advance(10_000)
+    const startsMs: number[] = []
+    const appliesWhile = (): boolean => startsMs.push(fixture.scheduler.monotonicMs()) < 0
+    fixture.fs.inject({ operation: 'sync', code: 'EIO', pathIncludes: '.log', appliesWhile })
+    for (let half = 0; half < 2; half++) await fixture.writeAll('x'.repeat(bytes / 2))
+    await fixture.scheduler.advance(3_000)
+    expect(startsMs.length).toBeGreaterThanOrEqual(3)
+    expect(new Set(startsMs.slice(0, 3)).size).toBe(groups)
+  })
+
   test('a failed sync of the journal acknowledges nothing and takes the directory offline', async () => {
     const fixture = await JournalFixture.start()
     const log = fixture.logOf(0)
