@@ -9,8 +9,8 @@ import { produceStep, shapes } from './produce-shapes.ts'
 const WORTHWHILE = 0.95
 /** Three JVMs on a small host compile for minutes, with pauses between their gains. */
 const CALM_STEPS = { kafka: 4, kavka: 2 }
-/** While the JVMs compile, their cost can even rise for several steps. */
-const STEPS_MIN = { kafka: 20, kavka: 0 }
+/** While a JIT compiler works, the cost can even rise for several steps. V8 needs more than a minute. */
+const STEPS_MIN = { kafka: 20, kavka: 7 }
 const FILL_SECONDS = 0.5
 const SECONDS_PER_SHAPE = [
   [shapes.keyed, 4],
