@@ -147,7 +147,7 @@ function profileOf(name: string): Profile {
 
 function sideOf(name: string): Side {
   const side = allSides.find((one) => one === name)
-  if (side === undefined) throw new Error(`--sides are of ${allSides.join(', ')}`)
+  if (side === undefined) throw new Error(`unknown side ${name}; --sides accepts ${allSides.join(', ')}`)
   return side
 }
 
