@@ -19,7 +19,7 @@ interface ProduceCase {
   /** Names the load in the README and in the chart. */
   readonly label: string
   readonly shape: ProduceShape
-  /** The rate for the latency row. Every side sustains it. */
+  /** The rate for the latency row. */
   readonly fixedRate: number
   readonly rate?: Partial<Row>
   readonly cpu?: Partial<Row>
@@ -28,6 +28,8 @@ interface ProduceCase {
 
 function produce({ name, group, label, shape, fixedRate, rate, cpu, moreRows }: ProduceCase): Measurement {
   const p99 = `p99 at ${fixedRate.toLocaleString('en-US')} records/s`
+  // On a slow host, Kafka falls behind the fixed rate of small requests. A bar would then show its backlog.
+  const isBulk = shape.batchBytes > RECORD_BYTES
   return {
     ...warm,
     name,
@@ -35,7 +37,7 @@ function produce({ name, group, label, shape, fixedRate, rate, cpu, moreRows }: 
     rows: {
       rate: { title: 'Highest rate', unit: 'records/s', better: 'higher', inPicture: label, inReadme: label, ...rate },
       cpu: { title: 'CPU time at that rate', unit: 'µs/record', better: 'lower', ...cpu },
-      p99: { title: p99, unit: 'ms', better: 'lower', target: 1, inPicture: `${label}, p99` },
+      p99: { title: p99, unit: 'ms', better: 'lower', target: 1, ...(isBulk && { inPicture: `${label}, p99` }) },
       ...moreRows,
     },
     async measure(bench) {
