@@ -60,9 +60,10 @@ function summary(rows: readonly ComparedRow[]): string[] {
   const behind = rows.filter((row) => (timesBetter(row) ?? 1) < 1 && !isTie(row.ratio))
   const reached =
     goals.length === 0 ? '' : `**${goals.filter((goal) => goal.reached).length} of ${goals.length} goals are met.** `
-  if (rows.every((row) => timesBetter(row) === null)) return [`${reached}No row compares Kavka with Kafka.`]
+  const compared = rows.filter((row) => timesBetter(row) !== null).length
+  if (compared === 0) return [`${reached}No row compares Kavka with Kafka.`]
   if (behind.length === 0) return [`${reached}Kavka is not behind Kafka in any row.`]
-  return [`${reached}Kavka is behind Kafka in ${behind.length} of ${rows.length} rows:`, '', ...behind.map(behindText)]
+  return [`${reached}Kavka is behind Kafka in ${behind.length} of ${compared} rows:`, '', ...behind.map(behindText)]
 }
 
 function behindText(row: ComparedRow): string {
