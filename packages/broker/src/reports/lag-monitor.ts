@@ -2,13 +2,13 @@
  * Measures the lag of the groups that this broker coordinates. The monitor has no timer. It runs only when a metrics
  * scrape, the console or a command requests the lag.
  */
+import { TimeSlicer } from '@kavka/kernel'
 import type { GroupView } from '@kavka/coordinator'
 import { isWaitingForTransaction, LAG_HISTORY_MS, LagHistory } from '@kavka/operations'
 import type { PartitionMeasurement } from '@kavka/operations'
 import { ErrorCode, GROUP_METADATA_TOPIC, topicPartitionName } from '@kavka/protocol'
 import type { LeaderPosition, NodeId, PartitionReader, PositionQuery, PositionsReport, ReportOf } from '@kavka/protocol'
 import type { BrokerServices } from '../handlers/services.ts'
-import { TimeSlicer } from '../handlers/time-slicer.ts'
 import type { MeasuredGroup } from './group-report.ts'
 import { settledWithin } from './settled-within.ts'
 

@@ -1,9 +1,9 @@
 /** Reports on the partitions that this broker leads. Reads from logs have a time budget per request. */
+import { TimeSlicer } from '@kavka/kernel'
 import { batchMaxTimestamp, offsetsBetween } from '@kavka/protocol'
 import type { LeaderPosition, Offset, PositionQuery, TopicReport } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
 import type { BrokerServices } from '../handlers/services.ts'
-import { TimeSlicer } from '../handlers/time-slicer.ts'
 import { UnreadRecords } from './unread-records.ts'
 
 type Dependencies = Pick<BrokerServices, 'scheduler' | 'random' | 'replicas' | 'image' | 'shareConsumption'>

@@ -3,6 +3,7 @@
  * loggers, groups and client metrics subscriptions. Sensitive values are never returned.
  * v1 adds sources and synonyms (KIP-226). v3 adds types and documentation (KIP-569).
  */
+import { TimeSlicer } from '@kavka/kernel'
 import { ApiKey, ConfigResourceType, ErrorCode, isTopicName } from '@kavka/protocol'
 import type { DescribeConfigsRequest, DescribeConfigsResponse, Encodable } from '@kavka/protocol'
 import type { ConfigEntry } from '../../configs/config-entry.ts'
@@ -18,7 +19,6 @@ import { CLUSTER } from '../../security/authorizer.ts'
 import type { May } from '../../security/permission.ts'
 import type { ApiHandler } from '../handler.ts'
 import type { NodeServices } from '../services.ts'
-import { TimeSlicer } from '../time-slicer.ts'
 
 type Asked = 'DescribeConfigs Topic' | 'DescribeConfigs Group' | 'DescribeConfigs Cluster'
 type Resource = DescribeConfigsRequest['resources'][number]

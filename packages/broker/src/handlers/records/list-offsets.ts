@@ -6,6 +6,7 @@
  * -5 latest tiered (v9, KIP-1005), -6 earliest pending upload (v11, KIP-1023).
  * For replica ID -2, the latest offset is the log end offset. Unlike in Kafka, only the leader serves that request.
  */
+import { TimeSlicer } from '@kavka/kernel'
 import type { TopicImage } from '@kavka/controller'
 import { ApiKey, DEBUGGING_REPLICA_ID, ErrorCode } from '@kavka/protocol'
 import type { Encodable, ListOffsetsRequest, ListOffsetsResponse } from '@kavka/protocol'
@@ -16,7 +17,6 @@ import type { ApiHandler } from '../handler.ts'
 import type { May } from '../../security/permission.ts'
 import type { BrokerServices } from '../services.ts'
 import { errorOfPartition, topicByName } from '../topic-lookup.ts'
-import { TimeSlicer } from '../time-slicer.ts'
 
 type Topic = ListOffsetsRequest['topics'][number]
 type Partition = Topic['partitions'][number]

@@ -3,6 +3,7 @@
  * future timestamp can force a scan of a whole segment, and a log can have thousands of segments, so the lookup yields
  * to the event loop. A large compressed batch is searched on a thread.
  */
+import { TimeSlicer } from '@kavka/kernel'
 import { DECOMPRESSED_BYTES_MAX, verifyBatchCrc } from '@kavka/protocol'
 import type { TimestampedOffset } from '../../partition-log.ts'
 import type { BatchView } from '../batches/batch-view.ts'
@@ -11,7 +12,6 @@ import type { TimestampQuery } from '../batches/timestamp-search.ts'
 import { walkBatches } from '../batches/walk-batches.ts'
 import type { LogState } from '../log-state.ts'
 import type { Segment } from '../segment/segment.ts'
-import { LookupTimeSlice } from './lookup-time-slice.ts'
 
 /** The index usually points within a few batches of the target. */
 const FIRST_SLICE_BYTES = 64 * 1024
@@ -33,14 +33,14 @@ interface Search {
 
 /** Returns the first record from the log start offset and `offsetMin` on whose timestamp is at least `timestampMs`. */
 export function findTimestamp(log: LogState, timestampMs: number, offsetMin: number): Promise<Found> {
-  return retryOnTruncation(log, async (turn) => {
+  return retryOnTruncation(log, async (slicer) => {
     for (const segment of liveSegments(log)) {
-      if (turn.isOver) await turn.next()
+      if (slicer.isOver) await slicer.next()
       if (!isThere(log, segment)) continue
       if (segment.largestTimestamp.timestampMs < timestampMs) continue
       const query = queryOf(timestampMs, Infinity, Math.max(log.logStartOffset, offsetMin))
       const from = Math.max(segment.indexes.times.offsetBefore(timestampMs), query.offsetMin)
-      const found = await searchSegment(log, { segment, from, query }, turn)
+      const found = await searchSegment(log, { segment, from, query }, slicer)
       if (found !== null && found !== 'gone') return found
     }
     return null
@@ -49,11 +49,11 @@ export function findTimestamp(log: LogState, timestampMs: number, offsetMin: num
 
 /** The record with the largest timestamp. */
 export function findMaxTimestamp(log: LogState): Promise<Found> {
-  return retryOnTruncation(log, async (turn) => {
-    const segment = await segmentOfLatest(log, turn)
+  return retryOnTruncation(log, async (slicer) => {
+    const segment = await segmentOfLatest(log, slicer)
     if (segment === null) return null
     const { timestampMs, offset } = segment.largestTimestamp
-    return searchSegment(log, { segment, from: offset, query: queryOf(timestampMs, timestampMs, 0) }, turn)
+    return searchSegment(log, { segment, from: offset, query: queryOf(timestampMs, timestampMs, 0) }, slicer)
   })
 }
 
@@ -61,10 +61,10 @@ function queryOf(fromMs: number, toMs: number, offsetMin: number): TimestampQuer
   return { fromMs, toMs, offsetMin, decompressedBytesMax: DECOMPRESSED_BYTES_MAX }
 }
 
-async function segmentOfLatest(log: LogState, turn: LookupTimeSlice): Promise<Segment | null> {
+async function segmentOfLatest(log: LogState, slicer: TimeSlicer): Promise<Segment | null> {
   let latest: Segment | null = null
   for (const segment of liveSegments(log)) {
-    if (turn.isOver) await turn.next()
+    if (slicer.isOver) await slicer.next()
     if (!isThere(log, segment)) continue
     const { timestampMs } = segment.largestTimestamp
     const isLater = latest === null || timestampMs > latest.largestTimestamp.timestampMs
@@ -94,13 +94,13 @@ function isThere(log: LogState, segment: Segment): boolean {
 /** Retries the search after a concurrent truncation. A disk error fails the log directory and returns null. */
 async function retryOnTruncation(
   log: LogState,
-  search: (turn: LookupTimeSlice) => Promise<FoundInSegment>,
+  search: (slicer: TimeSlicer) => Promise<FoundInSegment>,
 ): Promise<Found> {
-  const turn = new LookupTimeSlice(log.ports)
+  const slicer = new TimeSlicer(log.ports.scheduler)
   try {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       const { generation } = log.access
-      const found = await search(turn)
+      const found = await search(slicer)
       if (generation === log.access.generation && found !== 'gone') return found
     }
   } catch (error) {
@@ -109,7 +109,7 @@ async function retryOnTruncation(
   return null
 }
 
-async function searchSegment(log: LogState, search: Search, turn: LookupTimeSlice): Promise<FoundInSegment> {
+async function searchSegment(log: LogState, search: Search, slicer: TimeSlicer): Promise<FoundInSegment> {
   const { segment, from } = search
   const { generation } = log.access
   let place: Place | null = null
@@ -125,7 +125,7 @@ async function searchSegment(log: LogState, search: Search, turn: LookupTimeSlic
     if (found !== null) return found
     place = { position: slice.position + (slice.large?.length ?? 0), offset: slice.offset }
     if (place.position >= segment.sizeBytes) return null
-    if (turn.isOver) await turn.next()
+    if (slicer.isOver) await slicer.next()
   }
   // The segment was deleted or truncated during the search.
   return 'gone'
