@@ -12,6 +12,11 @@ export const programs = {
     ['floods', 'bench/floods.ts', 'produce latency while another client floods the broker with requests'],
     ['groups', 'bench/rejoining-groups.ts', 'thousands of groups that rejoin after their coordinator is killed'],
     ['idle', 'bench/idle-connections.ts', 'the cost of idle connections'],
+    [
+      'large-cluster',
+      'bench/large-cluster/main.ts',
+      'monitoring and a rolling restart of a large cluster, beside Kafka',
+    ],
     ['link', 'bench/link/main.ts', 'a cluster link beside MirrorMaker 2, its lag, and the write pause of a promotion'],
     ['memory', 'bench/memory-pressure.ts', 'one node whose clients would need gigabytes of buffers'],
     ['metadata', 'bench/large-metadata/main.ts', 'the controller with the metadata of a very large cluster'],

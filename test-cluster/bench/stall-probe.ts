@@ -7,6 +7,13 @@ import { join } from 'node:path'
 
 const PERIOD_MS = 5
 
+export interface Stall {
+  readonly stallMs: number
+  readonly pid: number
+  /** Wall-clock time. */
+  readonly endMs: number
+}
+
 export class StallProbe {
   readonly #script: string
   readonly #log: string
@@ -22,7 +29,8 @@ export class StallProbe {
       const probe = () => {
         const nowMs = ownMs()
         const stallMs = nowMs - lastMs - ${PERIOD_MS}
-        if (stallMs > ${PERIOD_MS}) fs.appendFileSync(${JSON.stringify(this.#log)}, stallMs + '\\n')
+        if (stallMs > ${PERIOD_MS})
+          fs.appendFileSync(${JSON.stringify(this.#log)}, JSON.stringify({ stallMs, pid: process.pid, endMs: Date.now() }) + '\\n')
         lastMs = nowMs
       }
       if (require('node:worker_threads').isMainThread) setInterval(probe, ${PERIOD_MS}).unref()`
@@ -35,9 +43,10 @@ export class StallProbe {
   }
 
   /** Returns the longest stall of any node since the last call, or 0 if none exceeded the probe's period. */
-  takeLongestMs(): number {
+  takeLongestMs(counts: (stall: Stall) => boolean = () => true): number {
     const lines = existsSync(this.#log) ? readFileSync(this.#log, 'utf8').split('\n') : []
     writeFileSync(this.#log, '')
-    return lines.reduce((longest, line) => Math.max(longest, Number(line)), 0)
+    const stalls = lines.filter((line) => line !== '').map((line) => JSON.parse(line) as Stall)
+    return stalls.filter(counts).reduce((longest, { stallMs }) => Math.max(longest, stallMs), 0)
   }
 }
