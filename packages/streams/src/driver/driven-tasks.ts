@@ -26,6 +26,7 @@ export class DrivenTasks {
 
   constructor(topology: CompiledTopology, now: () => number, deadLetterTopic: string | undefined) {
     const ports: TaskPorts = {
+      prepare: (record) => record,
       send: ({ topic, key, value, timestamp, headers }) =>
         this.#undelivered.push({ topic, key, value, timestamp, headers }),
       hasLag: () => false,
@@ -69,7 +70,7 @@ export class DrivenTasks {
 
   /** Returns the number of records produced. */
   #commit({ subtopology, state }: DrivenTask): number {
-    for (const [store, records] of state.takeChangelog()) {
+    for (const [store, records] of state.undo.isRecording ? [] : state.takeChangelog()) {
       const topic = changelogTopicOf(subtopology.applicationId, store)
       for (const record of records) this.#undelivered.push({ ...record, topic, headers: [] })
     }

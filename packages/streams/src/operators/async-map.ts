@@ -6,7 +6,7 @@ interface Call {
   readonly origin: Origin
   readonly key: unknown
   readonly timestamp: number
-  status: 'pending' | 'fulfilled' | 'rejected'
+  status: 'queued' | 'pending' | 'fulfilled' | 'rejected'
   /** The input value, then the result or the error. */
   value: unknown
 }
@@ -25,7 +25,7 @@ class OrderedCalls implements AsyncStage {
   readonly #context: TaskServices
   readonly #forward: Forward
   readonly #completed: () => void
-  readonly #calls: Call[] = []
+  #calls: Call[] = []
 
   constructor(mapper: Callback, concurrency: number, context: TaskServices, forward: Forward) {
     this.#mapper = mapper
@@ -48,24 +48,31 @@ class OrderedCalls implements AsyncStage {
   }
 
   add(key: unknown, value: unknown, timestamp: number): void {
-    const { record, timestamp: inputTimestamp, headers, streamTime } = this.#context
-    const origin = { record, timestamp: inputTimestamp, headers, streamTime }
-    const call: Call = { origin, key, timestamp, status: 'pending', value }
+    const { record, result, timestamp: inputTimestamp, headers, streamTime } = this.#context
+    const origin = { record, result, timestamp: inputTimestamp, headers, streamTime }
+    const call: Call = { origin, key, timestamp, status: 'queued', value }
     if (this.#calls.push(call) <= this.#concurrency) void this.#run(call)
   }
 
   forwardReady(): void {
     while (this.isReady) {
       const { origin, key, timestamp, status, value } = this.#calls.shift() as Call
-      const waiting = this.#calls[this.#concurrency - 1]
-      this.#context.resume(origin)
-      if (status === 'fulfilled') this.#forward(key, value ?? null, timestamp)
-      else this.#context.fail(value, 'mapValuesAsync')
-      if (waiting !== undefined) void this.#run(waiting)
+      this.#context.continueWith(origin, () => {
+        if (status === 'rejected') throw this.#context.fail(value, 'mapValuesAsync')
+        this.#forward(key, value ?? null, timestamp)
+      })
+      const next = this.#calls[this.#concurrency - 1]
+      if (next?.status === 'queued') void this.#run(next)
     }
   }
 
+  cancel(isCanceled: (origin: Origin) => boolean): void {
+    this.#calls = this.#calls.filter(({ origin }) => !isCanceled(origin))
+    for (const call of this.#calls.slice(0, this.#concurrency)) if (call.status === 'queued') void this.#run(call)
+  }
+
   async #run(call: Call): Promise<void> {
+    call.status = 'pending'
     try {
       call.value = await this.#mapper(call.value, call.key)
       call.status = 'fulfilled'

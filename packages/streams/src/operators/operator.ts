@@ -7,6 +7,14 @@ import type { DropReason } from '../types/record.ts'
  */
 export type Forward = (key: unknown, value: unknown, timestamp: number, previous?: unknown) => void
 
+/** The final aggregate or an unmatched record of a closed window, with the bytes that its store has. */
+export interface WindowResult {
+  readonly store: string
+  readonly key: Buffer
+  readonly value: Buffer
+  readonly timestamp: number
+}
+
 /** The task, as its operators see it. */
 export interface OperatorContext {
   readonly applicationId: string
@@ -16,6 +24,8 @@ export interface OperatorContext {
   /** Java's processor metadata. It is committed with the offsets, and restored before operators are created. */
   readonly metadata: Map<string, number>
   dropped(reason: DropReason): void
+  /** A result succeeds or fails by itself. Otherwise, a bad one would fail every record that closes its window. */
+  emitResult(result: WindowResult, forward: () => void): void
 }
 
 /** Creates an operator for one task, after the task's state is restored. */

@@ -1,10 +1,11 @@
 import type { Timer, TimerClock } from '../types/processor.ts'
 import type { Header, RecordMetadata } from '../types/record.ts'
-import type { Forward, OperatorContext } from './operator.ts'
+import type { Forward, OperatorContext, WindowResult } from './operator.ts'
 
 /** The record or timer that the task is processing. */
 export interface Origin {
   readonly record: RecordMetadata | null
+  readonly result: WindowResult | null
   readonly timestamp: number
   readonly headers: readonly Header[]
   readonly streamTime: number
@@ -17,6 +18,7 @@ export interface AsyncStage {
   /** Whether the oldest call has completed. */
   readonly isReady: boolean
   forwardReady(): void
+  cancel(isCanceled: (origin: Origin) => boolean): void
 }
 
 /** The parts of a task that only sinks, the asynchronous map and `process` need. */
@@ -27,10 +29,10 @@ export interface TaskServices extends OperatorContext, Origin {
   headers: readonly Header[]
   now(): number
   send(topic: string, key: Buffer | null, value: Buffer | null, timestamp: number, partitionKey?: Buffer): void
-  /** Continues with a record that an operator held back. */
-  resume(origin: Origin): void
-  /** Sends the current record to the dead-letter topic, or throws. */
-  fail(error: unknown, operator: string): void
+  /** Continues with a record that an operator held back, and handles an exception of `work`. */
+  continueWith(origin: Origin, work: () => void): void
+  /** Fails the current record. Returns the exception to throw. */
+  fail(cause: unknown, operator: string): unknown
   schedule(interval: number, clock: TimerClock, callback: (time: number) => unknown): Timer
   /** Returns the function that the stage calls when a call completes. */
   addStage(stage: AsyncStage): () => void

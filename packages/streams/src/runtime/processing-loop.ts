@@ -117,7 +117,7 @@ export class ProcessingLoop {
     const isSettled = this.membership.isSettled && this.membership.target === this.#reconciled
     if (isSettled && !this.#knowsStores) await this.#describeStores()
     setState(isSettled && !this.tasks.isRestoring ? 'RUNNING' : 'REBALANCING')
-    const isBusy = await this.#process()
+    const isBusy = await this.#process().catch((error: unknown) => this.#stopAfterCommit(error))
     if (!settings.isExactlyOnce) this.#writer.dispatch()
     if (this.#commitDelayMs === 0) await this.#commit()
     if (scheduler.monotonicMs() >= this.#housekeepingMs) this.#keepHouse()
@@ -139,6 +139,12 @@ export class ProcessingLoop {
       if (this.#controls.ending.aborted || this.#commitDelayMs === 0) break
     }
     return isBusy
+  }
+
+  /** If the commit fails, the recovery reaches the failed record again, so its error always follows a commit. */
+  async #stopAfterCommit(error: unknown): Promise<never> {
+    if (this.tasks.running.some((task) => task.hasStoppedCleanly)) await this.#commit()
+    throw error
   }
 
   get #commitDelayMs(): number {

@@ -4,6 +4,7 @@ import { byKey, isInRange } from './disk.ts'
 import type { Disk, DiskEntry, DiskWrite, KeyRange } from './disk.ts'
 import { heapBytesOf } from './read-cache.ts'
 import type { Cell, Page, ReadCache } from './read-cache.ts'
+import { UndoLog } from './undo-log.ts'
 
 /** No binary string contains it. */
 const PAGE_SEPARATOR = '\u0100'
@@ -76,11 +77,13 @@ export class Cells extends CellReader {
   /** Sees no open or staged write. */
   readonly committed: CellReader
   readonly #layers: [flushing: Map<string, Cell>, staged: Map<string, Cell>, open: Map<string, Cell>]
+  readonly #undo: UndoLog
   #openBytes = 0
   #stagedBytes = 0
 
-  constructor(disk: Disk, cache: ReadCache, prefix: string) {
+  constructor(disk: Disk, cache: ReadCache, prefix: string, undo = new UndoLog()) {
     super(disk, cache, prefix, () => this.#layers)
+    this.#undo = undo
     this.#layers = [new Map(), new Map(), new Map()]
     this.committed = new CellReader(disk, cache, prefix, () => [this.#layers[0]])
   }
@@ -94,6 +97,15 @@ export class Cells extends CellReader {
     const replaced = open.get(key)
     this.#openBytes += heapBytesOf(key, cell) - (replaced === undefined ? 0 : heapBytesOf(key, replaced))
     open.set(key, cell)
+    this.#undo.add<string, Cell>(this, key, replaced)
+  }
+
+  revert(key: string, previous: Cell | undefined): void {
+    const open = this.#layers[2]
+    this.#openBytes +=
+      (previous === undefined ? 0 : heapBytesOf(key, previous)) - heapBytesOf(key, open.get(key) ?? null)
+    if (previous === undefined) open.delete(key)
+    else open.set(key, previous)
   }
 
   stage(): void {

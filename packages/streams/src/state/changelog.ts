@@ -1,6 +1,7 @@
 import { bytesOf } from './binary-string.ts'
 import { StateError } from './disk.ts'
 import { heapBytesOf } from './read-cache.ts'
+import type { UndoLog } from './undo-log.ts'
 
 /** A record of a store's changelog topic, in Java's format. */
 export interface ChangelogRecord {
@@ -15,13 +16,20 @@ export interface LoggedStore {
   restore(key: string, value: string | null, timestamp: number): void
 }
 
+interface Write {
+  value: string | null
+  timestamp: number
+}
+
 /** The changelog records of one store that are not yet taken. Only the last write of each key is kept. */
 export class Changelog {
-  readonly #writes = new Map<string, { value: string | null; timestamp: number }>()
+  readonly #writes = new Map<string, Write>()
+  readonly #undo: UndoLog
   readonly #encode: (value: string) => Buffer
   #bytes = 0
 
-  constructor(encode: (value: string) => Buffer = bytesOf) {
+  constructor(undo: UndoLog, encode: (value: string) => Buffer = bytesOf) {
+    this.#undo = undo
     this.#encode = encode
   }
 
@@ -31,6 +39,7 @@ export class Changelog {
 
   add(key: string, value: string | null, timestamp: number): void {
     const write = this.#writes.get(key)
+    this.#undo.add<string, Write>(this, key, write && { value: write.value, timestamp: write.timestamp })
     if (write === undefined) {
       this.#writes.set(key, { value, timestamp })
       this.#bytes += heapBytesOf(key, value)
@@ -39,6 +48,13 @@ export class Changelog {
     this.#bytes += (value?.length ?? 0) - (write.value?.length ?? 0)
     write.value = value
     write.timestamp = timestamp
+  }
+
+  revert(key: string, previous: Write | undefined): void {
+    this.#bytes -= heapBytesOf(key, this.#writes.get(key)?.value ?? null)
+    if (previous === undefined) return void this.#writes.delete(key)
+    this.#bytes += heapBytesOf(key, previous.value)
+    this.#writes.set(key, previous)
   }
 
   take(): ChangelogRecord[] {

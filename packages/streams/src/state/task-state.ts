@@ -13,6 +13,7 @@ import type { ReadCache } from './read-cache.ts'
 import { Segments } from './segments.ts'
 import { SessionStore, SessionView } from './session-store.ts'
 import type { StoreSpec } from './store-spec.ts'
+import { UndoLog } from './undo-log.ts'
 import { encodeUnmatchedList, UnmatchedStore } from './unmatched-store.ts'
 import { WindowStore, WindowView } from './window-store.ts'
 
@@ -50,6 +51,7 @@ function createStore(spec: StoreSpec, cells: Cells, changelog: Changelog): Logge
  * remain valid after `discard` and `wipe`. Calls of `commit` and `wipe` must not overlap.
  */
 export class TaskState {
+  readonly undo = new UndoLog()
   readonly #task: string
   readonly #disk: Disk
   readonly #cache: ReadCache
@@ -72,8 +74,8 @@ export class TaskState {
     this.#cache = cache
     this.#checkpoints = checkpoints
     for (const spec of specs) {
-      const cells = new Cells(disk, cache, cellPrefixOf(task, spec.name))
-      const changelog = new Changelog(spec.kind === 'unmatched' ? encodeUnmatchedList : undefined)
+      const cells = new Cells(disk, cache, cellPrefixOf(task, spec.name), this.undo)
+      const changelog = new Changelog(this.undo, spec.kind === 'unmatched' ? encodeUnmatchedList : undefined)
       this.#stores.set(spec.name, { spec, cells, changelog, store: createStore(spec, cells, changelog), expiredTo: '' })
     }
   }
@@ -102,6 +104,7 @@ export class TaskState {
 
   /** The records of the writes since the last call, by store. The next `commit` includes exactly the writes taken. */
   takeChangelog(): Map<string, ChangelogRecord[]> {
+    assert(this.undo.position === 0, 'writes that can still be undone are not committed')
     const taken = new Map<string, ChangelogRecord[]>()
     for (const [name, { cells, changelog }] of this.#stores) {
       cells.stage()
@@ -140,6 +143,7 @@ export class TaskState {
 
   /** Returns to the last commit. */
   discard(): void {
+    this.undo.clear()
     for (const { cells, changelog } of this.#stores.values()) {
       cells.discard()
       changelog.clear()

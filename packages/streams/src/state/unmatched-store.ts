@@ -41,12 +41,12 @@ export function encodeUnmatchedList(items: string): Buffer {
  * its value lists all such records. `now` is the timestamp of the record in process, which the changelog carries.
  */
 export class UnmatchedStore implements LoggedStore {
-  readonly #name: string
+  readonly name: string
   readonly #lists: SortedMap
   readonly #changelog: Changelog
 
   constructor(name: string, cells: Cells, changelog: Changelog) {
-    this.#name = name
+    this.name = name
     this.#lists = new SortedMap(cells, '')
     this.#changelog = changelog
   }
@@ -77,7 +77,7 @@ export class UnmatchedStore implements LoggedStore {
 
   restore(listKey: string, list: string | null): void {
     if (listKey[INT64_BYTES] !== LEFT_SIDE || list?.startsWith(VARIABLE_SIZE_ITEMS) === false) {
-      throw foreignRecordError(this.#name, 'left join')
+      throw foreignRecordError(this.name, 'left join')
     }
     this.#lists.set(listKey, list?.slice(LIST_HEADER_BYTES) ?? null)
   }

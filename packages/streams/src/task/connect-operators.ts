@@ -34,13 +34,13 @@ function toAll(inputs: readonly Forward[]): Forward {
   }
 }
 
-/** A dead-lettered exception ends only this operator's work. Its parent and siblings continue, as in Java. */
+/** Names the operator in which an exception began. */
 function guarded(input: Forward, label: string, context: TaskContext): Forward {
   return (key, value, timestamp, previous) => {
     try {
       input(key, value, timestamp, previous)
     } catch (error) {
-      context.fail(error, label)
+      throw context.fail(error, label)
     }
   }
 }

@@ -1,26 +1,33 @@
+import type { WindowResult } from '../operators/operator.ts'
 import type { Header } from '../types/record.ts'
 import type { InputRecord, OutputRecord } from './task-ports.ts'
 
 const PREFIX = '__streams.errors.'
 
-/** The input record with its bytes unchanged, and the headers of KIP-1034 after its own. */
-export function deadLetterRecord(topic: string, record: InputRecord, error: unknown, nowMs: number): OutputRecord {
+/** The record with its bytes unchanged, and the headers of KIP-1034 after its own. */
+export function deadLetterRecord(
+  topic: string,
+  failed: InputRecord | WindowResult,
+  error: unknown,
+  nowMs: number,
+): OutputRecord {
   const { name, message, stack = '' } = error instanceof Error ? error : new Error(String(error))
-  return {
-    topic,
-    key: record.key,
-    value: record.value,
-    timestamp: record.timestamp < 0 ? nowMs : record.timestamp,
-    headers: [
-      ...record.headers.filter(({ key }) => !key.startsWith(PREFIX)),
-      header('exception', name),
-      header('message', message),
-      header('stacktrace', stack),
-      header('topic', record.topic),
-      header('partition', record.partition),
-      header('offset', record.offset),
-    ],
-  }
+  const cause = [header('exception', name), header('message', message), header('stacktrace', stack)]
+  return { ...divertedRecord(topic, failed, cause), timestamp: failed.timestamp < 0 ? nowMs : failed.timestamp }
+}
+
+function divertedRecord(topic: string, from: InputRecord | WindowResult, cause: readonly Header[]): OutputRecord {
+  const headers =
+    'store' in from
+      ? [...cause, header('store', from.store)]
+      : [
+          ...from.headers.filter(({ key }) => !key.startsWith(PREFIX)),
+          ...cause,
+          header('topic', from.topic),
+          header('partition', from.partition),
+          header('offset', from.offset),
+        ]
+  return { topic, key: from.key, value: from.value, timestamp: from.timestamp, headers }
 }
 
 /** The limit keeps an error that quotes a large record from making the dead-letter record too large. */

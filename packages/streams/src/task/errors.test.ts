@@ -1,4 +1,13 @@
-import { type KStream, ProcessingError, Serdes, StreamsBuilder, TimeWindows, TopologyTestDriver } from '../index.ts'
+import {
+  JoinWindows,
+  type KStream,
+  SessionWindows,
+  ProcessingError,
+  Serdes,
+  StreamsBuilder,
+  TimeWindows,
+  TopologyTestDriver,
+} from '../index.ts'
 
 const text = { key: Serdes.string, value: Serdes.string }
 const numbers = { key: Serdes.string, value: Serdes.json<number>() }
@@ -60,14 +69,14 @@ describe('without a dead-letter topic', () => {
 })
 
 describe('with a dead-letter topic', () => {
-  it("a failed record keeps its bytes and gets Java's headers, and other operators still receive it", () => {
+  it("a failed record keeps its bytes and gets Java's headers, and reaches no output", () => {
     const { driver, input, values } = open((stream) => {
       stream.mapValues(rejectTwo).to('out', numbers)
       stream.to('all')
     }, 'dlq')
     for (const value of ['1', '2', '{', '3']) input.pipe('k', value, 5, [{ key: 'trace', value: null }])
 
-    expect([values('out'), values('all')].join(' ')).toBe('1,3 1,2,3')
+    expect([values('out'), values('all')].join(' ')).toBe('1,3 1,3')
     const failed = driver.output('dlq', text).read()
     expect(failed).toMatchObject([{ key: 'k', value: '2', timestamp: 5 }, { value: '{' }])
     expect(Object.fromEntries(failed[0]?.headers.map(({ key, value }) => [key, String(value)]) ?? [])).toEqual({
@@ -90,6 +99,100 @@ describe('with a dead-letter topic', () => {
     expect(() => values('out')).toThrow('await driver.settled()')
     await driver.settled()
     expect([values('out'), values('dlq')]).toEqual([['1', '3'], ['2']])
+  })
+
+  describe.each<[string, (stream: Numbers) => unknown]>([
+    ['an operator', (stream) => stream.mapValues(rejectTwo)],
+    ['an asynchronous call', (stream) => stream.mapValuesAsync(async (value) => rejectTwo(value))],
+    [
+      'its second call',
+      (stream) =>
+        stream
+          .flatMapValues((it) => [0, it, 0])
+          .mapValuesAsync(async (it) => rejectTwo(it), { concurrency: 2 })
+          .to('out', numbers),
+    ],
+  ])('a record that fails in %s', (_, addFailure) => {
+    const store = { store: 's' }
+    it.each<[string, (stream: Numbers) => KStream<unknown, unknown>]>([
+      ['a sink', (stream) => stream],
+      ['a count', (stream) => stream.groupByKey().count(store).toStream()],
+      [
+        'hopping windows',
+        (stream) =>
+          stream
+            .groupByKey()
+            .windowedBy(TimeWindows.of(10, { advance: 5 }), { emit: 'close' })
+            .count(store)
+            .toStream(),
+      ],
+      ['sessions', (stream) => stream.groupByKey().windowedBy(SessionWindows.of(20)).count(store).toStream()],
+      [
+        'a left join',
+        (stream) =>
+          stream.leftJoin(
+            stream.filter((_key, value) => value === 3),
+            (...pair) => pair,
+            JoinWindows.of(5),
+            { name: 'j' },
+          ),
+      ],
+      [
+        'timers',
+        (stream) =>
+          stream.process(
+            (context) =>
+              ({ value }) =>
+                void context.schedule(9, 'wall-clock', () => context.forward(null, value)),
+          ),
+      ],
+    ])('has no effect on %s', async (_name, define) => {
+      const run = async (records: readonly (readonly [value: number, time: number])[]) => {
+        const { driver, input, values } = open((stream) => {
+          define(stream)
+            .map((key, value) => [null, JSON.stringify([key, value])])
+            .to('results', text)
+          addFailure(stream)
+        }, 'dlq')
+        for (const [value, time] of records) input.pipe('k', String(value), time)
+        await driver.settled()
+        driver.advanceWallClockTime(9)
+        return { results: values('results'), out: values('out'), failed: values('dlq') }
+      }
+      const records = [
+        [1, 1],
+        [2, 18],
+        [3, 4],
+        [2, 5],
+        [4, 60],
+      ] as const
+      const expected = await run(records.filter(([value]) => value !== 2))
+      expect(expected.results).not.toEqual([])
+      expect(await run(records)).toEqual({ ...expected, failed: ['2', '2'] })
+    })
+  })
+
+  it.each<[string, (stream: Numbers) => Numbers]>([
+    ['an operator', (stream) => stream.mapValues(rejectTwo)],
+    ['an asynchronous call', (stream) => stream.mapValuesAsync(async (value) => rejectTwo(value))],
+  ])('a window result that fails in %s goes there instead of the record that closed the window', async (_, check) => {
+    const { driver, input, values } = open((stream) => {
+      const windows = stream.groupByKey().windowedBy(TimeWindows.of(10), { emit: 'close' })
+      const sums = windows.reduce((sum, value) => sum + (value ?? 0), { store: 'sums' }).toStream()
+      check(sums.selectKey(({ key }) => key)).to('out', numbers)
+    }, 'dlq')
+    for (const [key, value, time] of [
+      ['a', '1', 1],
+      ['a', '1', 2],
+      ['b', '5', 3],
+      ['a', '7', 10],
+      ['a', '9', 20],
+    ] as const)
+      input.pipe(key, value, time)
+    await driver.settled()
+    expect(values('out')).toEqual(['5', '7'])
+    const headers = expect.arrayContaining([{ key: '__streams.errors.store', value: Buffer.from('sums') }])
+    expect(driver.output('dlq', text).read()).toEqual([{ key: 'a', value: '2', timestamp: 2, headers }])
   })
 
   it('a promise from a synchronous operator still stops the task', () => {

@@ -1,4 +1,4 @@
-import type { AsyncStage } from '../operators/task-services.ts'
+import type { AsyncStage, Origin } from '../operators/task-services.ts'
 
 /** The asynchronous work of one task. */
 export class PendingWork {
@@ -8,9 +8,12 @@ export class PendingWork {
   isBlocked = false
 
   get isIdle(): boolean {
-    if (this.isBlocked) return false
-    for (const stage of this.#stages) if (!stage.isEmpty) return false
-    return true
+    return !this.isBlocked && !this.hasCalls
+  }
+
+  get hasCalls(): boolean {
+    for (const stage of this.#stages) if (!stage.isEmpty) return true
+    return false
   }
 
   get acceptsInput(): boolean {
@@ -38,6 +41,10 @@ export class PendingWork {
 
   forwardReady(): void {
     if (!this.isBlocked) for (const stage of this.#stages) stage.forwardReady()
+  }
+
+  cancel(isCanceled: (origin: Origin) => boolean): void {
+    for (const stage of this.#stages) stage.cancel(isCanceled)
   }
 
   blockOn(work: PromiseLike<unknown>, failed: (error: unknown) => void): void {

@@ -1,13 +1,16 @@
 import { AssertionError } from '@kavka/kernel'
+import type { WindowResult } from '../operators/operator.ts'
 import type { AsyncStage, Origin, TaskServices } from '../operators/task-services.ts'
 import type { TaskState } from '../state/task-state.ts'
+import { RevertibleMap } from '../state/undo-log.ts'
 import type { Subtopology } from '../topology/topology.ts'
-import { ProcessingError, StreamsError } from '../types/errors.ts'
 import type { Timer, TimerClock } from '../types/processor.ts'
 import type { DropReason, Header } from '../types/record.ts'
 import { deadLetterRecord } from './dead-letter.ts'
+import { errorOf, type Failure, isFatal, withRejectedDeadLetter } from './failure.ts'
 import { PendingWork } from './pending-work.ts'
 import type { InputRecord, TaskPorts } from './task-ports.ts'
+import { TentativeEffects } from './tentative-effects.ts'
 import { Timers } from './timers.ts'
 
 export interface TaskOptions {
@@ -29,21 +32,30 @@ export class TaskContext implements TaskServices {
   readonly applicationId: string
   readonly partition: number
   readonly state: TaskState
-  readonly metadata = new Map<string, number>()
+  readonly metadata: Map<string, number>
   readonly work = new PendingWork()
   readonly closing = new AbortController()
-  readonly streamTimers = new Timers()
-  readonly wallTimers = new Timers()
+  readonly streamTimers: Timers
+  readonly wallTimers: Timers
+  readonly effects: TentativeEffects
+  /** The buffered records that have failed. Each is rejected when the records before it are complete. */
+  readonly failedRecords = new Map<InputRecord, Failure>()
   readonly #options: TaskOptions
   readonly #ports: TaskPorts
   record: InputRecord | null = null
+  result: WindowResult | null = null
   timestamp = -1
   headers = NO_HEADERS
   streamTime = -1
   isStepping = false
   isClosed = false
-  /** The first fatal error. It stays set, so a processor that catches it cannot skip the record. */
+  /** The error with which the task has stopped. */
   failure: Error | null = null
+  /** True if the task has stopped between two records, so that its work can be committed. */
+  hasStoppedCleanly = false
+  /** The first exception of the current attempt. It stays set, so a processor that catches it cannot hide it. */
+  #thrown: Failure | null = null
+  #openAttempts = 0
 
   constructor(options: TaskOptions) {
     this.applicationId = options.subtopology.applicationId
@@ -51,6 +63,11 @@ export class TaskContext implements TaskServices {
     this.state = options.state
     this.#options = options
     this.#ports = options.ports
+    const { undo } = options.state
+    this.metadata = new RevertibleMap(undo)
+    this.streamTimers = new Timers(undo)
+    this.wallTimers = new Timers(undo)
+    this.effects = new TentativeEffects(undo, this.work, options.ports)
   }
 
   get isProcessing(): boolean {
@@ -76,12 +93,12 @@ export class TaskContext implements TaskServices {
   }
 
   send(topic: string, key: Buffer | null, value: Buffer | null, timestamp: number, partitionKey?: Buffer): void {
-    const record = { topic, key, value, timestamp, headers: this.headers }
-    this.#ports.send(partitionKey === undefined ? record : { ...record, partitionKey })
+    this.effects.send({ topic, key, value, timestamp, headers: this.headers, partitionKey }, this)
   }
 
-  resume({ record, timestamp, headers, streamTime }: Origin): void {
+  resume({ record, result, timestamp, headers, streamTime }: Origin): void {
     this.record = record as InputRecord | null
+    this.result = result
     this.timestamp = timestamp
     this.headers = headers
     this.streamTime = streamTime
@@ -97,38 +114,94 @@ export class TaskContext implements TaskServices {
     return this.work.wake
   }
 
-  fail(error: unknown, operator: string): void {
-    const { deadLetterTopic } = this.#options
-    const isFatal = error instanceof StreamsError || error instanceof AssertionError || this.failure !== null
-    // A timer's output has no input record that could be replayed from the dead-letter topic.
-    if (isFatal || deadLetterTopic === undefined || this.record === null) throw this.stop(error, operator)
+  fail(cause: unknown, operator: string): unknown {
+    if (this.#openAttempts === 0) return this.stop(cause, operator)
+    this.#thrown ??= { cause, operator, record: this.record, result: this.result }
+    return cause
+  }
+
+  /** Runs operators for the current record or result. If one throws, undoes their effects and returns the failure. */
+  attempt(work: () => void): Failure | null {
+    const savepoint = this.effects.begin()
+    this.#openAttempts++
     try {
-      this.#ports.send(deadLetterRecord(deadLetterTopic, this.record, error, this.now()))
-    } catch (rejection) {
-      const message = `${messageOf(error)}. The dead-letter record was rejected: ${messageOf(rejection)}`
-      throw this.stop(new StreamsError(message, { cause: error }), operator)
+      work()
+    } catch (error) {
+      this.fail(error, 'a serde')
     }
-    this.#ports.deadLettered(this.#describe(error, operator))
+    this.#openAttempts--
+    const failure = this.#thrown
+    this.#thrown = null
+    if (failure === null) this.effects.keep(savepoint, this)
+    else this.effects.rollBack(savepoint, this)
+    return failure
+  }
+
+  emitResult(result: WindowResult, forward: () => void): void {
+    if (this.#thrown !== null) throw this.#thrown.cause
+    const { result: outer, headers } = this
+    this.result = result
+    const failure = this.attempt(forward)
+    this.result = outer
+    this.headers = headers
+    const fatal = failure && this.#deadLetter(failure)
+    if (this.#openAttempts > 0) {
+      this.#thrown = fatal
+      if (fatal !== null) throw fatal.cause
+    } else if (fatal === null) this.effects.settle()
+    else throw this.#stopWith(fatal)
+  }
+
+  continueWith(origin: Origin, work: () => void): void {
+    this.resume(origin)
+    const { record, result } = this
+    const failure = this.attempt(work)
+    const isUndone = result !== null || !this.effects.hasEarlierWrites(record)
+    const unhandled = failure !== null && isUndone ? this.#deadLetter(failure) : failure
+    if (unhandled !== null) {
+      if (record === null) throw this.#stopWith(unhandled)
+      // The record's effects are interleaved with those of its neighbors, so the task processes them again.
+      this.failedRecords.set(record, unhandled)
+      this.effects.rollBackAll()
+    }
+    this.result = null
+    this.effects.settle()
+  }
+
+  /** Sends a record that has no effects to the dead-letter topic, or stops the task. No work may be pending. */
+  reject(failure: Failure): void {
+    const fatal = this.#deadLetter(failure)
+    if (fatal === null) return
+    this.hasStoppedCleanly = !(fatal.cause instanceof AssertionError)
+    throw this.#stopWith(fatal)
   }
 
   /** Returns the error with which the task stops. */
-  stop(error: unknown, operator: string): Error {
-    this.failure ??= this.#describe(error, operator)
+  stop(cause: unknown, operator: string): Error {
+    return this.#stopWith({ cause, operator, record: this.record, result: this.result })
+  }
+
+  #stopWith(failure: Failure): Error {
+    this.failure ??= this.#describe(failure)
     return this.failure
   }
 
-  #describe(cause: unknown, operator: string): StreamsError {
-    const reason = messageOf(cause)
-    if (this.record === null) {
-      const task = `${this.#options.subtopology.id}_${this.partition}`
-      return new StreamsError(`Task ${task} failed in ${operator}: ${reason}`, { cause })
+  /** Returns null if the dead-letter topic takes the record, or else the failure that must stop the task. */
+  #deadLetter(failure: Failure): Failure | null {
+    const { deadLetterTopic } = this.#options
+    const failed = failure.result ?? (failure.record as InputRecord | null)
+    // A timer's output has no input record that could be replayed from the dead-letter topic.
+    if (isFatal(failure) || deadLetterTopic === undefined || failed === null) return failure
+    try {
+      const record = deadLetterRecord(deadLetterTopic, failed, failure.cause, this.now())
+      this.effects.send(record, failure, this.#describe(failure))
+      return null
+    } catch (rejection) {
+      return withRejectedDeadLetter(failure, rejection)
     }
-    const { topic, partition, offset } = this.record
-    const where = `topic ${topic}, partition ${partition}, offset ${offset}`
-    return new ProcessingError(`Failed to process the record at ${where} in ${operator}: ${reason}`, this.record, cause)
   }
-}
 
-function messageOf(thrown: unknown): string {
-  return thrown instanceof Error ? thrown.message : String(thrown)
+  #describe(failure: Failure): Error {
+    return errorOf(failure, `${this.#options.subtopology.id}_${this.partition}`)
+  }
 }

@@ -1,3 +1,4 @@
+import { assertPresent } from '@kavka/kernel'
 import type { Forward } from '../operators/operator.ts'
 import type { SubtopologySource } from '../topology/topology.ts'
 import type { TaskContext } from './task-context.ts'
@@ -7,7 +8,7 @@ import type { InputRecord } from './task-ports.ts'
 export class TaskInput {
   readonly source: SubtopologySource
   readonly #context: TaskContext
-  readonly #forward: Forward
+  readonly #forwardFirst: () => void
   #records: readonly InputRecord[] = []
   #index = 0
   #isDecoded = false
@@ -24,7 +25,7 @@ export class TaskInput {
   constructor(source: SubtopologySource, context: TaskContext, forward: Forward, partitionTime: number) {
     this.source = source
     this.#context = context
-    this.#forward = forward
+    this.#forwardFirst = () => forward(this.#key, this.#value, this.timestamp)
     this.partitionTime = partitionTime
   }
 
@@ -48,10 +49,12 @@ export class TaskInput {
     this.#position = position
   }
 
-  /** Returns false if the first record was dead-lettered and removed, or if its serde must load a schema first. */
+  /** Returns false if the first record has failed, or if its serde must load a schema first. */
   decodeFirst(): boolean {
     if (this.#isDecoded) return true
     const record = this.#records[this.#index] as InputRecord
+    const { failedRecords } = this.#context
+    if (failedRecords.size > 0 && failedRecords.has(record)) return false
     const { key, value, timestamp } = this.source
     let step = 'the key serde'
     try {
@@ -63,26 +66,58 @@ export class TaskInput {
       this.timestamp = this.#eventTime(record)
       // The broker has already accepted the record's own timestamp.
       if (this.timestamp > record.timestamp) this.#context.rejectFutureTime(this.timestamp)
-    } catch (error) {
-      this.#context.record = record
-      this.#context.fail(error, step)
-      this.#remove(record)
+    } catch (cause) {
+      failedRecords.set(record, { cause, operator: step, record, result: null })
       return false
     }
     this.#isDecoded = true
     return true
   }
 
-  processFirst(streamTime: number): void {
+  /** Returns false if the record has failed. It then has no effects, and is still the first. */
+  processFirst(streamTime: number): boolean {
     const record = this.#records[this.#index] as InputRecord
     const context = this.#context
     context.record = record
     context.timestamp = this.timestamp
     context.headers = record.headers
     context.streamTime = streamTime
-    this.partitionTime = Math.max(this.partitionTime, this.timestamp)
-    this.#forward(this.#key, this.#value, this.timestamp)
+    if (this.source.asyncPath !== '') this.#putBackOnRollback(record)
+    const failure = context.attempt(this.#forwardFirst)
+    context.effects.settle()
+    if (failure === null) {
+      this.partitionTime = Math.max(this.partitionTime, this.timestamp)
+      this.#remove(record)
+    } else {
+      context.failedRecords.set(record, failure)
+      this.#isDecoded = false
+    }
+    return failure === null
+  }
+
+  /** Removes the first record, which has failed, or stops the task. Returns false if earlier records are pending. */
+  rejectFirst(): boolean {
+    const record = this.#records[this.#index] as InputRecord
+    const { failedRecords, work } = this.#context
+    if (!work.isIdle) return false
+    this.#consumedEnd = record.offset
+    this.#context.reject(assertPresent(failedRecords.get(record), 'the failure of a rejected record'))
+    failedRecords.delete(record)
     this.#remove(record)
+    return true
+  }
+
+  #putBackOnRollback(record: InputRecord): void {
+    const { partitionTime, leaderEpoch } = this
+    this.#context.effects.begin()
+    this.#context.state.undo.onRollback(() => {
+      if (this.#records[this.#index - 1] === record) this.#index--
+      else if (this.#records[this.#index] !== record) this.#records = this.#records.toSpliced(this.#index, 0, record)
+      this.#consumedEnd = record.offset
+      this.#isDecoded = false
+      this.partitionTime = partitionTime
+      this.leaderEpoch = leaderEpoch
+    })
   }
 
   #waitsForSerde(record: InputRecord): boolean {

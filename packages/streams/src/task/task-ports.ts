@@ -20,11 +20,13 @@ export interface OutputRecord {
   readonly timestamp: number
   readonly headers: readonly Header[]
   /** If set, these bytes replace the key in the partitioner: Java partitions a windowed key by its inner key. */
-  readonly partitionKey?: Buffer
+  readonly partitionKey?: Buffer | undefined
 }
 
 export interface TaskPorts {
-  /** Takes an output, repartition or dead-letter record. A timer also calls it while `Task.pending` is set. */
+  /** Copies an output, repartition or dead-letter record. Throws if the producer would reject it. */
+  prepare(record: OutputRecord): OutputRecord
+  /** Takes a prepared record that can no longer be undone. A timer also calls it while `Task.pending` is set. */
   send(record: OutputRecord): void
   /** Whether the broker has, or may have, records that the task has not received. True while the lag is unknown. */
   hasLag(topic: string): boolean

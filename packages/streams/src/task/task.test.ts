@@ -5,6 +5,7 @@ import { ReadCache } from '../state/read-cache.ts'
 import { TaskState } from '../state/task-state.ts'
 import { compile } from '../topology/compile.ts'
 import type { Subtopology } from '../topology/topology.ts'
+import type { KStream } from '../types/dsl.ts'
 import { decodeCommitMetadata, encodeCommitMetadata } from './commit-metadata.ts'
 import type { OutputRecord } from './task-ports.ts'
 import { Task } from './task.ts'
@@ -19,6 +20,7 @@ function open(define: (builder: StreamsBuilder) => void, committed = new Map<str
   const sent: OutputRecord[] = []
   const world = { lagging: new Set<string>(), nowMs: 0 }
   const ports = {
+    prepare: (record: OutputRecord) => record,
     send: (record: OutputRecord) => sent.push(record),
     hasLag: (topic: string) => world.lagging.has(topic),
     dropped: () => {},
@@ -37,7 +39,7 @@ function open(define: (builder: StreamsBuilder) => void, committed = new Map<str
     }))
     task.add(topic, records)
   }
-  return { task, add, world, values: () => sent.map(({ value }) => String(value)).join(' ') }
+  return { task, state, add, world, values: () => sent.map(({ value }) => String(value)).join(' ') }
 }
 
 /** An asynchronous callback whose calls the test completes. */
@@ -108,12 +110,14 @@ describe("a task's input", () => {
 describe('the asynchronous map', () => {
   it('bounds the calls in flight and keeps the order', async () => {
     const { calls, call } = manualCalls()
-    const { task, add, values } = open((builder) =>
+    const forwarded: unknown[] = []
+    const values = () => forwarded.join(' ')
+    const { task, add } = open((builder) =>
       builder
         .stream('a', text)
         .flatMapValues((value) => [`${value}x`, `${value}y`, `${value}z`])
         .mapValuesAsync(call, { concurrency: 2 })
-        .to('out', text),
+        .peek((_, value) => void forwarded.push(value)),
     )
     const complete = async (value: string) => {
       calls.get(value)?.()
@@ -170,6 +174,41 @@ describe('the asynchronous map', () => {
     calls.get('a1')?.()
     await drained
     expect([values(), task.pending]).toEqual(['', null])
+  })
+})
+
+describe('a record that stops the task', () => {
+  const check = (value: string | null) => {
+    if (value === 'a3') throw new Error('bad value')
+    return value
+  }
+
+  it.each<[string, (stream: KStream<string | null, string | null>) => unknown]>([
+    ['a later operator', (stream) => stream.mapValues(check)],
+    ['an asynchronous call', (stream) => stream.mapValuesAsync(async (value) => check(value))],
+    ['an operator after an asynchronous map', (stream) => stream.mapValuesAsync(async (it) => it).mapValues(check)],
+    [
+      'an operator while calls are pending',
+      (stream) => [stream.mapValuesAsync(async (it) => it), stream.peek((_, it) => void check(it))],
+    ],
+  ])('in %s leaves exactly the records before it to commit', async (_, addFailure) => {
+    const { task, add, values, state } = open((builder) => {
+      const stream = builder.stream('a', text)
+      stream
+        .groupByKey()
+        .reduce((all, value) => all + value, { store: 'all' })
+        .toStream()
+        .to('out')
+      addFailure(stream)
+    })
+    add('a', 1, 2, 3, 4)
+    const run = async () => {
+      while (task.process(10) > 0 || task.pending !== null) await task.pending
+    }
+    await expect(run()).rejects.toMatchObject({ offset: 2 })
+    await task.drain()
+    expect(task.takeOffsets()).toMatchObject([{ offset: 2, metadata: 'AgAAAAAAAAAC' }])
+    expect([values(), String(state.takeChangelog().get('all')?.[0]?.value)]).toEqual(['a1 a1a2', 'a1a2'])
   })
 })
 

@@ -7,14 +7,18 @@ import { TaskInput } from './task-input.ts'
 import type { InputRecord, TaskOffset, TaskPorts } from './task-ports.ts'
 import type { Timers } from './timers.ts'
 
+/** After this many records, the asynchronous maps must drain. That bounds the work that a failure undoes. */
+const TENTATIVE_RECORDS_MAX = 4096
+
 /** One partition of a subtopology. Create it after its state is restored, and replace it after an aborted commit. */
 export class Task {
   readonly #context: TaskContext
   readonly #ports: TaskPorts
   readonly #inputs: readonly TaskInput[]
   readonly #takenOffsets = new Map<TaskInput, number>()
-  #streamTime = -1
+  /** The input whose records the asynchronous maps have. Null if they have the output of a timer. */
   #lastInput: TaskInput | null = null
+  #tentativeRecords = 0
   #hasWorked = false
   #isTimerWaiting = false
 
@@ -27,7 +31,7 @@ export class Task {
     this.#context = context
     this.#ports = options.ports
     const partitionTimes = subtopology.sources.map(({ topic }) => this.#restoreMetadata(committed.get(topic) ?? ''))
-    context.streamTime = this.#streamTime
+    context.streamTime = Math.max(-1, ...partitionTimes)
     context.isStepping = true
     const forwards = connectOperators(subtopology.nodes, context)
     context.isStepping = false
@@ -39,13 +43,18 @@ export class Task {
 
   /** Resolves when `process` can continue, and never rejects. Null if no asynchronous work is pending. */
   get pending(): Promise<void> | null {
-    if (this.#context.isClosed) return null
+    if (this.#context.isClosed || this.hasStoppedCleanly) return null
     return this.#context.failure === null ? this.#context.work.progress : Promise.resolve()
   }
 
   /** The wall-clock time of the next timer, or Infinity. A timer waits for pending work. */
   get nextTimerMs(): number {
     return this.#context.work.isIdle ? this.#context.wallTimers.nextMs : Infinity
+  }
+
+  /** True if a failed record has stopped the task, and the records before it can be committed. */
+  get hasStoppedCleanly(): boolean {
+    return this.#context.hasStoppedCleanly
   }
 
   get needsCommit(): boolean {
@@ -102,7 +111,7 @@ export class Task {
   /** Returns the offsets for a commit that includes everything that the task has sent and stored. */
   takeOffsets(): TaskOffset[] {
     assert(this.#context.work.isIdle, 'a commit waits for pending work')
-    assert(this.#context.failure === null, 'a failed task commits nothing')
+    assert(this.#context.failure === null || this.hasStoppedCleanly, 'partial work is not committed')
     this.#hasWorked = false
     return this.#inputs
       .filter((input) => input.offset >= 0)
@@ -121,6 +130,12 @@ export class Task {
     this.#context.work.wake()
   }
 
+  get #streamTime(): number {
+    let time = -1
+    for (const input of this.#inputs) time = Math.max(time, input.partitionTime)
+    return time
+  }
+
   #input(topic: string): TaskInput {
     const input = this.#inputs.find(({ source }) => source.topic === topic)
     return assertPresent(input, 'the topic is an input of the task')
@@ -130,7 +145,6 @@ export class Task {
     const { partitionTime, entries } = decodeCommitMetadata(text)
     const { metadata } = this.#context
     for (const [name, value] of entries) metadata.set(name, Math.max(value, metadata.get(name) ?? value))
-    this.#streamTime = Math.max(this.#streamTime, partitionTime)
     return partitionTime
   }
 
@@ -163,8 +177,9 @@ export class Task {
   #fireFirst(timers: Timers, timeMs: number): void {
     const context = this.#context
     const failed = (error: unknown): void => void context.stop(error, 'a timer callback')
-    context.resume({ record: null, timestamp: timeMs, headers: NO_HEADERS, streamTime: this.#streamTime })
+    context.resume({ record: null, result: null, timestamp: timeMs, headers: NO_HEADERS, streamTime: this.#streamTime })
     this.#hasWorked = true
+    this.#lastInput = null
     try {
       const result = timers.fireFirst(timeMs) as Partial<PromiseLike<unknown>> | undefined
       if (typeof result?.then === 'function') context.work.blockOn(result as PromiseLike<unknown>, failed)
@@ -183,17 +198,16 @@ export class Task {
       if (input.size === 0) {
         // The records that this input has on the broker can be older than those of the others.
         if (this.#inputs.length > 1 && this.#ports.hasLag(input.source.topic)) return false
-      } else if (!input.decodeFirst()) return !work.isBlocked
+      } else if (!input.decodeFirst()) return input.rejectFirst()
       else if (oldest === null || input.timestamp < oldest.timestamp) oldest = input
     }
     if (oldest === null) return false
+    if (work.isIdle) this.#tentativeRecords = 0
     // A record must not overtake those in an asynchronous map, or a join would see a table's future.
-    if (oldest.source.asyncPath !== this.#lastInput?.source.asyncPath && !work.isIdle) return false
+    else if (oldest.source.asyncPath !== this.#lastInput?.source.asyncPath) return false
+    if (this.#tentativeRecords++ >= TENTATIVE_RECORDS_MAX) return false
     this.#lastInput = oldest
     this.#hasWorked = true
-    this.#streamTime = Math.max(this.#streamTime, oldest.timestamp)
-    oldest.processFirst(this.#streamTime)
-    this.#throwFailure()
-    return true
+    return oldest.processFirst(Math.max(this.#streamTime, oldest.timestamp)) || oldest.rejectFirst()
   }
 }

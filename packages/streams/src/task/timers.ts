@@ -1,3 +1,4 @@
+import type { UndoLog } from '../state/undo-log.ts'
 import type { Timer } from '../types/processor.ts'
 
 interface Entry {
@@ -9,18 +10,23 @@ interface Entry {
 /** The timers of one task on one clock. */
 export class Timers {
   readonly #entries = new Set<Entry>()
+  readonly #undo: UndoLog
   #first: Entry | undefined
   /** Infinity if no timer is scheduled. */
   nextMs = Infinity
 
+  constructor(undo: UndoLog) {
+    this.#undo = undo
+  }
+
   add(firstMs: number, intervalMs: number, callback: Entry['callback']): Timer {
     const entry = { dueMs: firstMs, intervalMs, callback }
-    this.#entries.add(entry)
-    this.#consider(entry)
+    this.#insert(entry)
+    this.#undo.onRollback(() => this.#remove(entry))
     return {
       cancel: () => {
-        this.#entries.delete(entry)
-        this.#findFirst()
+        if (this.#entries.has(entry)) this.#undo.onRollback(() => this.#insert(entry))
+        this.#remove(entry)
       },
     }
   }
@@ -31,6 +37,16 @@ export class Timers {
     entry.dueMs += (Math.floor((timeMs - entry.dueMs) / entry.intervalMs) + 1) * entry.intervalMs
     this.#findFirst()
     return entry.callback(timeMs)
+  }
+
+  #insert(entry: Entry): void {
+    this.#entries.add(entry)
+    this.#consider(entry)
+  }
+
+  #remove(entry: Entry): void {
+    this.#entries.delete(entry)
+    this.#findFirst()
   }
 
   #findFirst(): void {

@@ -7,7 +7,6 @@ import type { OperatorContext } from '../operator.ts'
 export class OperatorTime {
   readonly #metadata: Map<string, number>
   readonly #entry: string
-  #time: number
 
   /** `timeReached` is a lower bound that the restored state proves. */
   constructor(context: OperatorContext, store: string, timeReached: number) {
@@ -17,16 +16,14 @@ export class OperatorTime {
     const committed = context.metadata.get(this.#entry)
     // A Java instance leaves the entry missing or stale, but it does commit the task's stream time.
     const isStale = committed === undefined || committed < timeReached
-    this.#time = isStale ? Math.max(context.streamTime, timeReached) : committed
-    this.#metadata.set(this.#entry, this.#time)
+    if (isStale) this.#metadata.set(this.#entry, Math.max(context.streamTime, timeReached))
   }
 
   /** Returns the new time. */
   advance(timestamp: number): number {
-    if (timestamp > this.#time) {
-      this.#time = timestamp
-      this.#metadata.set(this.#entry, timestamp)
-    }
-    return this.#time
+    const time = this.#metadata.get(this.#entry) ?? -1
+    if (timestamp <= time) return time
+    this.#metadata.set(this.#entry, timestamp)
+    return timestamp
   }
 }

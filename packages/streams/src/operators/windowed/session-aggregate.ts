@@ -48,7 +48,6 @@ class SessionAggregate {
     const end = Math.max(timestamp, sessions.at(-1)?.end ?? timestamp)
     if (end < closeTime) return this.#context.dropped('late')
 
-    // The callbacks run before the first write, so that an exception leaves the old sessions in place.
     let merged = initializer()
     for (const session of sessions) merged = merger(key, merged, this.#serdes.value(session.value))
     const value = aggregator(key, input, merged)
@@ -70,7 +69,9 @@ class SessionAggregate {
     const emittedBefore = this.#context.metadata.get(this.#options.store) ?? 0
     if (closeTime <= emittedBefore) return
     for (const { key, start, end, value } of this.#store.endingBetween(emittedBefore, closeTime - 1)) {
-      this.#forward({ key: this.#serdes.key(key), window: { start, end } }, this.#serdes.value(value), end, null)
+      this.#context.emitResult({ store: this.#options.store, key, value, timestamp: end }, () =>
+        this.#forward({ key: this.#serdes.key(key), window: { start, end } }, this.#serdes.value(value), end, null),
+      )
     }
     this.#context.metadata.set(this.#options.store, closeTime)
   }

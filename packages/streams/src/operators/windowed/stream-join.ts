@@ -38,10 +38,7 @@ export function joinStoreSpecs({ name, windows, isLeft }: Pick<StreamJoinOptions
   }
 }
 
-/**
- * Joins two streams in a window, and forwards `[left, right]` as the value. The joiner belongs in the next operator,
- * where an exception for one pair cannot lose the other pairs or leave the stores half written.
- */
+/** Joins two streams in a window, and forwards `[left, right]` as the value. The joiner is the next operator. */
 export function streamJoin(options: StreamJoinOptions): JoinOperator {
   return (context, forward) => {
     const join = new StreamJoin(options, context, forward)
@@ -137,7 +134,9 @@ class StreamJoin {
     else metadata.set(this.#awaitedEntry, newest)
     const { serdes, after } = this.#left
     for (const { key, value, timestamp } of this.#unmatched.takeBefore(time - after - this.#grace, time)) {
-      this.#forward(serdes.key(key), [serdes.value(value), null], timestamp)
+      this.#context.emitResult({ store: this.#unmatched.name, key, value, timestamp }, () =>
+        this.#forward(serdes.key(key), [serdes.value(value), null], timestamp),
+      )
     }
   }
 }

@@ -95,12 +95,10 @@ class TimeWindowAggregate {
     const emittedTo = this.#context.metadata.get(store) ?? windows.size - 1
     if (closeTime <= emittedTo) return
     for (const entry of this.#store.startingBetween(emittedTo - windows.size + 1, closeTime - windows.size)) {
-      const window = { start: entry.start, end: entry.start + windows.size }
-      this.#forward(
-        { key: this.#serdes.key(entry.key), window },
-        this.#serdes.value(entry.value),
-        entry.timestamp,
-        null,
+      const { key, value, start, timestamp } = entry
+      const window = { start, end: start + windows.size }
+      this.#context.emitResult({ store, key, value, timestamp }, () =>
+        this.#forward({ key: this.#serdes.key(key), window }, this.#serdes.value(value), timestamp, null),
       )
     }
     this.#context.metadata.set(store, closeTime)

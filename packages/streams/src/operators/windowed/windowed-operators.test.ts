@@ -66,7 +66,14 @@ class Run {
     const state = new TaskState('0_0', this.#subject.specs, new MemoryDisk(), new ReadCache(4096))
     for (const [store, record] of this.changelog) state.restore(store, [record])
     const dropped = (reason: string): void => void this.#output.push(reason)
-    const context = { applicationId: 'app', state, streamTime: this.#streamTime, metadata: this.metadata, dropped }
+    const context = {
+      applicationId: 'app',
+      state,
+      streamTime: this.#streamTime,
+      metadata: this.metadata,
+      dropped,
+      emitResult: (_: unknown, forward: () => void) => forward(),
+    }
     const created = this.#subject.operator(context, (key, value, timestamp) => {
       const windowed = typeof key === 'object' ? (key as Windowed<string> | null) : null
       const name = windowed ? `${windowed.key}@${windowed.window.start}/${windowed.window.end}` : String(key)

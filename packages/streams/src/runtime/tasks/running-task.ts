@@ -73,6 +73,10 @@ export class RunningTask {
     return this.#isDirty || this.#task.needsCommit || this.held.state.uncommittedBytes > 0
   }
 
+  get hasStoppedCleanly(): boolean {
+    return this.#task.hasStoppedCleanly
+  }
+
   /** On the wall clock. */
   get nextTimerMs(): number {
     return this.#task.nextTimerMs
@@ -106,8 +110,11 @@ export class RunningTask {
     return hasProgressed
   }
 
-  drain(): Promise<void> {
-    return this.#task.drain()
+  async drain(): Promise<void> {
+    if (this.#task.pending === null) return
+    await this.#task.drain()
+    // The task may have buffered records that waited for the pending work.
+    this.#environment.wake()
   }
 
   /** Has the offsets even if no record was read, because the coordinator fences a former owner only by them. */
@@ -165,6 +172,7 @@ export class RunningTask {
   #portsOf(writer: Writer): TaskPorts {
     const { counters, logger, scheduler, settings } = this.#environment
     return {
+      prepare: (record) => writer.prepare(record),
       send: (record) => {
         writer.send(record)
         this.#isDirty = true

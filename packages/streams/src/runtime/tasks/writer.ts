@@ -5,7 +5,6 @@
 import { BrokerError, commitOffsets, partitionOfKey, Producer, recordBytes } from '@kavka/client'
 import type { GroupMetadata, OffsetToCommit, PartitionResult, SendOptions, TopicRecords } from '@kavka/client'
 import { BATCH_HEADER_BYTES, ErrorCode } from '@kavka/protocol'
-import type { RecordToWrite } from '@kavka/protocol'
 import type { ChangelogRecord } from '../../state/changelog.ts'
 import type { OutputRecord } from '../../task/task-ports.ts'
 import { StreamsError } from '../../types/errors.ts'
@@ -23,10 +22,6 @@ const RETRY_BACKOFF_MS = 10
 const SHOWN_KEY_BYTES = 100
 const NO_HEADERS: OutputRecord['headers'] = []
 
-interface Output extends RecordToWrite {
-  readonly partitionKey: Buffer | null
-}
-
 export interface ChangelogWrite {
   readonly topic: string
   readonly partition: number
@@ -41,8 +36,9 @@ export class Writer {
   readonly #environment: Environment
   readonly #producer: Producer
   readonly #options: SendOptions
-  #buffered = new Map<string, Output[]>()
-  #bufferedBytes = 0
+  #buffered = new Map<string, OutputRecord[]>()
+  /** The value of `uncommittedBytes` at the last dispatch. */
+  #dispatchedBytes = 0
   #inFlight: Promise<void>[] = []
   #isInTransaction = false
   #failure: Error | null = null
@@ -75,28 +71,31 @@ export class Writer {
   }
 
   /** Copies the bytes, because a serde may reuse its buffer. Throws if the record is too large. */
-  send(record: OutputRecord): void {
+  prepare(record: OutputRecord): OutputRecord {
     const { topic, timestamp, headers } = record
-    const { recordBytesMax, uncommittedBytesMax } = this.#environment.settings
+    const { recordBytesMax } = this.#environment.settings
     // The broker's size limit includes the header of the batch.
     const bytes = BATCH_HEADER_BYTES + recordBytes(record)
     if (bytes > recordBytesMax)
       throw new RangeError(`The record for topic ${topic} has ${bytes} bytes, but maxRequestSize is ${recordBytesMax}`)
-    const key = copyOf(record.key)
-    const output: Output = {
-      key,
+    this.uncommittedBytes += bytes + RECORD_OVERHEAD_BYTES
+    return {
+      topic,
+      key: copyOf(record.key),
       value: copyOf(record.value),
       timestamp,
       headers: headers.length === 0 ? NO_HEADERS : headers.map((one) => ({ key: one.key, value: copyOf(one.value) })),
-      partitionKey: record.partitionKey === undefined ? key : copyOf(record.partitionKey),
+      partitionKey: record.partitionKey && Buffer.from(record.partitionKey),
     }
-    const ofTopic = this.#buffered.get(topic)
-    if (ofTopic === undefined) this.#buffered.set(topic, [output])
-    else ofTopic.push(output)
-    this.uncommittedBytes += bytes + RECORD_OVERHEAD_BYTES
-    this.#bufferedBytes += bytes + RECORD_OVERHEAD_BYTES
+  }
+
+  send(prepared: OutputRecord): void {
+    const ofTopic = this.#buffered.get(prepared.topic)
+    if (ofTopic === undefined) this.#buffered.set(prepared.topic, [prepared])
+    else ofTopic.push(prepared)
     // A timer that scans a store cannot be interrupted by a commit.
-    if (this.#bufferedBytes > 2 * uncommittedBytesMax) this.dispatch()
+    const bufferedBytes = this.uncommittedBytes - this.#dispatchedBytes
+    if (bufferedBytes > 2 * this.#environment.settings.uncommittedBytesMax) this.dispatch()
   }
 
   /** Hands the buffered outputs to the producer. */
@@ -104,14 +103,14 @@ export class Writer {
     for (const [topic, records] of this.#buffered) {
       const first = this.#environment.random.below(2 ** 16)
       const partitionOf: TopicRecords['partitionOf'] = (index, { length }) => {
-        const { partitionKey } = records[index]!
+        const { key, partitionKey = key } = records[index]!
         if (partitionKey !== null) return partitionOfKey(partitionKey, length)
         return (first + Math.floor(index / STICKY_RECORDS)) % length
       }
       this.#produce({ topic, records, partitionOf }, () => {})
     }
     this.#buffered = new Map()
-    this.#bufferedBytes = 0
+    this.#dispatchedBytes = this.uncommittedBytes
   }
 
   /** `committer` is called when the offsets are sent, so that they carry the latest member epoch. */
@@ -139,6 +138,7 @@ export class Writer {
       this.#isInTransaction = false
     } else await commitOffsets(this.#producer.client, member.groupId, offsets, member)
     this.uncommittedBytes = 0
+    this.#dispatchedBytes = 0
   }
 
   /** Spares the consumers of the output topics the wait for the transaction's timeout. */
