@@ -214,5 +214,11 @@ export type { LeaderTransition } from './metadata/links/partition-transitions.ts
 export { choicesOf, rewindFloorOf } from './metadata/links/linked-partitions.ts'
 export { PRODUCER_ID_GAP } from './metadata/producer-ids/allocate-producer-ids.ts'
 export { canSpare, degradationOf, isAvoided, isDemoted } from './metadata/degradation-part.ts'
-export type { Vitals } from './metadata/degradation/compare-brokers.ts'
-export { SLOW_SYNC_MS, STALL_MS, SUSPECT_STALL_MS, VITALS_INTERVAL_MS } from './metadata/degradation/thresholds.ts'
+export type { Vitals } from './metadata/degradation/observed-broker.ts'
+export {
+  SLOW_LOOP_MS,
+  SLOW_SYNC_MS,
+  STALL_MS,
+  SUSPECT_STALL_MS,
+  VITALS_INTERVAL_MS,
+} from './metadata/degradation/thresholds.ts'

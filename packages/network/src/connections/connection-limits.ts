@@ -142,6 +142,12 @@ export class ConnectionLimits {
     return this.#waiting.size
   }
 
+  /** The lowest limit on the number of clients. */
+  get clientsMax(): number {
+    const { connectionsMax, connectionsMaxOfListeners } = this.#options
+    return Math.min(connectionsMax, this.#shares.clientsMax, ...connectionsMaxOfListeners.values())
+  }
+
   /** The clients that wait or were refused because this node is at its limit. 0 once it has room again. */
   get turnedAway(): number {
     return this.#waiting.size + this.#refused

@@ -20,6 +20,8 @@ export function watchVitals(
       logger: deps.loggers.get('kafka.server.BrokerLifecycleManager'),
       membership: broker.membership,
       cpuMs: () => deps.process.cpuMs?.() ?? 0,
+      loopActiveMs: () => deps.process.loopActiveMs?.() ?? 0,
+      connectionsMax: () => limits.clientsMax,
       clockOffsetMs: () => metadata.clock.offsetMs,
       refusedConnections: () => limits.turnedAway,
       followerStalls: (stepMs) => broker.replicas.followerStalls.sample(stepMs),

@@ -1,103 +1,104 @@
-/** Times the asynchronous operations on a node's disks. A synchronous one that hangs stalls the whole process. */
-import { SLOW_SYNC_MS, VITALS_INTERVAL_MS } from '@kavka/controller'
+/** Measures the delays and the work of a node's disks. A synchronous operation that hangs stalls the whole process. */
+import { SLOW_SYNC_MS } from '@kavka/controller'
 import type { Vitals } from '@kavka/controller'
 import type { Clock } from '@kavka/kernel'
+import { OperationMeter } from './operation-meter.ts'
 import { RecentSamples, WINDOW_MS } from './recent-samples.ts'
 
-/** A few slow syncs on an idle disk do not make it a slow disk. */
-const SLOW_SAMPLES_MIN = 12
-/** The bytes that an operation counts as, because volumes limit operations as well as bytes. */
+/** A controller of 0.5.0 expects one figure for all disk work, in which an operation counts as this many bytes. */
 const OPERATION_BYTES = 16 * 1024
 
-/** The operations of one kind on one disk. */
-class OperationMeter {
-  /** How long operations have been pending without any completing. */
-  stallMs = 0
-  readonly #clock: Clock
-  readonly #delays = new RecentSamples()
-  readonly #work = new RecentSamples()
-  #pending = 0
-  #completed = 0
-  #completedMs = 0
-  #bytes = 0
-  #busySinceMs = 0
-  #lastDelayMs = 0
-
-  constructor(clock: Clock) {
-    this.#clock = clock
-  }
-
-  get delayMs(): number {
-    const { count, median } = this.#delays
-    return count < SLOW_SAMPLES_MIN ? Math.min(median, SLOW_SYNC_MS - 1) : median
-  }
-
-  get bytesPerSecond(): number {
-    return this.#work.sumPerSecond
-  }
-
-  transferred(bytes: number): void {
-    this.#bytes += bytes
-  }
-
-  track<T>(operation: Promise<T>): Promise<T> {
-    const startMs = this.#clock.monotonicMs()
-    if (this.#pending++ === 0) this.#busySinceMs = startMs
-    const end = (): void => {
-      this.#busySinceMs = this.#clock.monotonicMs()
-      this.#pending--
-      this.#completed++
-      this.#completedMs += this.#busySinceMs - startMs
-    }
-    operation.then(end, end)
-    return operation
-  }
-
-  /** A stall grows by one interval per call, so that a pause of the process is not blamed on the disk. */
-  sample(nowMs: number): void {
-    const isWaiting = this.#pending > 0 && this.#completed === 0
-    // The samples of a long hang would make the disk look slow after it has recovered.
-    if (!isWaiting && this.stallMs >= WINDOW_MS / 2) this.#delays.clear()
-    this.stallMs = isWaiting ? this.stallMs + VITALS_INTERVAL_MS : 0
-    if (this.#completed > 0) this.#lastDelayMs = this.#completedMs / this.#completed
-    const delayMs = Math.max(this.#lastDelayMs, isWaiting ? nowMs - this.#busySinceMs : 0)
-    this.#delays.add(this.#pending + this.#completed > 0 ? delayMs : null, nowMs)
-    this.#work.add(this.#bytes + this.#completed * OPERATION_BYTES || null, nowMs)
-    this.#completed = this.#completedMs = this.#bytes = 0
-  }
-}
-
-export interface DirectoryMeters {
+export class DirectoryMeters {
   readonly syncs: OperationMeter
   /** Reads are separate, because the page cache still serves them while syncs hang. */
   readonly reads: OperationMeter
+  /** The total time for which ordinary syncs have blocked the event loop. */
+  blockedMs = 0
+  readonly #clock: Clock
+  readonly #writes = new RecentSamples()
+  #writtenBytes = 0
+  #writtenInStallBytes = 0
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+    this.syncs = new OperationMeter(clock)
+    this.reads = new OperationMeter(clock)
+  }
+
+  /** A sync can wait for its own bytes, for the kernel's writeback of other bytes, and for reads. */
+  get bytesPerSecond(): number {
+    const { syncs, reads } = this
+    // The writes before a stall are left out. They would excuse the hung disk of the busiest broker.
+    const written = syncs.isStalled
+      ? (1000 * this.#writtenInStallBytes) / Math.max(syncs.stallMs, WINDOW_MS / 2)
+      : this.#writes.sumPerSecond
+    return Math.round(Math.max(written, syncs.isSlow ? syncs.bytesPerSecond : 0) + reads.bytesPerSecond)
+  }
+
+  wrote(bytes: number): void {
+    this.#writtenBytes += bytes
+  }
+
+  /** Creating many logs keeps the event loop busy without using the CPU. A slow sync is a symptom and not work. */
+  block(sync: () => void): void {
+    const startMs = this.#clock.monotonicMs()
+    sync()
+    const elapsedMs = this.#clock.monotonicMs() - startMs
+    if (elapsedMs < SLOW_SYNC_MS) this.blockedMs += elapsedMs
+  }
+
+  sample(nowMs: number): void {
+    this.syncs.sample(nowMs)
+    this.reads.sample(nowMs)
+    this.#writes.add(this.#writtenBytes || null, nowMs)
+    this.#writtenInStallBytes = this.syncs.stallMs === 0 ? 0 : this.#writtenInStallBytes + this.#writtenBytes
+    this.#writtenBytes = 0
+  }
+}
+
+interface DiskVitals extends Pick<Vitals, 'diskStallMs' | 'diskDelayMs' | 'diskBytesPerSecond'> {
+  readonly work: Pick<NonNullable<Vitals['work']>, 'diskBytesPerSecond' | 'syncsPerSecond'>
 }
 
 export class DiskMeter {
   readonly metadataWrites: OperationMeter
-  readonly #directories: readonly (DirectoryMeters & { readonly prefix: string })[]
+  readonly #prefixes: readonly string[]
+  /** In the order of `#prefixes`. */
+  readonly #directories: readonly DirectoryMeters[]
 
   constructor(logDirectories: readonly string[], clock: Clock) {
     this.metadataWrites = new OperationMeter(clock)
-    this.#directories = logDirectories.map((path) => ({
-      prefix: `${path}/`,
-      syncs: new OperationMeter(clock),
-      reads: new OperationMeter(clock),
-    }))
+    this.#prefixes = logDirectories.map((path) => `${path}/`)
+    this.#directories = logDirectories.map(() => new DirectoryMeters(clock))
+  }
+
+  get blockedMs(): number {
+    return this.#directories.reduce((sum, { blockedMs }) => sum + blockedMs, 0)
   }
 
   of(path: string): DirectoryMeters {
-    return this.#directories.find(({ prefix }) => `${path}/`.startsWith(prefix)) ?? this.#directories[0]!
+    const index = this.#prefixes.findIndex((prefix) => `${path}/`.startsWith(prefix))
+    return this.#directories[Math.max(0, index)]!
   }
 
-  /** The worst log directory counts. */
-  sample(nowMs: number): Pick<Vitals, 'diskStallMs' | 'diskDelayMs' | 'diskBytesPerSecond'> {
-    const all = [this.metadataWrites, ...this.#directories.flatMap(({ syncs, reads }) => [syncs, reads])]
-    for (const meter of all) meter.sample(nowMs)
+  /** The worst log directory counts. The work is that of a slow directory, or else that of the busiest one. */
+  sample(nowMs: number): DiskVitals {
+    const all = this.#directories
+    for (const meter of [this.metadataWrites, ...all]) meter.sample(nowMs)
+    const slow = all.filter(({ syncs, reads }) => syncs.isSlow || reads.isStalled)
+    const judged = slow.length > 0 ? slow : all
+    const stallsMs = all.flatMap(({ syncs, reads }) => [syncs.stallMs, reads.stallMs])
     return {
-      diskStallMs: Math.max(...all.map(({ stallMs }) => stallMs)),
-      diskDelayMs: Math.max(...this.#directories.map(({ syncs }) => syncs.delayMs)),
-      diskBytesPerSecond: all.reduce((sum, { bytesPerSecond }) => sum + bytesPerSecond, 0),
+      diskStallMs: Math.max(this.metadataWrites.stallMs, ...stallsMs),
+      diskDelayMs: Math.max(...all.map(({ syncs }) => syncs.delayMs)),
+      diskBytesPerSecond: all.reduce(
+        (sum, one) => sum + one.bytesPerSecond + OPERATION_BYTES * one.syncs.operationsPerSecond,
+        0,
+      ),
+      work: {
+        diskBytesPerSecond: Math.max(...judged.map(({ bytesPerSecond }) => bytesPerSecond)),
+        syncsPerSecond: Math.max(...judged.map(({ syncs }) => syncs.operationsPerSecond)),
+      },
     }
   }
 }

@@ -14,12 +14,15 @@ export class MeteredFileSystem extends ForwardingFileSystem {
   override open = (path: string, mode: FileMode): File =>
     new MeteredFile(this.disk.open(path, mode), this.#meter.of(path))
 
+  override syncDirectory = (path: string): void => this.#meter.of(path).block(() => this.disk.syncDirectory(path))
+
   override syncDirectoryInBackground = (path: string): Promise<void> =>
     this.#meter.of(path).syncs.track(this.disk.syncDirectoryInBackground(path))
 }
 
 class MeteredFile extends ForwardingFile {
   readonly #meters: DirectoryMeters
+  #unsyncedBytes = 0
 
   constructor(file: File, meters: DirectoryMeters) {
     super(file)
@@ -27,17 +30,26 @@ class MeteredFile extends ForwardingFile {
   }
 
   override read(target: Buffer, targetOffset: number, length: number, position: number): Promise<number> {
-    this.#meters.reads.transferred(length)
-    return this.#meters.reads.track(this.file.read(target, targetOffset, length, position))
+    return this.#meters.reads.track(this.file.read(target, targetOffset, length, position), length)
   }
 
   override writevSync(buffers: readonly Uint8Array[], position: number): void {
-    for (const { length } of buffers) this.#meters.syncs.transferred(length)
+    for (const { length } of buffers) {
+      this.#meters.wrote(length)
+      this.#unsyncedBytes += length
+    }
     this.file.writevSync(buffers, position)
   }
 
   override sync(): Promise<void> {
-    return this.#meters.syncs.track(this.file.sync())
+    const bytes = this.#unsyncedBytes
+    this.#unsyncedBytes = 0
+    return this.#meters.syncs.track(this.file.sync(), bytes)
+  }
+
+  override syncSync(): void {
+    this.#unsyncedBytes = 0
+    this.#meters.block(() => this.file.syncSync())
   }
 }
 

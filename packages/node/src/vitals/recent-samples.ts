@@ -24,7 +24,11 @@ export class RecentSamples {
     return Math.round(values[(values.length - 1) >> 1] ?? -1)
   }
 
+  get sum(): number {
+    return this.#samples.reduce((sum, { value }) => sum + value, 0)
+  }
+
   get sumPerSecond(): number {
-    return Math.round((1000 * this.#samples.reduce((sum, { value }) => sum + value, 0)) / WINDOW_MS)
+    return Math.round((1000 * this.sum) / WINDOW_MS)
   }
 }

@@ -19,6 +19,8 @@ function monitored() {
       logger: silentLogger,
       metrics: createMetrics(),
       cpuMs: () => 0,
+      loopActiveMs: () => 0,
+      connectionsMax: () => 1_000,
       clockOffsetMs: () => 0,
       refusedConnections: () => 0,
       followerStalls: () => [],

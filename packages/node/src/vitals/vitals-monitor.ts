@@ -5,11 +5,9 @@ import { every } from '@kavka/kernel'
 import type { Logger, Metrics, Scheduler, TimerHandle } from '@kavka/kernel'
 import { describeSymptom } from '@kavka/protocol'
 import type { DiskMeter } from './disk-meter.ts'
-import { RecentSamples } from './recent-samples.ts'
+import { LoopMeter } from './loop-meter.ts'
+import type { LoopTimes } from './loop-meter.ts'
 
-const LOOP_SAMPLES_MIN = 3
-/** A new process is slower than its peers until it has loaded its state and compiled its code. */
-const WARM_UP_MS = 10_000
 /** A metadata write that takes this long on a hung disk will not complete soon. */
 const METADATA_STALL_MS = 500
 
@@ -20,6 +18,8 @@ export interface VitalsMonitorDependencies {
   readonly disks: DiskMeter
   readonly membership: { readonly isDemoted: boolean; measured(vitals: Vitals, isUrgent: boolean): void }
   cpuMs(): number
+  loopActiveMs(): number
+  connectionsMax(): number
   clockOffsetMs(): number
   refusedConnections(): number
   followerStalls(stepMs: number): Vitals['followers']
@@ -31,11 +31,8 @@ export interface VitalsMonitorDependencies {
 export class VitalsMonitor {
   readonly #sessionTimeoutMs: number
   readonly #deps: VitalsMonitorDependencies
-  readonly #loopDelays = new RecentSamples()
-  readonly #cpu = new RecentSamples()
+  readonly #loop: LoopMeter
   readonly #timer: TimerHandle
-  readonly #warmAtMs: number
-  #last: { readonly atMs: number; readonly cpuMs: number }
   #diskStallMs = 0
   #wasStalled = false
   #rejectsClients = false
@@ -43,8 +40,7 @@ export class VitalsMonitor {
   constructor(options: { readonly sessionTimeoutMs: number }, dependencies: VitalsMonitorDependencies) {
     this.#sessionTimeoutMs = options.sessionTimeoutMs
     this.#deps = dependencies
-    this.#last = { atMs: dependencies.scheduler.monotonicMs(), cpuMs: dependencies.cpuMs() }
-    this.#warmAtMs = this.#last.atMs + WARM_UP_MS
+    this.#loop = new LoopMeter(this.#loopTimes())
     this.#timer = every(dependencies.scheduler, VITALS_INTERVAL_MS, () => this.#sample())
     dependencies.metrics.gauge({
       name: 'kavka_disk_stall_seconds',
@@ -63,24 +59,33 @@ export class VitalsMonitor {
     this.#timer.cancel()
   }
 
+  #loopTimes(): LoopTimes {
+    const deps = this.#deps
+    return {
+      atMs: deps.scheduler.monotonicMs(),
+      workMs: deps.cpuMs() + deps.disks.blockedMs,
+      activeMs: deps.loopActiveMs(),
+    }
+  }
+
   #sample(): void {
     const deps = this.#deps
-    const now = { atMs: deps.scheduler.monotonicMs(), cpuMs: deps.cpuMs() }
-    if (now.atMs >= this.#warmAtMs)
-      this.#loopDelays.add(Math.max(0, now.atMs - this.#last.atMs - VITALS_INTERVAL_MS), now.atMs)
-    this.#cpu.add(now.cpuMs - this.#last.cpuMs, now.atMs)
-    this.#last = now
+    const loop = this.#loop
+    const wasSaturated = loop.isSaturated
+    loop.sample(this.#loopTimes())
+    const disks = deps.disks.sample(deps.scheduler.monotonicMs())
     const vitals: Vitals = {
-      ...deps.disks.sample(now.atMs),
-      loopDelayMs: this.#loopDelays.count < LOOP_SAMPLES_MIN ? -1 : this.#loopDelays.median,
-      cpuMsPerSecond: this.#cpu.sumPerSecond,
+      ...disks,
+      work: { ...disks.work, connectionsMax: deps.connectionsMax(), isSaturated: loop.isSaturated },
+      loopDelayMs: loop.delayMs,
+      cpuMsPerSecond: loop.workMsPerSecond,
       refusedConnections: deps.refusedConnections(),
       clockOffsetMs: Math.round(deps.clockOffsetMs()),
       followers: deps.followerStalls(VITALS_INTERVAL_MS),
     }
     const isStalled =
       Math.max(vitals.diskStallMs, ...vitals.followers.map(({ stallMs }) => stallMs)) >= SUSPECT_STALL_MS
-    deps.membership.measured(vitals, isStalled || this.#wasStalled)
+    deps.membership.measured(vitals, isStalled || this.#wasStalled || loop.isSaturated !== wasSaturated)
     this.#wasStalled = isStalled
     this.#noteDiskStall(vitals.diskStallMs)
     this.#reviewClients()

@@ -1,4 +1,5 @@
 /** The real environment of a node that runs in its own process. */
+import { performance } from 'node:perf_hooks'
 import { getHeapStatistics } from 'node:v8'
 import { nodeFileSystem, systemRandom, systemScheduler } from '@kavka/kernel'
 import { LevelStore, systemProcesses, ThreadedBatchWorkers, ThreadedCleaningRunner } from '@kavka/storage'
@@ -34,6 +35,7 @@ export const machineWorld: World = {
       const { user, system } = process.cpuUsage()
       return (user + system) / 1000
     },
+    loopActiveMs: () => performance.eventLoopUtilization().active,
     get heapBytesMax() {
       return getHeapStatistics().heap_size_limit
     },

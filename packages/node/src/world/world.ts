@@ -61,6 +61,8 @@ export interface ProcessFacts {
   readonly lastingHeapBytesMax: number
   /** The CPU time that the process has used. Absent if it has no process of its own. */
   cpuMs?(): number
+  /** The total time in which the event loop was not waiting for events. Absent like `cpuMs`. */
+  loopActiveMs?(): number
   /** Registers the process-wide metrics. */
   describe(metrics: Metrics): void
 }

@@ -868,12 +868,21 @@ export interface BrokerHeartbeatRequestBrokerVitals {
   readonly refusedConnections: number
   readonly clockOffsetMs: number
   readonly followers: readonly BrokerHeartbeatRequestFollowerStall[]
+  readonly work: BrokerHeartbeatRequestBrokerWork | null
   readonly unknownTags?: readonly UnknownTag[]
 }
 
 export interface BrokerHeartbeatRequestFollowerStall {
   readonly brokerId: number
   readonly stallMs: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface BrokerHeartbeatRequestBrokerWork {
+  readonly diskBytesPerSecond: number
+  readonly syncsPerSecond: number
+  readonly connectionsMax: number
+  readonly isSaturated: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1192,7 +1201,20 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
       const refusedConnections: number = r.int32()
       const clockOffsetMs: number = r.int64()
       const followers: readonly BrokerHeartbeatRequestFollowerStall[] = readBrokerHeartbeatRequestFollowerStallList(r, v, r.compactArrayCount(9))
-      const unknownTags = r.unknownTags()
+      let work: BrokerHeartbeatRequestBrokerWork | null = null
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            work = (r.unsignedVarint() === 0 ? null : readBrokerHeartbeatRequestBrokerWork(r, v))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
+      }
       if (unknownTags !== undefined) {
         return {
           diskStallMs,
@@ -1203,6 +1225,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           refusedConnections,
           clockOffsetMs,
           followers,
+          work,
           unknownTags,
         }
       }
@@ -1215,6 +1238,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         refusedConnections,
         clockOffsetMs,
         followers,
+        work,
       }
     }
 
@@ -1236,7 +1260,23 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
       const followers = x.followers ?? []
       w.unsignedVarint(followers.length + 1)
       writeBrokerHeartbeatRequestFollowerStallList(w, followers, v)
-      w.unknownTagsOnly(x.unknownTags)
+      const work = x.work ?? null
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (work !== null) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (work !== null) {
+        const start = w.beginTag(0)
+        if (work === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeBrokerHeartbeatRequestBrokerWork(w, work, v)
+        }
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     function readBrokerHeartbeatRequestFollowerStall(r: Reader, _v: number): BrokerHeartbeatRequestFollowerStall {
@@ -1265,6 +1305,30 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
 
     function writeBrokerHeartbeatRequestFollowerStallList(w: Writer, list: readonly Encodable<BrokerHeartbeatRequestFollowerStall>[], v: number): void {
       for (const item of list) writeBrokerHeartbeatRequestFollowerStall(w, item, v)
+    }
+
+    function readBrokerHeartbeatRequestBrokerWork(r: Reader, _v: number): BrokerHeartbeatRequestBrokerWork {
+      const diskBytesPerSecond: number = r.int64()
+      const syncsPerSecond: number = r.int32()
+      const connectionsMax: number = r.int32()
+      const isSaturated: boolean = r.bool()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { diskBytesPerSecond, syncsPerSecond, connectionsMax, isSaturated, unknownTags }
+      }
+      return { diskBytesPerSecond, syncsPerSecond, connectionsMax, isSaturated }
+    }
+
+    function writeBrokerHeartbeatRequestBrokerWork(w: Writer, x: Encodable<BrokerHeartbeatRequestBrokerWork>, _v: number): void {
+      const diskBytesPerSecond = x.diskBytesPerSecond ?? 0
+      w.int64(diskBytesPerSecond)
+      const syncsPerSecond = x.syncsPerSecond ?? 0
+      w.int32(syncsPerSecond)
+      const connectionsMax = x.connectionsMax ?? 0
+      w.int32(connectionsMax)
+      const isSaturated = x.isSaturated ?? false
+      w.bool(isSaturated)
+      w.unknownTagsOnly(x.unknownTags)
     }
 
     return { read: readBrokerHeartbeatRequest, write: writeBrokerHeartbeatRequest, defaults: defaultBrokerHeartbeatRequest }

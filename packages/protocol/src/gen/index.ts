@@ -202,6 +202,7 @@ export type {
   BrokerHeartbeatRequestPeerReachability,
   BrokerHeartbeatRequestBrokerVitals,
   BrokerHeartbeatRequestFollowerStall,
+  BrokerHeartbeatRequestBrokerWork,
   BrokerHeartbeatResponse,
   BrokerRegistrationRequest,
   BrokerRegistrationRequestListener,

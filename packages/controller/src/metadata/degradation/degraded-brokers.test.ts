@@ -1,7 +1,7 @@
 import { ApiKey } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import { TestCluster } from '../../testing/test-cluster.ts'
-import type { Vitals } from './compare-brokers.ts'
+import type { Vitals } from './observed-broker.ts'
 import { DegradedBrokers } from './degraded-brokers.ts'
 import { demotionRecords } from './demotion.ts'
 import { VITALS_INTERVAL_MS } from './thresholds.ts'
@@ -9,6 +9,7 @@ import { VITALS_INTERVAL_MS } from './thresholds.ts'
 /** By broker, the measurements that differ from the healthy ones. */
 type Reports = Readonly<Record<number, Partial<Vitals> | 'silent'>>
 
+const WORK = { diskBytesPerSecond: 5e6, syncsPerSecond: 200, connectionsMax: 10_000, isSaturated: false }
 const HEALTHY: Vitals = {
   diskStallMs: 0,
   diskDelayMs: 2,
@@ -18,9 +19,18 @@ const HEALTHY: Vitals = {
   refusedConnections: 0,
   clockOffsetMs: 0,
   followers: [],
+  work: WORK,
 }
-const HUNG = { diskStallMs: 3_000 }
-const SLOW = { diskDelayMs: 800 }
+const HUNG = { diskStallMs: 3_000, ...work({ diskBytesPerSecond: 1e4, syncsPerSecond: 0 }) }
+const SLOW = { diskDelayMs: 800, ...work({ syncsPerSecond: 5 }) }
+const BULK = { diskDelayMs: 800, ...work({ diskBytesPerSecond: 8e6, syncsPerSecond: 5 }) }
+const IDLE = work({ diskBytesPerSecond: 0, syncsPerSecond: 1 })
+const STARVED = { loopDelayMs: 400, diskDelayMs: 500, cpuMsPerSecond: 40 }
+const AT_QUOTA = { loopDelayMs: 80, cpuMsPerSecond: 200 }
+
+function work(changes: Partial<typeof WORK>): Partial<Vitals> {
+  return { work: { ...WORK, ...changes } }
+}
 
 function stalls(byFollower: Readonly<Record<number, number>>): Partial<Vitals> {
   return { followers: Object.entries(byFollower).map(([id, stallMs]) => ({ brokerId: Number(id), stallMs })) }
@@ -47,15 +57,30 @@ function watched(count = 3, hasBrokenLink = false) {
 test.each<[string, Reports, string]>([
   ['a hung disk', { 1: stalls({ 2: 3_000, 3: 0 }), 2: HUNG }, '2 disk-hung demoted'],
   ['a slow disk', { 2: SLOW }, '2 disk-slow demoted'],
-  ['a starved process', { 2: { loopDelayMs: 400, diskDelayMs: 500 } }, '2 event-loop demoted'],
-  ['a wrong clock', { 2: { clockOffsetMs: -3e9 } }, '2 clock demoted'],
-  ['a connection limit', { 2: { refusedConnections: 9 } }, '2 connections demoted'],
+  ['a starved process', { 2: STARVED }, '2 event-loop demoted'],
+  ['a wrong clock', { 2: { clockOffsetMs: -3e9 } }, '2 clock'],
+  [
+    'a low connection limit',
+    { 2: { refusedConnections: 9, ...work({ connectionsMax: 500 }) } },
+    '2 connections demoted',
+  ],
+  ['a connection storm at equal limits', { 2: { refusedConnections: 9 } }, '2 connections'],
+  ['a hot partition at equal CPU quotas', { 1: { cpuMsPerSecond: 190 }, 2: AT_QUOTA, 3: { cpuMsPerSecond: 150 } }, ''],
+  ['a disk that is busy with many syncs', { 2: { diskDelayMs: 800 } }, ''],
+  ['a bulk load on all disks', { 1: BULK, 2: BULK, 3: BULK }, ''],
+  ['one very large sync', { 2: { ...BULK, diskStallMs: 3_000 } }, ''],
+  ['a shared drive', { 1: { diskDelayMs: 5 }, 2: { diskDelayMs: 120, ...IDLE }, 3: { diskDelayMs: 40 } }, ''],
+  ['a saturated follower', { 3: stalls({ 1: 0, 2: 3_000 }), 2: work({ isSaturated: true }) }, ''],
+  ['a saturated leader', { 2: { ...stalls({ 1: 3_000, 3: 3_000 }), ...work({ isSaturated: true }) } }, ''],
+  ['a busy follower of 0.5.0', { 3: stalls({ 1: 0, 2: 3_000 }), 2: { ...AT_QUOTA, work: null } }, ''],
+  ['a slow disk of 0.5.0', { 2: { ...SLOW, work: null } }, '2 disk-slow demoted'],
+  ['a hung disk beside brokers of 0.5.0', { 1: { work: null }, 2: HUNG, 3: { work: null } }, '2 disk-hung demoted'],
   ['an unreachable leader', { 2: stalls({ 1: 3_000, 3: 1_500 }) }, '2 replication demoted'],
   ['a leader that lost its only follower', { 2: stalls({ 3: 3_000 }) }, '2 replication demoted'],
   ['one stalled follower', { 3: stalls({ 1: 0, 2: 3_000 }) }, '2 replication demoted'],
   ['a paused follower', { 3: stalls({ 2: 3_000 }), 2: 'silent' }, '2 replication demoted'],
   ['a short stall', { 2: { diskStallMs: 1_750 }, 1: stalls({ 3: 1_750 }) }, ''],
-  ['a disk that is busy with a catch-up', { 2: { ...SLOW, diskBytesPerSecond: 1e8 } }, ''],
+  ['a disk that is busy with a catch-up', { 2: BULK }, ''],
   ['a busy event loop', { 2: { loopDelayMs: 400, cpuMsPerSecond: 900 } }, ''],
   ['saturation of all disks', { 1: { diskDelayMs: 90 }, 2: { diskDelayMs: 300 }, 3: { diskDelayMs: 50 } }, ''],
   ['two slow disks', { 1: SLOW, 2: SLOW }, '1 disk-slow, 2 disk-slow'],
@@ -108,13 +133,43 @@ test.each([
   },
 )
 
-test('a broker with a wrong clock gives way to one that delays writes', () => {
+test('idle brokers neither accuse nor excuse a busy one', () => {
+  const idle = { 1: IDLE, 2: IDLE, 3: IDLE }
+  expect(watched(6).after(4_000, { ...idle, 4: BULK, 5: BULK, 6: BULK })).toBe('')
+  expect(watched(6).after(4_000, { ...idle, 4: SLOW })).toBe('4 disk-slow demoted')
+})
+
+test('a wrong clock does not prolong a demotion', () => {
   const { after } = watched()
-  const wrongClock = { 2: { clockOffsetMs: 1e6 } }
-  expect(after(4_000, wrongClock)).toBe('2 clock demoted')
-  expect(after(1_000, { ...wrongClock, 3: HUNG })).toBe('2 clock, 3 disk-hung demoted')
-  expect(after(9_000, wrongClock)).toBe('2 clock, 3 disk-hung demoted')
-  expect(after(2_000, wrongClock)).toBe('2 clock demoted')
+  expect(after(1_000, { 2: { ...HUNG, clockOffsetMs: 1e6 } })).toBe('2 disk-hung demoted')
+  expect(after(14_000, { 2: { clockOffsetMs: 1e6 } })).toBe('2 clock')
+})
+
+test('a demotion for a wrong clock by a controller of 0.5.0 is lifted', () => {
+  const { cluster, after } = watched()
+  const { id: brokerId, epoch: brokerEpoch } = cluster.image.brokers.get(2 as NodeId)!
+  const symptom = { cause: 'clock', value: 1e6, peers: [], isDemoted: true }
+  cluster.commit([{ ...symptom, kind: 'broker-degradation', brokerId, brokerEpoch }])
+  expect(after(4_000, { 2: { clockOffsetMs: 1e6 } })).toBe('2 clock')
+})
+
+test.each([
+  { cause: 'disk-slow', symptom: SLOW, usual: {} },
+  { cause: 'event-loop', symptom: AT_QUOTA, usual: { cpuMsPerSecond: 400 } },
+])('if $cause follows the load, the demotion is undone and not repeated', ({ cause, symptom, usual }) => {
+  const { after } = watched()
+  const on = (id: number): Reports => ({ 1: usual, 2: usual, 3: usual, [id]: symptom })
+  expect(after(4_000, on(3))).toBe(`3 ${cause} demoted`)
+  expect([after(500, on(2)), after(5_000, on(2)), after(700_000, on(3))]).toEqual(['', '', ''])
+  expect(after(4_000, { 1: STARVED })).toBe('1 event-loop demoted')
+  after(600_000, {})
+  expect(after(4_000, on(3))).toBe(`3 ${cause} demoted`)
+})
+
+test('a demotion stays if the broker is still slow, although it or another broker is busy', () => {
+  const { after } = watched()
+  after(4_000, { 2: SLOW })
+  expect(after(20_000, { 2: BULK, 3: BULK })).toBe('2 disk-slow demoted')
 })
 
 test.each([

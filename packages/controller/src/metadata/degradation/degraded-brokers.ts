@@ -15,7 +15,9 @@ import { isActive } from '../partitions/partition-changes.ts'
 import type { Reachability } from '../reachability.ts'
 import type { MetadataRecord } from '../records.ts'
 import { compareBrokers } from './compare-brokers.ts'
-import type { Finding, ObservedBroker, Vitals } from './compare-brokers.ts'
+import { MovingSymptoms } from './moving-symptoms.ts'
+import type { Finding, ObservedBroker, Vitals } from './observed-broker.ts'
+import { hasSymptom, movableMeasure } from './symptoms.ts'
 import { STALL_MS, SUSPECT_STALL_MS, VITALS_INTERVAL_MS } from './thresholds.ts'
 
 const STABLE_MS = 10_000
@@ -37,6 +39,8 @@ interface History {
   /** The start of the stable period. Silence and failing probes also postpone it. */
   unwellMs: number
   demotionsMs: readonly number[]
+  /** Whether the broker was demoted at the last review. */
+  wasDemoted: boolean
 }
 
 export class DegradedBrokers {
@@ -44,6 +48,7 @@ export class DegradedBrokers {
   readonly #config: BrokerConfig
   readonly #reachability: Pick<Reachability, 'hasBrokenLink'>
   readonly #histories = new Map<NodeId, History>()
+  readonly #moving = new MovingSymptoms()
 
   constructor({ nodeId, config }: ControllerSettings, reachability: Pick<Reachability, 'hasBrokenLink'>) {
     this.#nodeId = nodeId
@@ -60,21 +65,17 @@ export class DegradedBrokers {
   /** Returns the records that bring the image up to date. Call it every `VITALS_INTERVAL_MS`. */
   review(image: MetadataImage, nowMs: number): MetadataRecord[] {
     const ids = [...image.brokers.keys()]
-    const findings = compareBrokers(
-      ids.filter((id) => isActive(image, id)).map((id) => this.#observed(image, id, nowMs)),
-      Math.max(STALL_MS, this.#config.brokerSessionTimeoutMs * STALL_SHARE_OF_SESSION),
-    )
+    for (const id of this.#histories.keys()) if (!image.brokers.has(id)) this.#histories.delete(id)
+    const brokers = ids.filter((id) => isActive(image, id)).map((id) => this.#observed(image, id, nowMs))
+    this.#noteDemotions(image, brokers, nowMs)
+    const undone = this.#moving.review(brokers, nowMs)
+    const findings = this.#findings(brokers)
     const wanted = new Map<NodeId, Degradation>()
     for (const id of ids) {
       const next = this.#next(image, id, findings.get(id) ?? null, nowMs)
-      if (next !== null) wanted.set(id, next)
+      if (next !== null && next.cause !== undone.get(id)) wanted.set(id, next)
     }
     this.#limitDemotions(image, wanted, nowMs)
-    for (const [id, history] of this.#histories) {
-      if (!image.brokers.has(id)) this.#histories.delete(id)
-      else if (wanted.get(id)?.isDemoted === true && !isDemoted(image, id))
-        history.demotionsMs = [...history.demotionsMs.filter((atMs) => nowMs - atMs < RELAPSE_MEMORY_MS), nowMs]
-    }
     return [...changes(image, wanted)]
   }
 
@@ -106,10 +107,30 @@ export class DegradedBrokers {
     }
   }
 
-  #next(image: MetadataImage, id: NodeId, finding: Finding | null, nowMs: number): Degradation | null {
+  /** Reads the demotions from the image, so that those of an earlier controller count too. */
+  #noteDemotions(image: MetadataImage, brokers: readonly ObservedBroker[], nowMs: number): void {
+    for (const broker of brokers) {
+      const history = this.#histories.get(broker.id)!
+      if (broker.isDemoted && !history.wasDemoted) {
+        history.demotionsMs = [...history.demotionsMs.filter((atMs) => nowMs - atMs < RELAPSE_MEMORY_MS), nowMs]
+        this.#moving.demoted(broker.id, degradationOf(image, broker.id)!.cause, brokers, nowMs)
+      }
+      history.wasDemoted = broker.isDemoted
+    }
+  }
+
+  #findings(brokers: readonly ObservedBroker[]): Map<NodeId, Finding> {
+    const stallMsMin = Math.max(STALL_MS, this.#config.brokerSessionTimeoutMs * STALL_SHARE_OF_SESSION)
+    return compareBrokers(brokers, stallMsMin, (cause, broker) => this.#moving.followsLoad(cause, broker))
+  }
+
+  #next(image: MetadataImage, id: NodeId, found: Finding | null, nowMs: number): Degradation | null {
     const history = this.#historyOf(image, id, nowMs)
     const current = degradationOf(image, id)
     const wasDemoted = current?.isDemoted === true
+    // A wrong clock neither prolongs a demotion nor justifies one that a controller of 0.5.0 has made.
+    if (wasDemoted && current.cause === 'clock') return { ...current, isDemoted: false }
+    const finding = wasDemoted && found?.cause === 'clock' ? null : found
     const isSilent = nowMs - history.reportedMs > 2 * this.#roundMs
     if (finding?.isOutlier !== history.streak?.isOutlier)
       history.streak = finding && { isOutlier: finding.isOutlier, sinceMs: nowMs }
@@ -118,7 +139,10 @@ export class DegradedBrokers {
     // A demoted broker has no followers, so only probes show that it is still unreachable.
     const isCutOff = current?.cause === 'replication' && this.#reachability.hasBrokenLink(image, id)
     const hasLasted = finding !== null && nowMs - history.streak!.sinceMs >= this.#confirmationMs(finding)
-    if (hasLasted || isSilent || isCutOff) history.unwellMs = nowMs
+    // A demoted broker that catches up has more work than its peers, but that does not show that it has recovered.
+    const measure = wasDemoted ? movableMeasure(current.cause) : null
+    const isStillSlow = measure !== null && history.vitals !== null && hasSymptom(measure, history.vitals)
+    if (hasLasted || isSilent || isCutOff || isStillSlow) history.unwellMs = nowMs
     if (hasLasted) {
       if (finding.isOutlier) history.outlierMs = nowMs
       const { isOutlier, ...symptom } = finding
@@ -134,17 +158,14 @@ export class DegradedBrokers {
     return cause === 'disk-hung' || cause === 'replication' ? DELIVERY_MS : this.#roundMs
   }
 
-  /**
-   * Demotes a minority of the hosts at most. A wrong clock comes last, because it delays no request and can last for
-   * weeks. Otherwise, a broker in its stable period gives way to one that is unwell now.
-   */
+  /** Demotes a minority of the hosts at most. A broker in its stable period gives way to one that is unwell now. */
   #limitDemotions(image: MetadataImage, wanted: Map<NodeId, Degradation>, nowMs: number): void {
     if (wanted.size === 0) return
     const hostCount = new Set(Array.from(image.brokers.keys(), (id) => hostOf(image, id))).size
     const hostsMax = this.#config.kavkaBrokerDemotionEnable ? (hostCount - 1) >> 1 : 0
     const isUnwell = (id: NodeId): boolean => nowMs - this.#histories.get(id)!.outlierMs <= SUSPECT_STALL_MS
-    const urgency = (id: NodeId): number => (wanted.get(id)!.cause === 'clock' ? 0 : 1 + Number(isUnwell(id)))
-    const priority = (id: NodeId): number => (isActive(image, id) ? 2 * urgency(id) + Number(isDemoted(image, id)) : -1)
+    const priority = (id: NodeId): number =>
+      isActive(image, id) ? 2 * Number(isUnwell(id)) + Number(isDemoted(image, id)) : -1
     const hosts = new Set<number>()
     for (const [id, degradation] of [...wanted].toSorted(([a], [b]) => priority(b) - priority(a))) {
       if (degradation.isDemoted && hosts.size < hostsMax) hosts.add(hostOf(image, id))
@@ -164,6 +185,7 @@ export class DegradedBrokers {
       outlierMs: nowMs,
       unwellMs: nowMs,
       demotionsMs: [],
+      wasDemoted: false,
     }
     this.#histories.set(id, created)
     return created
