@@ -138,15 +138,18 @@ test('a distant node is not degraded', () =>
     expect(await writing).toBeGreaterThan(100)
   }))
 
-test('a paused leader stays in the ISR of its former partition while its lease can hold', () =>
-  withThreeNodes(async (scene) => {
-    const [paused] = scene.others
-    scene.test.cluster.node(paused)!.process.pause()
-    void scene.write(1)
-    await scene.test.sleep(4_400)
-    expect(scene.degraded).toEqual([`${paused} replication true`])
-    expect(scene.isrSizes).toEqual([1, 2, 3].map((leader) => (leader === paused ? 3 : 2)))
-  }))
+test('without a voter lease, a paused leader stays in the ISR of its former partition while its lease can hold', () =>
+  withThreeNodes(
+    async (scene) => {
+      const [paused] = scene.others
+      scene.test.cluster.node(paused)!.process.pause()
+      void scene.write(1)
+      await scene.test.sleep(4_400)
+      expect(scene.degraded).toEqual([`${paused} replication true`])
+      expect(scene.isrSizes).toEqual([1, 2, 3].map((leader) => (leader === paused ? 3 : 2)))
+    },
+    { voterCount: 1 },
+  ))
 
 test('with kavka.broker.demotion.enable=false, a broken link is only reported', () =>
   withThreeNodes(

@@ -31,7 +31,10 @@ export interface NodeDependencies {
   readonly random: Random
   /** Null if the run is judged only from outside. */
   readonly observer: (ReplicaObserver & QuorumObserver) | null
-  readonly earlyFencing: { probeDropped(from: NodeId, to: NodeId): void; fenced(brokerId: NodeId): void }
+  readonly earlyFencing: {
+    probeDropped(from: NodeId, to: NodeId): void
+    fenced(brokerId: NodeId, reason: string): void
+  }
   /** Called when the node has applied metadata. Null if no checker needs that. */
   readonly onImage: ((image: MetadataImage) => void) | null
   readonly loadsSlowly: boolean
@@ -129,8 +132,8 @@ export class SimulatedNode {
         if (process.isAlive) world.fail(mistake, `node ${this.id}, ${message}`)
       },
       ({ event, reason, brokerId }) => {
-        if (process.isAlive && event === 'broker-fenced' && reason === 'host-silent')
-          this.#deps.earlyFencing.fenced(brokerId as NodeId)
+        if (process.isAlive && event === 'broker-fenced' && (reason === 'host-silent' || reason === 'unresponsive'))
+          this.#deps.earlyFencing.fenced(brokerId as NodeId, reason)
         if (event === 'journal-entries-skipped') this.#deps.journalSkipped()
         if (event === 'journal-corrupt') this.#deps.journalCorrupt()
       },

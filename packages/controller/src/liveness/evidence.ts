@@ -4,7 +4,7 @@ import { hostOf } from '../metadata/hosts.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { VoterSet } from '../raft/quorum.ts'
 import type { LostBroker } from './messages.ts'
-import { SILENCE_MS_MIN, VOTERS_MIN } from './timing.ts'
+import { SILENCE_MS_MIN, UNRESPONSIVE_MS, VOTERS_MIN } from './timing.ts'
 
 /** A voter's report, made at an unknown time between `askedMs` and `receivedMs` on the controller's clock. */
 export interface WitnessReport {
@@ -21,6 +21,8 @@ export interface SilenceEvidence {
   readonly witnesses: readonly NodeId[]
   readonly fromMs: number
   readonly untilMs: number
+  /** `host-silent` if the reports also show that the host answered no probe. */
+  readonly reason: 'host-silent' | 'unresponsive'
 }
 
 /** Returns null unless a majority has lost the broker for `SILENCE_MS_MIN` at the same time. */
@@ -34,7 +36,7 @@ export function evidenceAgainst(
     .filter(({ voterId }) => voters.has(voterId))
     .flatMap(({ voterId, askedMs, receivedMs, lost }) => {
       const found = lost.find((broker) => broker.brokerId === brokerId && broker.brokerEpoch === brokerEpoch)
-      return found === undefined ? [] : { voterId, fromMs: receivedMs - found.silentMs, untilMs: askedMs }
+      return found === undefined ? [] : { ...found, voterId, fromMs: receivedMs - found.silentMs, untilMs: askedMs }
     })
     .toSorted((a, b) => a.fromMs - b.fromMs)
     .slice(0, voters.majority)
@@ -43,7 +45,8 @@ export function evidenceAgainst(
   const untilMs = Math.min(...silences.map((silence) => silence.untilMs))
   if (untilMs - fromMs < SILENCE_MS_MIN) return null
   const witnesses = silences.map(({ voterId }) => voterId).toSorted((a, b) => a - b)
-  return { brokerId, brokerEpoch, witnesses, fromMs, untilMs }
+  const reason = silences.every(({ silentMs }) => silentMs < UNRESPONSIVE_MS) ? 'host-silent' : 'unresponsive'
+  return { brokerId, brokerEpoch, witnesses, fromMs, untilMs, reason }
 }
 
 /**

@@ -30,7 +30,10 @@ export interface ClockReading {
   readonly wallMs: number
 }
 
-/** A broker that has sent nothing to a voter for `silentMs`, and whose host did not answer that voter's probes. */
+/**
+ * A broker that has sent nothing to a voter for `silentMs`. Below `UNRESPONSIVE_MS`, a voter reports it only if its
+ * host did not answer that voter's probes. Voters of 0.5.0 and earlier always require that.
+ */
 export interface LostBroker {
   readonly brokerId: NodeId
   readonly brokerEpoch: number

@@ -1,6 +1,7 @@
 /**
- * One node's view of which hosts are silent. A node that misses a ping is probed. The kernel of a live host answers a
- * probe even if the process is stalled, so only a host that answers no probe counts as silent.
+ * One node's view of which nodes are silent. A node that misses a ping is probed. The kernel of a live host answers a
+ * probe even if the process is stalled, so a node whose host answers no probe counts as silent at once. Any other node
+ * may only be busy, and counts as silent after `unresponsiveMs`.
  */
 import { sleep } from '@kavka/kernel'
 import type { Scheduler, TimerHandle } from '@kavka/kernel'
@@ -8,10 +9,11 @@ import type { NodeId } from '@kavka/protocol'
 import type { HostProbe, ProbeAddress } from '../ports.ts'
 import { areSameVoters } from './messages.ts'
 import type { LostBroker, Ping } from './messages.ts'
-import { OVERDUE_MS, PROBE_DELAYS_MS } from './timing.ts'
+import { OVERDUE_MS, PING_INTERVAL_MS, PROBE_DELAYS_MS } from './timing.ts'
 
 /** The pause before a broker's addresses are tested again after none of them answered. */
 const RETEST_MS = 30_000
+const COUNT_STEP_MS = 200
 
 export interface SilenceWatchDependencies {
   readonly scheduler: Scheduler
@@ -22,12 +24,14 @@ export interface SilenceWatchDependencies {
   brokerAddresses(brokerId: NodeId, brokerEpoch: number): readonly ProbeAddress[]
   hasStream(nodeId: NodeId): boolean
   onSilent(nodeId: NodeId, addresses: readonly ProbeAddress[]): void
+  onUnresponsive(): void
 }
 
 interface Peer {
   heardMs: number
   /** Replaced by every message, which invalidates the probes in flight. */
   overdue: TimerHandle | null
+  countdown: TimerHandle | null
   lastPing: Ping | null
   /**
    * The addresses that answered while the broker was running. A firewall may drop this node's probes of any other
@@ -37,12 +41,14 @@ interface Peer {
 }
 
 export class SilenceWatch {
+  readonly #unresponsiveMs: number
   readonly #deps: SilenceWatchDependencies
   /** Bounded by the number of node IDs that are admitted to this cluster. */
   readonly #peers = new Map<NodeId, Peer>()
   readonly #silent = new Map<NodeId, Peer>()
 
-  constructor(dependencies: SilenceWatchDependencies) {
+  constructor(options: { readonly unresponsiveMs: number }, dependencies: SilenceWatchDependencies) {
+    this.#unresponsiveMs = options.unresponsiveMs
     this.#deps = dependencies
   }
 
@@ -51,10 +57,14 @@ export class SilenceWatch {
     const { scheduler } = this.#deps
     let peer = this.#peers.get(nodeId)
     if (peer === undefined)
-      this.#peers.set(nodeId, (peer = { heardMs: 0, overdue: null, lastPing: null, tested: null }))
+      this.#peers.set(nodeId, (peer = { heardMs: 0, overdue: null, countdown: null, lastPing: null, tested: null }))
     peer.heardMs = scheduler.monotonicMs()
     peer.overdue?.cancel()
-    peer.overdue = scheduler.after(OVERDUE_MS, () => void this.#probe(nodeId, peer))
+    peer.countdown?.cancel()
+    peer.overdue = scheduler.after(OVERDUE_MS, () => {
+      void this.#probe(nodeId, peer)
+      this.#countDown(nodeId, peer, this.#unresponsiveMs - OVERDUE_MS)
+    })
     this.#silent.delete(nodeId)
     if (ping === null) return
     peer.lastPing = ping
@@ -86,9 +96,24 @@ export class SilenceWatch {
   stop(): void {
     for (const peer of this.#peers.values()) {
       peer.overdue?.cancel()
+      peer.countdown?.cancel()
       peer.overdue = null
     }
     this.#silent.clear()
+  }
+
+  /** Counts in limited steps, because a pause of this process says nothing about the peer. */
+  #countDown(nodeId: NodeId, peer: Peer, leftMs: number): void {
+    const { scheduler } = this.#deps
+    const startMs = scheduler.monotonicMs()
+    peer.countdown = scheduler.after(Math.min(COUNT_STEP_MS, Math.max(1, leftMs)), () => {
+      const nowMs = scheduler.monotonicMs()
+      // The last step only lets the event loop read pending pings. Timers can fire slightly early.
+      if (leftMs > 0 || nowMs - peer.heardMs < this.#unresponsiveMs)
+        return this.#countDown(nodeId, peer, leftMs - Math.min(PING_INTERVAL_MS, nowMs - startMs))
+      this.#silent.set(nodeId, peer)
+      this.#deps.onUnresponsive()
+    })
   }
 
   /** Runs once per silence, so the probes cannot fill the accept backlog of a stalled process. */

@@ -162,10 +162,40 @@ test('no broker is fenced early when most hosts go silent', async () => {
   expect(await (await Nodes.running({ brokers: [4, 5, 6] })).unplug(4, 5)).toEqual([])
 })
 
-test('a stalled process is neither fenced nor suspected', async () => {
+test('a process that stalls for 3 s is neither fenced nor suspected', async () => {
   const nodes = await Nodes.running()
   nodes.stalled.add(3).add(4)
   expect(await nodes.wait()).toEqual([])
+  expect([...nodes.suspected]).toEqual([])
+})
+
+test.each<[string, number, Layout]>([
+  ['by default', 3_500, {}],
+  ['if its address never answered a probe', 3_500, { firewalled: [4] }],
+  ['with a long session timeout and detection on', 11_666, { properties: longSession('on') }],
+])('%s, a frozen broker is fenced after %d ms without a ping', async (_, silentMs, layout) => {
+  const nodes = await Nodes.running(layout)
+  nodes.stalled.add(4)
+  await nodes.scheduler.advance(silentMs - 100)
+  expect(nodes.fenced.size).toBe(0)
+  await nodes.scheduler.advance(200)
+  expect([...nodes.fenced.values()]).toMatchObject([{ brokerId: 4, reason: 'unresponsive', heldLease: false }])
+})
+
+test.each<[string, Layout]>([
+  ['runs a version without the voter lease', { old: [4] }],
+  ['is too distant for the lease', { delayMs: 150 }],
+  ['has only one voter', { voters: [1] }],
+])('a frozen broker that %s is not fenced early', async (_, layout) => {
+  const nodes = await Nodes.running(layout)
+  nodes.stalled.add(4)
+  await nodes.wait()
+  expect(await nodes.wait()).toEqual([])
+})
+
+test('a joining broker does not suspect the only voter', async () => {
+  const nodes = await Nodes.running({ voters: [1], joining: [4] })
+  await nodes.wait()
   expect([...nodes.suspected]).toEqual([])
 })
 

@@ -1,5 +1,5 @@
 /**
- * Detects hosts that have lost power or their network, long before the session timeout. Every node pings the voters.
+ * Detects frozen processes and hosts without power or network before the session timeout. Every node pings the voters.
  * A node that has lost the quorum leader looks for a new one. The active controller collects the reports of the other
  * voters, and fences a broker that a majority has lost. See "Silent hosts" in docs/ARCHITECTURE.md.
  * The pings also carry the wall clocks, so they are sent even if the detection is disabled.
@@ -18,7 +18,7 @@ import type { SilenceEvidence, WitnessReport } from './evidence.ts'
 import { areSameVoters } from './messages.ts'
 import type { LivenessMessage, LivenessPeers, LostBroker, Ping, Pong } from './messages.ts'
 import { SilenceWatch } from './silence-watch.ts'
-import { PING_INTERVAL_MS, VOTERS_MIN } from './timing.ts'
+import { PING_INTERVAL_MS, UNRESPONSIVE_MS, VOTERS_MIN } from './timing.ts'
 import { VoterLease } from './voter-lease.ts'
 import type { SendTime } from './voter-lease.ts'
 
@@ -72,17 +72,21 @@ export class SilentHostDetector {
     this.#sessionTimeoutMs = config.brokerSessionTimeoutMs
     this.#deps = dependencies
     this.lease = new VoterLease(nodeId, { clock: scheduler, voters: () => this.#voters })
-    this.#watch = new SilenceWatch({
-      scheduler,
-      probe,
-      voterAddress: (id) => (this.#voters.has(id) ? voters.addressOf(id) : undefined),
-      brokerAddresses: (id, brokerEpoch) => {
-        const broker = dependencies.image().brokers.get(id)
-        return broker?.epoch === brokerEpoch ? probedEndpoints(broker, config) : []
+    this.#watch = new SilenceWatch(
+      { unresponsiveMs: unresponsiveMsOf(config) },
+      {
+        scheduler,
+        probe,
+        voterAddress: (id) => (this.#voters.has(id) ? voters.addressOf(id) : undefined),
+        brokerAddresses: (id, brokerEpoch) => {
+          const broker = dependencies.image().brokers.get(id)
+          return broker?.epoch === brokerEpoch ? probedEndpoints(broker, config) : []
+        },
+        hasStream: (id) => dependencies.peers.hasStream?.(id) ?? false,
+        onSilent: (id, addresses) => this.#onSilent(id, addresses),
+        onUnresponsive: () => this.#followUpSilence(),
       },
-      hasStream: (id) => dependencies.peers.hasStream?.(id) ?? false,
-      onSilent: (id, addresses) => this.#onSilent(id, addresses),
-    })
+    )
   }
 
   start(): void {
@@ -117,6 +121,8 @@ export class SilentHostDetector {
   /** A node on which detection is disabled still responds to pings, because the leases of other nodes need that. */
   receive(from: NodeId, message: LivenessMessage): void {
     if (this.#pinging !== null && this.#detects) this.#watch.heard(from, message.kind === 'ping' ? message : null)
+    // A voter that answers pings without noting them must not report an earlier silence.
+    else this.#watch.stop()
     if (message.kind === 'ping') this.#respond(from, message)
     else if (this.#pinging !== null) this.#onPong(from, message)
   }
@@ -193,12 +199,12 @@ export class SilentHostDetector {
       { event: 'host-silent', peerId: nodeId, addresses: probed },
       `Node ${nodeId} sends no messages, and its host does not answer probes of ${probed}`,
     )
-    this.#followUp?.cancel()
     this.#followUpSilence()
   }
 
   #followUpSilence(): void {
     const { scheduler, quorum, controller } = this.#deps
+    this.#followUp?.cancel()
     const silent = this.#watch.silentNodes(this.#sessionTimeoutMs)
     if (silent.length === 0) return
     // Repeated, because an observer that looks for the new leader may pick the silent voter again.
@@ -219,6 +225,11 @@ export class SilentHostDetector {
       if (evidence !== null) controller?.fenceSilent(evidence)
     }
   }
+}
+
+/** An operator who has raised the session timeout also rides out longer pauses. */
+function unresponsiveMsOf({ brokerSessionTimeoutMs }: BrokerConfig): number {
+  return UNRESPONSIVE_MS * Math.max(1, brokerSessionTimeoutMs / brokerConfigKeys.brokerSessionTimeoutMs.default!)
 }
 
 /** With `auto`, an operator who has raised a timeout to ride out longer interruptions keeps that behavior. */

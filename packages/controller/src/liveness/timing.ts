@@ -7,6 +7,8 @@ export const PING_INTERVAL_MS = 500
 export const VOTER_LEASE_MS = 750
 /** The silence that a majority must have observed together. As with the other leases, half allows for clock drift. */
 export const SILENCE_MS_MIN = 2 * VOTER_LEASE_MS
+/** The silence after which a node is lost even if its host answers probes. A pause below 3 s never reaches it. */
+export const UNRESPONSIVE_MS = 3_000 + PING_INTERVAL_MS
 /** A broker that is farther from the voters could not renew the lease in time, so it does not accept one. */
 export const ROUND_TRIP_MS_MAX = 150
 /** A node that has sent nothing for this long has missed a ping. */

@@ -3,16 +3,17 @@ import { ControllerNode } from '../testing/controller-node.ts'
 
 describe('silent hosts', () => {
   test.each([
-    ['before', 0, true],
-    ['after', 1_000, false],
-  ])('a heartbeat %s the expiry of the voter lease', async (_, heartbeatMs, isFenced) => {
+    ['before', 0, true, 1_500],
+    ['after', 1_000, false, 1_500],
+    ['that a long silence follows, after', 1_000, true, 4_000],
+  ])('a heartbeat %s the expiry of the voter lease', async (_, heartbeatMs, isFenced, silentMs) => {
     const node = await (await new ControllerNode().activate()).start(1, 2)
     const fromMs = node.scheduler.monotonicMs()
     await node.settle(heartbeatMs)
     void node.heartbeat(1)
-    await node.settle(1_500 - heartbeatMs)
+    await node.settle(silentMs - heartbeatMs)
     const broker = { brokerId: 1 as NodeId, brokerEpoch: node.epochOf(1) }
-    node.controller.fenceSilent({ ...broker, witnesses: [], fromMs, untilMs: fromMs + 1_500 })
+    node.controller.fenceSilent({ ...broker, reason: 'host-silent', witnesses: [], fromMs, untilMs: fromMs + silentMs })
     await node.settle()
     expect([node.isFenced(1), node.controller.metrics.silentBrokersFencedTotal]).toEqual([isFenced, Number(isFenced)])
   })

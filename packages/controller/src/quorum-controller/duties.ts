@@ -3,7 +3,7 @@ import { expiryTimeMs } from '@kavka/kernel'
 import type { Clock } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
 import type { SilenceEvidence } from '../liveness/evidence.ts'
-import { VOTER_LEASE_MS } from '../liveness/timing.ts'
+import { UNRESPONSIVE_MS, VOTER_LEASE_MS } from '../liveness/timing.ts'
 import type { BrokerSessions } from '../metadata/brokers/broker-sessions.ts'
 import { fenceBroker } from '../metadata/brokers/broker-transitions.ts'
 import type { Decision, DecisionContext } from '../metadata/decision.ts'
@@ -64,11 +64,14 @@ export function fenceDuty(
 
 /** A broker that has sent a heartbeat since its voter lease expired may hold the lease again, so it is not fenced. */
 export function silenceDuty(evidence: SilenceEvidence, sessions: BrokerSessions, onFencing: () => void): Operation {
-  const { brokerId, brokerEpoch, witnesses, fromMs, untilMs } = evidence
-  const description = `controllers ${witnesses.join(', ')} received nothing from it for ${Math.round(untilMs - fromMs)} ms and its host answered none of their probes`
-  const fence = fenceDuty(brokerId, brokerEpoch, sessions, { reason: 'host-silent', description })
+  const { brokerId, brokerEpoch, witnesses, fromMs, untilMs, reason } = evidence
+  const probes = reason === 'host-silent' ? ' and its host answered none of their probes' : ''
+  const description = `controllers ${witnesses.join(', ')} received nothing from it for ${Math.round(untilMs - fromMs)} ms${probes}`
+  const fence = fenceDuty(brokerId, brokerEpoch, sessions, { reason, description })
+  // The end of a long silence is evidence by itself, so one late heartbeat does not protect a frozen broker.
+  const expiredMs = Math.max(fromMs, untilMs - UNRESPONSIVE_MS) + VOTER_LEASE_MS
   return duty(fence.cause, (context) => {
-    if (sessions.lastHeartbeatMs(brokerId, brokerEpoch) >= fromMs + VOTER_LEASE_MS) return decided([], null)
+    if (sessions.lastHeartbeatMs(brokerId, brokerEpoch) >= expiredMs) return decided([], null)
     const decision = fence.decide(context)
     if (decision.records.length > 0) onFencing()
     return decision

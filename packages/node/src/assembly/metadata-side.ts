@@ -5,6 +5,7 @@ import { nodeId as brandedNodeId } from '@kavka/protocol'
 import type { LostQuorum, NodeId, Uuid } from '@kavka/protocol'
 import {
   corruptLogAdvice,
+  FailoverChannel,
   formatLevel,
   MetadataLoader,
   QuorumController,
@@ -103,6 +104,7 @@ export async function createMetadataSide(
   const roleChanges = new Signal()
   const stateMachine = withRoleListener(loader, ({ leaderId, epoch }) => {
     remote.setLeader(leaderId, epoch)
+    channel.setLeader(leaderId)
     peers.setLeader(leaderId)
     detector.setEpoch(epoch)
     roleChanges.notify()
@@ -113,7 +115,7 @@ export async function createMetadataSide(
   const controller = createController(settings, deps, { loader, probe: transport.probe, quorum, addresses })
   const remote: ControllerTransport = transport.controllerChannel(controller)
   const leader = () => loader.image.controllers.get(quorum.role.leaderId ?? (-1 as NodeId))
-  const channel = withLegacyForms(remote, leader, () => formatLevel(loader.image))
+  const channel = new FailoverChannel(withLegacyForms(remote, leader, () => formatLevel(loader.image)))
   const detector: SilentHostDetector = createDetector(settings, deps, { peers, quorum, controller, loader })
   const { clusterId, config } = settings
   const membership = new VoterMembership(

@@ -62,7 +62,7 @@ function registerCounters(metrics: Metrics, view: ControllerMetricsView): void {
   })
   metrics.observedCounter({
     name: 'kavka_silent_brokers_fenced_total',
-    help: 'Brokers fenced before their session timeout because their host was silent.',
+    help: 'Brokers fenced before their session timeout because their host was silent or their process was unresponsive.',
     collect: () => [[view.silentBrokersFencedTotal]],
   })
   metrics.observedCounter({

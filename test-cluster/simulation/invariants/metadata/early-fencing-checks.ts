@@ -1,4 +1,4 @@
-/** Checks the fencing of brokers whose host is silent. */
+/** Checks the fencing of brokers whose host is silent or whose process is unresponsive. */
 import type { NodeId } from '@kavka/protocol'
 import type { World } from '../../world/world.ts'
 import type { ClusterView } from '../cluster-view.ts'
@@ -22,11 +22,12 @@ export class EarlyFencingChecks {
   }
 
   /** Called when the controller has committed the fencing. */
-  fenced(brokerId: NodeId): void {
+  fenced(brokerId: NodeId, reason: string): void {
     this.#world.probes.hit('silent broker fenced')
-    this.#world.note(`broker ${brokerId} fenced as silent`)
+    this.#world.note(`broker ${brokerId} fenced as ${reason}`)
     const witnesses = [...(this.#unreachedBy.get(brokerId) ?? [])]
-    this.#world.judge('C9 OnlySilentFencedEarly', witnesses.length >= 2, { brokerId, witnesses })
+    if (reason === 'host-silent')
+      this.#world.judge('C9 OnlySilentFencedEarly', witnesses.length >= 2, { brokerId, witnesses })
     this.#checkLease(brokerId, this.#cluster.image.brokers.get(brokerId)?.epoch)
   }
 
