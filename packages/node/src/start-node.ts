@@ -327,7 +327,7 @@ function createEndpoints(
   const scrape =
     broker === null ? metrics : registerBrokerMetrics(settings, { ...deps, reporter: reporter! }, metadata, broker)
   const vitals = broker && watchVitals(settings, { ...nodeListeners, metadata, broker }, deps)
-  stops.add(() => vitals?.stop())
+  for (const monitor of [vitals, reporter?.lag]) stops.add(() => monitor?.stop())
   const readiness = new ReadinessProbe({
     nodeId,
     hasActiveController,

@@ -98,12 +98,16 @@ export interface ClientReport {
   readonly connections: number
 }
 
-/** `offset` is set to ask about the records from that offset on. */
+/**
+ * `offset` is set to ask about the records from that offset on. `scope` limits the leader's work: a list asks only for
+ * the readers with those client IDs, and `brief` asks for no readers and no log read. Version 0.5.0 ignores it.
+ */
 export type PositionQuery = readonly [
   topic: string,
   partition: number,
   offset: number | null,
   shareGroup: string | null,
+  scope?: 'brief' | readonly string[] | null,
 ]
 
 /** The optional fields are absent in the reports of version 0.3.0. */
@@ -111,11 +115,11 @@ export interface LeaderPosition {
   readonly highWatermark: number
   readonly lastStableOffset: number
   readonly logStartOffset?: number
-  readonly gaps?: readonly OffsetGap[]
+  readonly gaps?: readonly OffsetGap[] | undefined
   /** The time since an open transaction last wrote to the partition. */
   readonly transactionAgeMs: number | null
   /** The producer whose open transaction holds the last stable offset (LSO). */
-  readonly transactionProducerId?: number | null
+  readonly transactionProducerId?: number | null | undefined
   /** Of the next record. Negative if no record is left, and null if it is not known. */
   readonly timestampMs: number | null
   /** The offset of the next record that is neither a marker nor aborted. Null if there is none or it is not known. */
@@ -123,7 +127,7 @@ export interface LeaderPosition {
   /** The records from the offset on. In a long backlog, each offset after the next record counts as one. */
   readonly records?: number | null
   /** The first offset that cannot be read because of corruption. */
-  readonly corruptOffset?: number | null
+  readonly corruptOffset?: number | null | undefined
   readonly inFlight: number | null
 }
 
@@ -153,11 +157,14 @@ export interface PositionsReport {
   readonly throttled: readonly { readonly clientId: string; readonly host: string }[]
   /** By `topic-partition`, for the partitions with lag. Absent in the reports of version 0.3.0. */
   readonly readers?: readonly (readonly [partition: string, readers: readonly PartitionReader[]])[]
+  /** The log reads that the report took. Absent in the reports of version 0.5.0. */
+  readonly reads?: number
 }
 
 /** A report has only the topics and groups that the principal may describe. */
 export interface BrokerReports {
-  readonly groups: { readonly query: null; readonly report: readonly GroupReport[] }
+  /** With `totals`, the broker may omit the diagnoses, which are most of the report. */
+  readonly groups: { readonly query: 'totals' | null; readonly report: readonly GroupReport[] }
   readonly group: { readonly query: string; readonly report: GroupDetailReport | null }
   /** With `quick`, the broker does not wait for nodes that are slow to respond. */
   readonly health: { readonly query: 'quick' | 'thorough'; readonly report: ClusterEvidence }

@@ -1,15 +1,9 @@
 /** Serves the broker reports of @kavka/protocol, and requests them from other brokers. */
 import type { BrokerChannel } from '@kavka/coordinator'
-import type { QuotaShare } from '@kavka/kernel'
+import { inSlices } from '@kavka/kernel'
+import type { Logger, QuotaShare } from '@kavka/kernel'
 import type { Peer } from '@kavka/network'
-import {
-  ErrorCode,
-  errorMessage,
-  isPlacementIntent,
-  reportIn,
-  reportRequest,
-  topicPartitionName,
-} from '@kavka/protocol'
+import { ErrorCode, errorMessage, isPlacementIntent, reportIn, reportRequest } from '@kavka/protocol'
 import type {
   ClientReport,
   DescribeReportRequest,
@@ -30,7 +24,7 @@ import { mayAll } from '../security/permission.ts'
 import type { May } from '../security/permission.ts'
 import { ClusterObserver } from './cluster-observer.ts'
 import type { ClusterObserverDependencies } from './cluster-observer.ts'
-import { groupDetailReport, groupReport } from './group-report.ts'
+import { groupDetailReport } from './group-report.ts'
 import { LagMonitor } from './lag-monitor.ts'
 import { LeaderReports } from './leader-reports.ts'
 
@@ -50,6 +44,7 @@ export interface BrokerReporterDependencies
       | 'topicMeters'
       | 'transactions'
     > {
+  readonly logger: Logger
   readonly brokers: BrokerChannel
   readonly placement: Pick<PlacementService, 'localStatus' | 'status' | 'plan'>
   peers(): Iterable<Peer>
@@ -59,21 +54,23 @@ export interface BrokerReporterDependencies
 
 /** Limits the size of the query that a principal without ClusterAction permission can make the broker parse. */
 const QUERY_BYTES_MAX = 65_536
+const THROTTLED_AGE_MS_MAX = 500
 const DENIED = Symbol('denied')
 
 export class BrokerReporter {
   readonly cluster: ClusterObserver
   readonly readers: PartitionReaders
-  readonly #lag: LagMonitor
+  readonly lag: LagMonitor
   readonly #deps: BrokerReporterDependencies
   readonly #leader: LeaderReports
+  #lastThrottled = { atMs: -Infinity, clients: [] as PositionsReport['throttled'] }
 
   constructor(deps: BrokerReporterDependencies) {
     this.#deps = deps
     this.#leader = new LeaderReports(deps)
     this.readers = new PartitionReaders(deps.scheduler)
     this.cluster = new ClusterObserver(deps)
-    this.#lag = new LagMonitor({
+    this.lag = new LagMonitor({
       ...deps,
       positionsAt: (leader, queries) => this.request(leader, 'positions', queries),
       transactionalIdsAt: (broker, producerIds) => this.request(broker, 'transactional-ids', producerIds),
@@ -112,12 +109,12 @@ export class BrokerReporter {
       decided.get(topic) ?? decided.set(topic, may('Describe Topic', topic)).get(topic)!
     const viewer = { isVisible, mayDescribeTransaction: (id: string) => may('Describe TransactionalId', id) }
     switch (kind) {
-      case 'groups':
-        return (await this.#lag.all())
-          .filter(({ id }) => may('Describe Group', id))
-          .map((one) => groupReport(one, viewer))
+      case 'groups': {
+        const reports = await this.lag.reports((id) => may('Describe Group', id), viewer)
+        return query === 'totals' ? reports.map((one) => ({ ...one, diagnosis: null })) : reports
+      }
       case 'group': {
-        const group = typeof query === 'string' && may('Describe Group', query) ? await this.#lag.one(query) : null
+        const group = typeof query === 'string' && may('Describe Group', query) ? await this.lag.one(query) : null
         return group && groupDetailReport(group, viewer)
       }
       case 'health':
@@ -158,16 +155,9 @@ export class BrokerReporter {
   }
 
   async #positions(queries: readonly PositionQuery[]): Promise<PositionsReport> {
-    const positions = await this.#leader.positions(queries)
-    // A group that is stuck before its first commit has no lag, so only its repeated fetches show it.
-    const repeated = this.readers.repeatedPartitions()
-    const wanted = new Set(
-      queries
-        .map(([topic, partition]) => topicPartitionName({ topic, partition }))
-        .filter((name, index) => positions[index]?.records !== 0 || repeated.has(name)),
-    )
-    const readers = wanted.size === 0 ? [] : [...this.readers.of((name) => wanted.has(name))]
-    return { positions, throttled: this.#throttled(), readers }
+    const { positions, reads } = await this.#leader.positions(queries)
+    const readers = await inSlices(this.#deps.scheduler, this.readers.of(queries, positions))
+    return { positions, throttled: this.#throttled(), readers, reads }
   }
 
   #transactionalIds(producerIds: ReadonlySet<unknown>): ReportOf<'transactional-ids'> {
@@ -195,8 +185,15 @@ export class BrokerReporter {
     return [...clients.values()]
   }
 
+  /** The search visits every connection, so the many small requests of a background measurement share one. */
   #throttled(): PositionsReport['throttled'] {
     const nowMs = this.#deps.scheduler.monotonicMs()
+    if (nowMs - this.#lastThrottled.atMs >= THROTTLED_AGE_MS_MAX)
+      this.#lastThrottled = { atMs: nowMs, clients: this.#findThrottled(nowMs) }
+    return this.#lastThrottled.clients
+  }
+
+  #findThrottled(nowMs: number): PositionsReport['throttled'] {
     const shares = Array.from(this.#deps.quotaShares()).filter(
       (share) => share.pauseMs(nowMs) > 0 || share.owedMs(nowMs) > 0,
     )
@@ -230,12 +227,13 @@ function isPlanQuery(query: unknown): query is QueryOf<'placement-plan'> {
 
 function isPositionQuery(query: unknown): query is PositionQuery {
   if (!Array.isArray(query)) return false
-  const [topic, partition, offset, shareGroup] = query as unknown[]
+  const [topic, partition, offset, shareGroup, scope = null] = query as unknown[]
   const hasOffset = offset === null || Number.isSafeInteger(offset)
   return (
     typeof topic === 'string' &&
     Number.isSafeInteger(partition) &&
     hasOffset &&
+    (scope === null || scope === 'brief' || Array.isArray(scope)) &&
     (shareGroup === null || typeof shareGroup === 'string')
   )
 }

@@ -2,7 +2,7 @@
  * Builds the report of a measured group for one principal. The totals and the diagnosis cover only the topics that the
  * principal may describe.
  */
-import type { GroupCoordinator } from '@kavka/coordinator'
+import type { GroupCoordinator, GroupView } from '@kavka/coordinator'
 import { diagnoseGroup, lagMsOf, lagOf } from '@kavka/operations'
 import type { GroupEvidence } from '@kavka/operations'
 import type { GroupDetailReport, GroupReport } from '@kavka/protocol'
@@ -16,6 +16,29 @@ export interface MeasuredGroup extends GroupEvidence, Pick<GroupReport, 'type' |
 export interface GroupViewer {
   readonly isVisible: (topic: string) => boolean
   readonly mayDescribeTransaction: (transactionalId: string) => boolean
+}
+
+export const SEES_EVERYTHING: GroupViewer = { isVisible: () => true, mayDescribeTransaction: () => true }
+
+export function reportWithoutLag(
+  { groupId: id, type, state, memberCount }: GroupView,
+  topics: readonly string[],
+  { isVisible }: GroupViewer,
+): GroupReport {
+  return {
+    id,
+    type,
+    state,
+    memberCount,
+    topics: topics.filter(isVisible).map((topic) => ({ topic, lag: null, uncommittedPartitions: 0 })),
+    lag: null,
+    lagSeconds: null,
+    uncommittedPartitions: 0,
+    trend: null,
+    consumedPerSec: null,
+    producedPerSec: null,
+    diagnosis: null,
+  }
 }
 
 export function groupReport(group: MeasuredGroup, { isVisible, mayDescribeTransaction }: GroupViewer): GroupReport {

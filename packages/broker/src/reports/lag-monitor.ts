@@ -1,256 +1,220 @@
 /**
- * Measures the lag of the groups that this broker coordinates. The monitor has no timer. It runs only when a metrics
- * scrape, the console or a command requests the lag.
+ * Decides when the lag of this coordinator's groups is measured. A few groups are measured for each request. Many
+ * groups are measured in the background at a fixed rate, and a request gets the latest results. Nothing runs unless a
+ * scrape, the console or a command has recently requested the lag.
  */
-import { TimeSlicer } from '@kavka/kernel'
 import type { GroupView } from '@kavka/coordinator'
-import { isWaitingForTransaction, LAG_HISTORY_MS, LagHistory } from '@kavka/operations'
-import type { PartitionMeasurement } from '@kavka/operations'
-import { ErrorCode, GROUP_METADATA_TOPIC, topicPartitionName } from '@kavka/protocol'
-import type { LeaderPosition, NodeId, PartitionReader, PositionQuery, PositionsReport, ReportOf } from '@kavka/protocol'
-import type { BrokerServices } from '../handlers/services.ts'
-import type { MeasuredGroup } from './group-report.ts'
+import { sleep, TimeSlicer } from '@kavka/kernel'
+import type { Logger, Scheduler, TimerHandle } from '@kavka/kernel'
+import type { GroupReport } from '@kavka/protocol'
+import { GroupMeasurer } from './group-measurer.ts'
+import type { GroupMeasurerDependencies } from './group-measurer.ts'
+import { groupReport, reportWithoutLag, SEES_EVERYTHING } from './group-report.ts'
+import type { GroupViewer, MeasuredGroup } from './group-report.ts'
+import type { Urgency } from './leader-positions.ts'
 import { settledWithin } from './settled-within.ts'
 
-export interface LagMonitorDependencies extends Pick<
-  BrokerServices,
-  'scheduler' | 'image' | 'groups' | 'shareGroups' | 'replicas'
-> {
-  /** Null if the leader does not respond. */
-  positionsAt(leader: NodeId, queries: readonly PositionQuery[]): Promise<PositionsReport | null>
-  transactionalIdsAt(broker: NodeId, producerIds: readonly number[]): Promise<ReportOf<'transactional-ids'> | null>
+interface Known {
+  /** For a principal that may describe everything. */
+  readonly report: GroupReport
+  /** It is large, so it is kept only for a group that some principal has seen in part. */
+  readonly evidence: MeasuredGroup | null
 }
 
-interface Committed extends Pick<
-  PartitionMeasurement,
-  'topic' | 'partition' | 'isCommitted' | 'commitMs' | 'completed'
-> {
-  offset: number
-  /** Filled in from the leader's report. */
-  leader?: {
-    readonly position: LeaderPosition
-    readonly throttled: PositionsReport['throttled']
-    readonly readers: readonly PartitionReader[]
-  }
-}
-
-interface Pending {
-  readonly view: GroupView
-  readonly history: LagHistory
-  readonly partitions: readonly Committed[]
-}
-
-const UNKNOWN_OFFSET = -1
-const REFRESH_INTERVAL_MS = 1_000
-/** The timeout for each round of requests. An unresponsive broker must not delay a metrics scrape. */
-const TIMEOUT_MS = 500
-/** Groups that exceed this partition limit are reported without their lag. */
-const PARTITIONS_MAX = 100_000
-/** The maximum number of per-topic sums in the histories of all groups combined. */
-const SAMPLES_TOTAL_MAX = 200_000
-const SAMPLES_PER_GROUP = { min: 4, max: 450 } as const
+/** Sizes count the partitions of each group. */
+const ON_REQUEST = { sizeMax: 5_000, intervalMs: 1_000 } as const
+const BACKGROUND = {
+  batchSize: 500,
+  sizePerSec: 10_000,
+  /** The rate for groups that have no measurement yet, as after a failover. */
+  firstSizePerSec: 50_000,
+  roundMsMin: 5_000,
+  /** Longer than the longest usable scrape interval. */
+  idleMs: 6 * 60_000,
+} as const
+/** How long a request waits for groups that have no measurement yet. */
+const WAIT_MS = { scrape: 250, report: 1_500 } as const
+const POLL_MS = 50
 
 export class LagMonitor {
-  readonly #deps: LagMonitorDependencies
-  readonly #histories = new Map<string, LagHistory>()
-  #refresh: { readonly startedMs: number; readonly groups: Promise<readonly MeasuredGroup[]> } | null = null
-  #isRefreshing = false
-  #seriesCount = 0
+  readonly #scheduler: Scheduler
+  readonly #logger: Logger
+  readonly #groups: GroupMeasurerDependencies['groups']
+  readonly #measurer: GroupMeasurer
+  readonly #known = new Map<string, Known>()
+  /** The groups that wait for their first measurement, and those that remain in the current round. */
+  readonly #queues = { first: new Set<string>(), round: new Set<string>() }
+  #onRequest: { readonly startedMs: number; readonly done: Promise<unknown>; isDone: boolean } | null = null
+  /** Not null while a background batch is scheduled or running. */
+  #timer: TimerHandle | null = null
+  /** The background work ends at this time. */
+  #wantedUntilMs = -Infinity
+  #measuredMs = -Infinity
+  #isStopped = false
 
-  constructor(deps: LagMonitorDependencies) {
-    this.#deps = deps
+  constructor(deps: GroupMeasurerDependencies & { readonly logger: Logger }) {
+    this.#logger = deps.logger
+    this.#scheduler = deps.scheduler
+    this.#groups = deps.groups
+    this.#measurer = new GroupMeasurer(deps)
   }
 
-  /** Concurrent and frequent callers share one measurement. */
-  all(): Promise<readonly MeasuredGroup[]> {
-    const startedMs = this.#deps.scheduler.monotonicMs()
-    if (this.#refresh === null || (!this.#isRefreshing && startedMs - this.#refresh.startedMs >= REFRESH_INTERVAL_MS)) {
-      this.#isRefreshing = true
-      const groups = this.#measure(() => true).finally(() => (this.#isRefreshing = false))
-      this.#refresh = { startedMs, groups }
+  /** For metrics. A group is absent until it has been measured. */
+  async measured(): Promise<readonly GroupReport[]> {
+    await this.#update(WAIT_MS.scrape)
+    return Array.from(this.#known.values(), ({ report }) => report)
+  }
+
+  /** The list of groups and their states are always current. */
+  async reports(isWanted: (groupId: string) => boolean, viewer: GroupViewer): Promise<readonly GroupReport[]> {
+    await this.#update(WAIT_MS.report)
+    const slicer = new TimeSlicer(this.#scheduler)
+    const views: GroupView[] = []
+    const withoutEvidence = new Set<string>()
+    for (const view of Array.from(this.#groups.groups())) {
+      if (slicer.isOver) await slicer.next()
+      if (!isWanted(view.groupId)) continue
+      views.push(view)
+      const known = this.#known.get(view.groupId)
+      if (known?.evidence === null && visibility(known.report, viewer) === 'part') withoutEvidence.add(view.groupId)
     }
-    return this.#refresh.groups
-  }
-
-  async one(groupId: string): Promise<MeasuredGroup | null> {
-    return (await this.#measure((id) => id === groupId))[0] ?? null
-  }
-
-  async #measure(isWanted: (groupId: string) => boolean): Promise<readonly MeasuredGroup[]> {
-    const { scheduler, groups } = this.#deps
-    const views = Array.from(groups.groups())
-    const ids = new Set(views.map(({ groupId }) => groupId))
-    for (const [id, { observedMs }] of this.#histories)
-      if (!ids.has(id) || scheduler.wallMs() - observedMs > LAG_HISTORY_MS) this.#histories.delete(id)
-    const pending = await this.#committed(views.filter(({ groupId }) => isWanted(groupId)))
-    await this.#requestFromLeaders(pending)
-    const series = pending.reduce((sum, { partitions }) => sum + new Set(partitions.map(({ topic }) => topic)).size, 0)
-    this.#seriesCount = Math.max(series, views.length, pending.length < views.length ? this.#seriesCount : 1)
-    const slicer = new TimeSlicer(scheduler)
-    const measured: MeasuredGroup[] = []
-    const transactionalIds = new Map<number, string>()
-    for (const one of pending) {
-      await slicer.yieldIfExpired()
-      measured.push({ ...this.#complete(one), transactionalIds })
-    }
-    await this.#nameTransactions(measured, transactionalIds)
-    return measured
-  }
-
-  async #committed(views: readonly GroupView[]): Promise<readonly Pending[]> {
-    const shares = new Map<string, readonly Committed[]>()
-    const shareGroups = views.filter(({ type }) => type === 'share')
-    await this.#withinTimeout(
-      shareGroups.map(async ({ groupId }) => void shares.set(groupId, await this.#shareOffsets(groupId))),
-    )
-    const slicer = new TimeSlicer(this.#deps.scheduler)
-    const pending: Pending[] = []
-    let count = 0
+    await this.#gatherEvidence(withoutEvidence)
+    const reports: GroupReport[] = []
     for (const view of views) {
-      await slicer.yieldIfExpired()
-      const offsets = count < PARTITIONS_MAX ? view.offsets : []
-      const stored =
-        shares.get(view.groupId) ??
-        Array.from(offsets, ({ topic, partition, committedOffset, commitTimestampMs }) => ({
-          topic,
-          partition,
-          offset: committedOffset,
-          isCommitted: true,
-          commitMs: commitTimestampMs,
-          completed: 0,
-        }))
-      const history = this.#histories.get(view.groupId) ?? new LagHistory()
-      const committed = stored.filter(({ offset }) => offset >= 0)
-      const partitions =
-        count < PARTITIONS_MAX ? committed.concat(this.#uncommitted(view, committed, history)) : committed
-      count += partitions.length
-      pending.push({ view, history, partitions })
+      if (slicer.isOver) await slicer.next()
+      reports.push(reportFor(view, this.#known.get(view.groupId), viewer))
     }
-    return pending
+    return reports
   }
 
-  /**
-   * The broker does not know a consumer's `auto.offset.reset`. Records that arrive after it has subscribed are
-   * unconsumed with either value, so they give a lower bound for the lag, and the right trend.
-   */
-  #uncommitted(view: GroupView, committed: readonly Committed[], history: LagHistory): readonly Committed[] {
-    const { byName } = this.#deps.image().topics
-    const known = new Set(committed.map((one) => topicPartitionName(one)))
-    return Array.from(view.subscribedTopics()).flatMap((topic) =>
-      (byName.get(topic)?.partitions ?? []).flatMap(({ partition }) => {
-        if (known.has(topicPartitionName({ topic, partition }))) return []
-        const progress = history.progressOf({ topic, partition })
-        const offset = progress?.isCommitted === false ? progress.offset : UNKNOWN_OFFSET
-        return [{ topic, partition, offset, isCommitted: false, commitMs: null, completed: 0 }]
-      }),
-    )
+  /** Always measures anew. */
+  async one(groupId: string): Promise<MeasuredGroup | null> {
+    if (this.#timer === null) this.#measurer.forgetOldGroups()
+    return (await this.#measurer.measure([groupId], 'request')).groups[0] ?? null
   }
 
-  async #shareOffsets(groupId: string): Promise<readonly Committed[]> {
-    const { partitions } = await this.#deps.shareGroups.describeOffsets(groupId, null)
-    const { byId } = this.#deps.image().topics
-    return Array.from(partitions).flatMap(([topicId, summaries]) => {
-      const topic = byId.get(topicId)?.name
-      return Array.from(summaries).flatMap(([partition, { errorCode, startOffset, deliveryCompleteCount }]) =>
-        topic === undefined || errorCode !== ErrorCode.NONE
-          ? []
-          : [
-              {
-                topic,
-                partition,
-                offset: startOffset,
-                isCommitted: true,
-                commitMs: null,
-                completed: Math.max(0, deliveryCompleteCount),
-              },
-            ],
-      )
+  stop(): void {
+    this.#isStopped = true
+    this.#timer?.cancel()
+  }
+
+  async #update(waitMs: number): Promise<void> {
+    const startedMs = this.#scheduler.monotonicMs()
+    const last = this.#onRequest
+    // Concurrent and frequent callers share one measurement.
+    if (last !== null && (!last.isDone || startedMs - last.startedMs < ON_REQUEST.intervalMs))
+      return void (await last.done)
+    const ids = this.#listGroups()
+    let size = 0
+    if (ids.some((id) => (size += this.#measurer.sizeOf(id)) > ON_REQUEST.sizeMax))
+      return this.#updateInBackground(ids, waitMs)
+    this.#wantedUntilMs = -Infinity
+    const done: Promise<unknown> = this.#measure(ids, 'request').finally(() => (this.#onRequest!.isDone = true))
+    this.#onRequest = { startedMs, done, isDone: false }
+    await done
+  }
+
+  /** Also forgets the groups that were deleted or have moved to another coordinator. */
+  #listGroups(): readonly string[] {
+    const ids = new Set(Array.from(this.#groups.groups(), ({ groupId }) => groupId))
+    for (const id of this.#known.keys()) if (!ids.has(id)) this.#known.delete(id)
+    this.#measurer.forgetOldGroups((id) => ids.has(id))
+    return [...ids]
+  }
+
+  async #updateInBackground(ids: readonly string[], waitMs: number): Promise<void> {
+    if (this.#isStopped) return
+    const startedMs = this.#scheduler.monotonicMs()
+    this.#wantedUntilMs = startedMs + BACKGROUND.idleMs
+    // Results from before an idle period can be of any age.
+    if (this.#timer === null && startedMs - this.#measuredMs > BACKGROUND.roundMsMin) this.#known.clear()
+    this.#timer ??= this.#scheduler.after(0, () => void this.#runBatch())
+    const { first } = this.#queues
+    for (const id of ids) if (!this.#known.has(id)) first.add(id)
+    while (first.size > 0 && !this.#isStopped && this.#scheduler.monotonicMs() - startedMs < waitMs)
+      await sleep(this.#scheduler, POLL_MS)
+  }
+
+  async #runBatch(): Promise<void> {
+    if (this.#scheduler.monotonicMs() >= this.#wantedUntilMs) {
+      this.#timer = null
+      return
+    }
+    const { first, round } = this.#queues
+    if (round.size === 0) for (const id of this.#listGroups()) round.add(id)
+    const queue = first.size > 0 ? first : round
+    const ids = this.#nextBatch(queue)
+    const cost = await this.#measure(ids, 'background').catch((error: unknown) => {
+      // Monitoring must not stop the broker.
+      this.#logger.error({ err: error, groups: ids }, 'Unexpected error while measuring consumer lag')
+      for (const id of ids) this.#known.delete(id)
+      return BACKGROUND.sizePerSec
     })
+    for (const id of ids) queue.delete(id)
+    const shareOfRound = ids.length === 0 ? 1 : ids.length / Math.max(ids.length, this.#known.size)
+    const pauseMs =
+      queue === first
+        ? (1_000 * cost) / BACKGROUND.firstSizePerSec
+        : Math.max((1_000 * cost) / BACKGROUND.sizePerSec, shareOfRound * BACKGROUND.roundMsMin)
+    if (!this.#isStopped) this.#timer = this.#scheduler.after(pauseMs, () => void this.#runBatch())
   }
 
-  async #requestFromLeaders(pending: readonly Pending[]): Promise<void> {
-    const { byName } = this.#deps.image().topics
-    const byLeader = new Map<NodeId, { readonly asked: Committed[]; readonly queries: PositionQuery[] }>()
-    for (const { view, partitions } of pending) {
-      for (const one of partitions) {
-        const leader = byName.get(one.topic)?.partitions[one.partition]?.leader ?? null
-        if (leader === null) continue
-        if (!byLeader.has(leader)) byLeader.set(leader, { asked: [], queries: [] })
-        const offset = one.offset === UNKNOWN_OFFSET ? null : one.offset
-        byLeader.get(leader)!.asked.push(one)
-        byLeader
-          .get(leader)!
-          .queries.push([one.topic, one.partition, offset, view.type === 'share' ? view.groupId : null])
+  #nextBatch(queue: ReadonlySet<string>): readonly string[] {
+    const ids = []
+    let size = 0
+    for (const id of queue) {
+      ids.push(id)
+      size += this.#measurer.sizeOf(id)
+      if (size >= BACKGROUND.batchSize) break
+    }
+    return ids
+  }
+
+  /** Happens once per group, because later measurements keep the evidence. The next request continues the work. */
+  async #gatherEvidence(queue: Set<string>): Promise<void> {
+    if (queue.size === 0) return
+    const measureAll = async (): Promise<void> => {
+      while (queue.size > 0) {
+        const ids = this.#nextBatch(queue)
+        await this.#measure(ids, this.#timer === null ? 'request' : 'background', true)
+        for (const id of ids) queue.delete(id)
       }
     }
-    await this.#withinTimeout(
-      Array.from(byLeader, async ([leader, { asked, queries }]) => {
-        const { positions = [], throttled = [], readers } = (await this.#deps.positionsAt(leader, queries)) ?? {}
-        const readersOf = new Map(readers)
-        for (const [index, position] of positions.entries()) {
-          if (position === null) continue
-          const one = asked[index]!
-          one.leader = { position, throttled, readers: readersOf.get(topicPartitionName(one)) ?? [] }
-          if (one.offset === UNKNOWN_OFFSET) one.offset = position.lastStableOffset
-        }
-      }),
-    )
+    await settledWithin(this.#scheduler, WAIT_MS.report / 2, [measureAll()])
+    queue.clear()
   }
 
-  #complete({ view, history, partitions }: Pending): Omit<MeasuredGroup, 'transactionalIds'> {
-    const { scheduler, groups, replicas } = this.#deps
-    const { groupId: id, type, state, memberCount } = view
-    const { byName } = this.#deps.image().topics
-    const clients = new Set(
-      Array.from(view.clients(), ({ clientId, clientHost }) => `${clientHost.replace(/^\//, '')} ${clientId}`),
-    )
-    const isMember = ({ host, clientId }: PositionsReport['throttled'][number]) => clients.has(`${host} ${clientId}`)
-    const subscribed = new Set(view.subscribedTopics())
-    const measurements = partitions.flatMap(({ leader, ...one }): PartitionMeasurement[] => {
-      const registration = byName.get(one.topic)?.partitions[one.partition]
-      // The coordinator is about to remove the offsets of a deleted topic.
-      if (registration === undefined) return []
-      const { position = null, readers = [], throttled = [] } = leader ?? {}
-      return [
-        {
-          ...one,
-          isSubscribed: subscribed.size === 0 || subscribed.has(one.topic),
-          hasLeader: registration.leader !== null,
-          position,
-          readers: type === 'share' ? [] : memberCount === 0 ? readers : readers.filter(isMember),
-          throttledClientId: throttled.find(isMember)?.clientId ?? null,
-        },
-      ]
-    })
-    const rebalances = groups.rebalancesOf(id)
-    const offsetsLog = replicas.partition({ topic: GROUP_METADATA_TOPIC, partition: groups.partitionOf(id) })
-    const acceptsCommits = type === 'share' || offsetsLog?.isUnderMinIsr !== true
-    const samplesMax = Math.min(SAMPLES_PER_GROUP.max, Math.floor(SAMPLES_TOTAL_MAX / this.#seriesCount))
-    const evidence = history.observe(
-      { id, nowMs: scheduler.wallMs(), memberCount, acceptsCommits, rebalances, partitions: measurements },
-      Math.max(SAMPLES_PER_GROUP.min, samplesMax),
-    )
-    this.#histories.set(id, history)
-    return { ...evidence, type, state, rebalances }
+  /** Returns the cost of the measurement. */
+  async #measure(ids: readonly string[], urgency: Urgency, needsEvidence = false): Promise<number> {
+    const { groups, cost } = await this.#measurer.measure(ids, urgency)
+    const slicer = new TimeSlicer(this.#scheduler)
+    for (const group of groups) {
+      if (slicer.isOver) await slicer.next()
+      const isKept = needsEvidence || this.#known.get(group.id)?.evidence != null
+      this.#known.set(group.id, { report: groupReport(group, SEES_EVERYTHING), evidence: isKept ? group : null })
+    }
+    this.#measuredMs = this.#scheduler.monotonicMs()
+    return cost
   }
+}
 
-  /** A leader knows only the producer ID of a transaction. Any broker can be its coordinator. */
-  async #nameTransactions(measured: readonly MeasuredGroup[], names: Map<number, string>): Promise<void> {
-    const producerIds = measured.flatMap(({ partitions, nowMs }) =>
-      partitions.flatMap((one) =>
-        isWaitingForTransaction(one, nowMs) ? (one.position!.transactionProducerId ?? []) : [],
-      ),
-    )
-    if (producerIds.length === 0) return
-    await this.#withinTimeout(
-      Array.from(this.#deps.image().brokers.keys(), async (broker) => {
-        const found = await this.#deps.transactionalIdsAt(broker, [...new Set(producerIds)])
-        for (const [producerId, transactionalId] of found ?? []) names.set(producerId, transactionalId)
-      }),
-    )
-  }
+function visibility({ topics, diagnosis }: GroupReport, viewer: GroupViewer): 'all' | 'part' | 'none' {
+  const visible = topics.filter(({ topic }) => viewer.isVisible(topic)).length
+  if (visible < topics.length) return visible === 0 ? 'none' : 'part'
+  return diagnosis?.transactionalId == null || viewer.mayDescribeTransaction(diagnosis.transactionalId) ? 'all' : 'part'
+}
 
-  #withinTimeout(requests: readonly Promise<void>[]): Promise<void> {
-    return settledWithin(this.#deps.scheduler, TIMEOUT_MS, requests)
+function reportFor(view: GroupView, known: Known | undefined, viewer: GroupViewer): GroupReport {
+  if (known === undefined) {
+    const topics = new Set(Array.from(view.offsets, ({ topic }) => topic))
+    return reportWithoutLag(view, [...topics], viewer)
   }
+  const { report, evidence } = known
+  const visible = visibility(report, viewer) === 'all' ? report : evidence && groupReport(evidence, viewer)
+  if (visible !== null) return { ...visible, type: view.type, state: view.state, memberCount: view.memberCount }
+  return reportWithoutLag(
+    view,
+    report.topics.map(({ topic }) => topic),
+    viewer,
+  )
 }

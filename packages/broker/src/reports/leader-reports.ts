@@ -1,7 +1,7 @@
 /** Reports on the partitions that this broker leads. Reads from logs have a time budget per request. */
 import { TimeSlicer } from '@kavka/kernel'
 import { batchMaxTimestamp, offsetsBetween } from '@kavka/protocol'
-import type { LeaderPosition, Offset, PositionQuery, TopicReport } from '@kavka/protocol'
+import type { LeaderPosition, Offset, PositionQuery, PositionsReport, TopicReport } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
 import type { BrokerServices } from '../handlers/services.ts'
 import { UnreadRecords } from './unread-records.ts'
@@ -25,43 +25,53 @@ export class LeaderReports {
       ({ role, topicPartition }) => role === 'leader' && isWanted(topicPartition.topic),
     )
     const topics = new Map<string, TopicReport>()
-    await this.#each(
-      led,
-      async ({ topicPartition: { topic }, log, records: source, highWatermark: end, lineage }, _, mayRead) => {
-        if (mayRead() && end > log.logStartOffset && this.#lastRecords.get(log)?.end !== end)
-          this.#lastRecords.set(log, { end, timeMs: await lastRecordMs(log, end) })
-        const [, records = 0, sizeBytes, lastMs, count = 0] = topics.get(topic) ?? []
-        const newestMs = Math.max(lastMs ?? NO_RECORD, this.#lastRecords.get(log)?.timeMs ?? NO_RECORD)
-        const size = withSizes ? (sizeBytes ?? 0) + log.sizeBytes : null
-        topics.set(topic, [
-          topic,
-          records + offsetsBetween(source.startOffset, end, lineage.gaps),
-          size,
-          newestMs < 0 ? null : newestMs,
-          count + 1,
-        ])
-      },
-    )
+    await this.#each(led, async (view, _, mayRead) => {
+      // The replica can lose its log between two time slices.
+      if (this.#deps.replicas.partition(view.topicPartition) !== view) return
+      const {
+        topicPartition: { topic },
+        log,
+        records: source,
+        highWatermark: end,
+        lineage,
+      } = view
+      if (mayRead() && end > log.logStartOffset && this.#lastRecords.get(log)?.end !== end)
+        this.#lastRecords.set(log, { end, timeMs: await lastRecordMs(log, end) })
+      const [, records = 0, sizeBytes, lastMs, count = 0] = topics.get(topic) ?? []
+      const newestMs = Math.max(lastMs ?? NO_RECORD, this.#lastRecords.get(log)?.timeMs ?? NO_RECORD)
+      const size = withSizes ? (sizeBytes ?? 0) + log.sizeBytes : null
+      topics.set(topic, [
+        topic,
+        records + offsetsBetween(source.startOffset, end, lineage.gaps),
+        size,
+        newestMs < 0 ? null : newestMs,
+        count + 1,
+      ])
+    })
     return [...topics.values()]
   }
 
-  async positions(queries: readonly PositionQuery[]): Promise<readonly (LeaderPosition | null)[]> {
+  async positions(queries: readonly PositionQuery[]): Promise<Required<Pick<PositionsReport, 'positions' | 'reads'>>> {
     const { replicas, shareConsumption, scheduler } = this.#deps
+    const hasShareGroups = queries.some((query) => query[3] !== null)
     const inFlight = new Map(
-      Array.from(shareConsumption.partitions.all(), ({ key, core }) => [
+      Array.from(hasShareGroups ? shareConsumption.partitions.all() : [], ({ key, core }) => [
         `${key.topicId} ${key.partition} ${key.groupId}`,
         core,
       ]),
     )
     const positions: (LeaderPosition | null)[] = queries.map(() => null)
-    await this.#each(queries, async ([topic, partition, offset, shareGroup], index, mayRead) => {
+    const nowMs = scheduler.monotonicMs()
+    let reads = 0
+    await this.#each(queries, async ([topic, partition, offset, shareGroup, scope], index, hasTime) => {
       const view = replicas.partition({ topic, partition })
       if (view?.role !== 'leader') return
       const { log, highWatermark, topicId } = view
       const { lastStableOffset, quietestTransactionMs, corruption } = log
       const logStartOffset = view.records.startOffset
-      const unread =
-        offset === null ? null : await this.#unread.after(view, offset, highWatermark, scheduler.monotonicMs(), mayRead)
+      const mayRead = (): boolean => scope !== 'brief' && hasTime()
+      const unread = offset === null ? null : await this.#unread.after(view, offset, highWatermark, nowMs, mayRead)
+      reads += unread?.reads ?? 0
       const { first = null, records = null } = unread ?? {}
       const isBlocked = first !== null && first.offset >= lastStableOffset
       const holder = isBlocked
@@ -71,17 +81,17 @@ export class LeaderReports {
         highWatermark,
         lastStableOffset,
         logStartOffset,
-        ...(view.lineage.gaps.length > 0 && { gaps: view.lineage.gaps }),
+        gaps: view.lineage.gaps.length > 0 ? view.lineage.gaps : undefined,
         transactionAgeMs: quietestTransactionMs === null ? null : scheduler.wallMs() - quietestTransactionMs,
-        transactionProducerId: holder?.producerId ?? null,
+        transactionProducerId: holder?.producerId,
         timestampMs: records === 0 ? NO_RECORD : first === null || first.timestampMs < 0 ? null : first.timestampMs,
         nextRecordOffset: first?.offset ?? null,
         records,
-        corruptOffset: corruption === null || corruption.found === 'missing-tail' ? null : corruption.offset,
+        corruptOffset: corruption === null || corruption.found === 'missing-tail' ? undefined : corruption.offset,
         inFlight: shareGroup === null ? null : (inFlight.get(`${topicId} ${partition} ${shareGroup}`)?.unsettled ?? 0),
       }
     })
-    return positions
+    return { positions, reads }
   }
 
   /** Starts at a random item, so that the same items are not skipped every time the time budget runs out. */
@@ -96,7 +106,7 @@ export class LeaderReports {
     const first = random.below(items.length)
     for (let step = 0; step < items.length; step++) {
       const index = (first + step) % items.length
-      await slicer.yieldIfExpired()
+      if (slicer.isOver) await slicer.next()
       await visit(items[index]!, index, () => scheduler.monotonicMs() < deadlineMs)
     }
   }

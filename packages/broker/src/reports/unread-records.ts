@@ -25,6 +25,7 @@ export interface Unread {
   readonly first: { readonly offset: number; readonly timestampMs: number } | null
   /** Each offset that was not read counts as a record. */
   readonly records: number
+  readonly reads: number
 }
 
 interface Scan {
@@ -33,53 +34,71 @@ interface Scan {
   counted: number
   scannedTo: number
   hasGaps: boolean
+  readonly startedMs: number
+  usedMs: number
 }
 
 /** A longer backlog is not counted, because markers and aborted records hardly change it and reading it is costly. */
 const COUNTED = { offsetsMax: 20_000, bytesMax: 4 * 1024 * 1024 } as const
 const READ_BYTES = 256 * 1024
-const SCANS_PER_LOG_MAX = 32
-/** Compaction can remove records that a kept scan has counted. */
-const SCAN_AGE_MS_MAX = 60_000
+/** Scans beyond `min` are kept while a group still uses them, which `unusedMs` must allow a slow round to show. */
+const SCANS_PER_LOG = { min: 8, max: 256, unusedMs: 5 * 60_000 } as const
+/** Compaction can remove records that a kept scan has counted. In other logs, only an unclean election can. */
+const SCAN_AGE_MS_MAX = { compacted: 60_000, other: 60 * 60_000 } as const
 
 export class UnreadRecords {
   /** Scans end at the last stable offset (LSO), so a later measurement of the same offset can continue them. */
-  readonly #scans = new WeakMap<Source['log'], Map<number, Scan & { readonly startedMs: number }>>()
+  readonly #scans = new WeakMap<Source['log'], Map<number, Scan>>()
 
   /** Reads while `mayRead` returns true. */
   async after(source: Source, offset: number, end: number, nowMs: number, mayRead: () => boolean): Promise<Unread> {
     const { log } = source
     const start = Math.max(offset, source.records.startOffset)
-    if (start >= end) return { first: null, records: 0 }
-    const scans = this.#scans.get(log) ?? new Map<number, ReturnType<typeof newScan>>()
+    if (start >= end) return { first: null, records: 0, reads: 0 }
+    const scans = this.#scans.get(log) ?? new Map<number, Scan>()
     this.#scans.set(log, scans)
     const kept = scans.get(start)
     // Uploaded records never change, and a new scan would download them again.
-    const isUploaded = start < log.logStartOffset
+    const ageMsMax =
+      start < log.logStartOffset ? Infinity : SCAN_AGE_MS_MAX[log.cleaner.isCompacted ? 'compacted' : 'other']
     const isFresh =
-      kept !== undefined && (kept.first === null || isUploaded || nowMs - kept.startedMs < SCAN_AGE_MS_MAX)
+      kept !== undefined && kept.scannedTo <= end && (kept.first === null || nowMs - kept.startedMs < ageMsMax)
+    if (isFresh) kept.usedMs = nowMs
+    else if (!mayRead()) return { first: null, records: end - start, reads: 0 }
     // The copy keeps concurrent measurements apart.
-    const scan = isFresh && kept.scannedTo <= end ? { ...kept } : newScan(log, start, nowMs)
+    const scan = isFresh ? { ...kept } : newScan(log, start, nowMs)
     const stableEnd = Math.min(end, log.lastStableOffset)
     const isShort = end - start <= COUNTED.offsetsMax
-    for (let bytes = 0; scan.scannedTo < stableEnd && mayRead(); bytes += READ_BYTES) {
-      if (scan.first !== null && !(scan.hasGaps && isShort && bytes < COUNTED.bytesMax)) break
+    let reads = 0
+    while (scan.scannedTo < stableEnd) {
+      const isComplete = scan.first !== null && !(scan.hasGaps && isShort && reads * READ_BYTES < COUNTED.bytesMax)
+      if (isComplete || !mayRead()) break
+      reads++
       if (!(await readInto(scan, source, stableEnd, scan.hasGaps ? READ_BYTES : 1))) break
     }
-    scans.delete(start)
-    scans.set(start, { ...scan })
-    if (scans.size > SCANS_PER_LOG_MAX) scans.delete(scans.keys().next().value!)
+    if (reads > 0) keep(scans, start, { ...scan })
     // The records of an open transaction count, because they may still be committed.
-    while (scan.first === null && scan.scannedTo >= stableEnd && scan.scannedTo < end && mayRead())
+    while (scan.first === null && scan.scannedTo >= stableEnd && scan.scannedTo < end && mayRead()) {
+      reads++
       if (!(await readInto(scan, source, end, 1))) break
-    return { first: scan.first, records: scan.counted + end - scan.scannedTo }
+    }
+    return { first: scan.first, records: scan.counted + end - scan.scannedTo, reads }
   }
 }
 
-function newScan(log: Source['log'], start: number, startedMs: number): Scan & { readonly startedMs: number } {
+function keep(scans: Map<number, Scan>, start: number, scan: Scan): void {
+  scans.set(start, scan)
+  while (scans.size > SCANS_PER_LOG.min) {
+    const [offset, { usedMs }] = [...scans].reduce((a, b) => (b[1].usedMs < a[1].usedMs ? b : a))
+    if (scans.size <= SCANS_PER_LOG.max && scan.usedMs - usedMs < SCANS_PER_LOG.unusedMs) return
+    scans.delete(offset)
+  }
+}
+
+function newScan(log: Source['log'], start: number, startedMs: number): Scan {
   // Only a transaction marker sets the coordinator epoch of a producer.
   const hasGaps = log.cleaner.isCompacted || log.activeProducers.some(({ coordinatorEpoch }) => coordinatorEpoch >= 0)
-  return { first: null, counted: 0, scannedTo: start, hasGaps, startedMs }
+  return { first: null, counted: 0, scannedTo: start, hasGaps, startedMs, usedMs: startedMs }
 }
 
 /** Returns false if the log cannot be read there. */

@@ -34,7 +34,7 @@ export async function summarize(
 ): Promise<TopicSummary[]> {
   const [reports, groups] = await Promise.all([
     reportsOf(kafka, 'topics', topics.length === 1 ? topics[0]!.name : null),
-    reportsOf(kafka, 'groups', null),
+    reportsOf(kafka, 'groups', 'totals'),
   ])
   const totals = new Map<string, Totals>()
   const reported = new Map<string, number>()
@@ -148,7 +148,7 @@ async function replicaSizes(
 
 export async function groupsOfTopic(kafka: KafkaClient, topic: string): Promise<TopicGroups> {
   await existingTopic(kafka, topic)
-  const results = await reportsOf(kafka, 'groups', null)
+  const results = await reportsOf(kafka, 'groups', 'totals')
   const reports = results.flatMap(({ value }) => value ?? [])
   const groups = reports.flatMap(({ id, type, state, topics }) =>
     topics

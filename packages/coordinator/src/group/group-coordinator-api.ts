@@ -301,6 +301,7 @@ export interface GroupView {
   readonly generationId: number
   readonly memberCount: number
   readonly offsets: Iterable<OffsetView>
+  offsetCount(): number
   /** Empty for share and streams groups. */
   subscribedTopics(): Iterable<string>
   clients(): Iterable<{ readonly clientId: string; readonly clientHost: string }>

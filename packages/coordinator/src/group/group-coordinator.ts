@@ -216,6 +216,10 @@ export class LogBackedGroupCoordinator implements GroupCoordinator, MetadataPubl
     for (const core of this.#coordinator.cores()) yield* core.groups()
   }
 
+  group(groupId: string): GroupView | null {
+    return this.#coordinator.coreOf(this.partitionOf(groupId))?.group(groupId) ?? null
+  }
+
   rebalancesOf(groupId: string): readonly Rebalance[] {
     const isCoordinatedHere = this.#coordinator.coreOf(this.partitionOf(groupId))?.has(groupId) === true
     return isCoordinatedHere ? this.#rebalances.of(groupId) : []
@@ -316,6 +320,8 @@ export interface GroupCoordinator {
   listGroups(filter: ListGroupsFilter): ListGroupsResult
   /** The groups of all loaded partitions, for metrics. Consume the result immediately. */
   groups(): Iterable<GroupView>
+  /** Null unless this broker has loaded the group. */
+  group(groupId: string): GroupView | null
   /** The group's latest rebalances, newest first. Empty unless this broker is the group's coordinator. */
   rebalancesOf(groupId: string): readonly Rebalance[]
 }

@@ -5,7 +5,7 @@ import type { Child, ChildEvents, ChildExit } from '../supervisor/child.ts'
 import type { FromChild, Subject } from '../supervisor/messages.ts'
 import { NEW_SLOT, ProcessSupervisor } from '../supervisor/process-supervisor.ts'
 import type { Slot, SupervisionPolicy } from '../supervisor/process-supervisor.ts'
-import { mergedMetrics } from './merged-metrics.ts'
+import { inParts, mergedMetrics } from './merged-metrics.ts'
 import type { ProcessPlan } from './process-properties.ts'
 import { Queries } from './queries.ts'
 
@@ -40,7 +40,7 @@ export class HostPolicy implements SupervisionPolicy<BrokerSlot> {
   readonly supervisor: ProcessSupervisor<BrokerSlot>
   readonly #deps: HostPolicyDependencies
   readonly #slots: readonly BrokerSlot[]
-  readonly #gathering = new Map<Subject, Promise<string>>()
+  readonly #gathering = new Map<Subject, Promise<string | readonly string[]>>()
   #clusterId: string | null = null
   #problem: string | null = null
 
@@ -148,14 +148,14 @@ export class HostPolicy implements SupervisionPolicy<BrokerSlot> {
   }
 
   /** Concurrent requests share one round of queries, because `/readyz` needs no authentication. */
-  #shared(subject: Subject): Promise<string> {
+  #shared(subject: Subject): Promise<string | readonly string[]> {
     const gathering =
       this.#gathering.get(subject) ?? this.#gather(subject).finally(() => this.#gathering.delete(subject))
     this.#gathering.set(subject, gathering)
     return gathering
   }
 
-  async #gather(subject: Subject): Promise<string> {
+  async #gather(subject: Subject): Promise<string | readonly string[]> {
     const answers = await Promise.all(
       this.#slots.map(async ({ nodeId, queries, restarts }) => ({
         nodeId,
@@ -164,7 +164,7 @@ export class HostPolicy implements SupervisionPolicy<BrokerSlot> {
         text: queries === null ? null : await queries.ask(subject, QUERY_TIMEOUTS_MS[subject]),
       })),
     )
-    if (subject === 'metrics') return mergedMetrics(answers)
+    if (subject === 'metrics') return inParts(mergedMetrics(answers))
     return answers
       .filter(({ text }) => text !== '')
       .flatMap(({ nodeId, text, silence }) => (text ?? silence).split('\n').map((one) => `broker ${nodeId}: ${one}`))

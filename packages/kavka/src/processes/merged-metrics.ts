@@ -7,6 +7,8 @@ export interface ProcessMetrics {
   readonly restarts: number
 }
 
+const PART_LENGTH = 64 * 1024
+
 export function mergedMetrics(processes: readonly ProcessMetrics[]): string {
   const families = new Map<string, { readonly comments: Set<string>; readonly samples: string[] }>()
   for (const one of processes) {
@@ -23,6 +25,16 @@ export function mergedMetrics(processes: readonly ProcessMetrics[]): string {
   return Array.from(families.values(), ({ comments, samples }) => `${[...comments, ...samples].join('\n')}\n`).join(
     '\n',
   )
+}
+
+/** Splits the text between lines. */
+export function inParts(text: string): readonly string[] {
+  const parts = []
+  for (let start = 0, end = 0; start < text.length; start = end) {
+    end = text.indexOf('\n', start + PART_LENGTH) + 1 || text.length
+    parts.push(text.slice(start, end))
+  }
+  return parts
 }
 
 function supervisionOf({ text, restarts }: ProcessMetrics): string {

@@ -1,5 +1,5 @@
 /** One broker process under the supervisor of `kavka.processes`. */
-import { backgroundScheduler } from '@kavka/kernel'
+import { backgroundScheduler, systemScheduler, TimeSlicer } from '@kavka/kernel'
 import type { Monitoring, ProcessMonitoring } from '@kavka/node'
 import { settingsOf } from '../node/node-settings.ts'
 import { runNode } from '../node/run-node.ts'
@@ -55,10 +55,9 @@ function received<Kind extends ToChild['kind']>(kind: Kind): Promise<Extract<ToC
   })
 }
 
-async function answerOf(own: Monitoring | null, subject: Subject): Promise<Answer> {
+async function answerOf(own: Monitoring | null, subject: Subject): Promise<Answer | AsyncIterable<string>> {
   if (subject === 'liveness') return ''
-  // A failed scrape appears as `kavka_process_up 0`.
-  if (subject === 'metrics') return own === null ? null : own.scrape.text().catch(() => null)
+  if (subject === 'metrics') return own === null ? null : own.scrape.chunks()
   if (own === null) return 'the process is starting'
   const { ready, reasons } = await own.readiness()
   return ready ? '' : reasons.join('\n') || 'not ready'
@@ -74,18 +73,22 @@ function readyIfDecommissioned({ scrape, readiness, isDecommissioned }: ProcessM
 
 /** The HTTP port of the first process keeps its TLS and authentication, and reports on the whole host. */
 function hostMonitoring(queries: Queries, { scrape }: Monitoring): Monitoring {
-  const ask = (subject: Subject): Promise<Answer> => queries.ask(subject, QUERY_TIMEOUTS_MS[subject] + MERGE_MS)
   return {
     scrape: {
       contentType: scrape.contentType,
-      text: async () => {
-        const text = await ask('metrics')
-        if (text === null) throw new Error('The supervisor did not respond with the metrics of the host')
-        return text
+      async *chunks() {
+        const parts = await queries.askInParts('metrics', QUERY_TIMEOUTS_MS.metrics + MERGE_MS)
+        if (parts === null) throw new Error('The supervisor did not respond with the metrics of the host')
+        const slicer = new TimeSlicer(systemScheduler)
+        for (const part of parts) {
+          yield part
+          await slicer.yieldIfExpired()
+        }
       },
     },
     readiness: async () => {
-      const reasons = (await ask('readiness')) ?? 'the supervisor does not respond'
+      const reasons =
+        (await queries.ask('readiness', QUERY_TIMEOUTS_MS.readiness + MERGE_MS)) ?? 'the supervisor does not respond'
       return { ready: reasons === '', reasons: reasons === '' ? [] : reasons.split('\n') }
     },
   }

@@ -15,7 +15,7 @@ export type Answer = string | null
 /** The first process queries the supervisor about the host, and the supervisor queries each process about itself. */
 export type QueryMessage =
   | { readonly kind: 'query'; readonly id: number; readonly subject: Subject }
-  | { readonly kind: 'answer'; readonly id: number; readonly answer: Answer }
+  | { readonly kind: 'answer'; readonly id: number; readonly answer: Answer; readonly isPartial?: boolean }
 
 /** A node reports that it is ready for clients. */
 export interface Serving {

@@ -104,6 +104,11 @@ export const networkKeys = {
     scope: 'cluster-wide',
     doc: 'Maximum number of series of client metrics that one broker exports. Further data points are dropped.',
   }),
+  kavkaMetricsPerPartitionEnable: boolean('kavka.metrics.per.partition.enable', {
+    default: true,
+    scope: 'cluster-wide',
+    doc: 'Whether /metrics has the series that exist for every partition or committed offset. Totals by broker, topic and group are always exported.',
+  }),
   kavkaHttpPort: optionalInt('kavka.http.port', {
     default: null,
     min: -1,

@@ -1,3 +1,5 @@
+import { Gauge, Registry } from 'prom-client'
+import { systemScheduler } from '../system-scheduler.ts'
 import { createMetrics } from './metrics.ts'
 
 test('counters, gauges and summaries are scraped in Prometheus text format', async () => {
@@ -56,14 +58,41 @@ test('a removed child is not scraped', async () => {
   expect(await metrics.text()).not.toContain('gone')
 })
 
-test('a scrape yields to the event loop between metric families', async () => {
-  const order: string[] = []
-  const metrics = createMetrics()
-  for (const name of ['one', 'two']) metrics.gauge({ name, help: name, collect: () => (order.push(name), [[1]]) })
-  await metrics.text()
-  order.length = 0
-  const scraped = metrics.text()
-  setImmediate(() => order.push('another'))
-  await scraped
-  expect(order).toEqual(['one', 'another', 'two'])
+test('the text is the same as that of prom-client', async () => {
+  const [metrics, registry] = [createMetrics(), new Registry()]
+  const texts = ['', 'a', 'a\\"b\n', 'žluť 🐦']
+  const values = [0, -1.5, 2 ** 53, 1e21, 1e-9, Infinity, -Infinity]
+  const samples = texts
+    .flatMap((a) => texts.map((b) => [a, b] as const))
+    .map(([a, b], index) => [values[index % values.length]!, a, b] as const)
+  for (const name of ['one', 'two']) {
+    const help = 'A "b" \\ c\nd.'
+    metrics.gauge({ name, help, labels: ['a', 'b'], collect: () => samples })
+    const gauge = new Gauge({ name, help, labelNames: ['a', 'b'], registers: [registry] })
+    for (const [value, a, b] of samples) gauge.set({ a, b }, value)
+  }
+  expect(await metrics.text()).toBe(await registry.metrics())
+})
+
+test.each([
+  [1, 20_000],
+  [200, 100],
+])('a scrape of %d families with %d series each runs in time slices', async (families, series) => {
+  let [nowMs, tickMs, longestMs] = [0, 0, 0]
+  const soon = (callback: () => void): void => {
+    tickMs = nowMs
+    systemScheduler.soon(callback)
+  }
+  const metrics = createMetrics({ ...systemScheduler, monotonicMs: () => nowMs, soon })
+  function* collect() {
+    for (let index = 0; index < series; index++) {
+      nowMs += 0.01
+      longestMs = Math.max(longestMs, nowMs - tickMs)
+      yield [1, String(index)] as const
+    }
+  }
+  for (let index = 0; index < families; index++)
+    metrics.gauge({ name: `family_${index}`, help: 'A.', labels: ['partition'], collect })
+  expect((await metrics.text()).match(/^family/gm)).toHaveLength(20_000)
+  expect(longestMs).toBeLessThan(20)
 })

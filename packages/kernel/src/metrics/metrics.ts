@@ -1,8 +1,13 @@
-import type { MetricObjectWithValues, MetricValue, Registry } from 'prom-client'
+import type { Registry } from 'prom-client'
 import { assert } from '../assert.ts'
 import { systemScheduler } from '../system-scheduler.ts'
 import type { Scheduler } from '../time.ts'
+import { TimeSlicer } from '../time-slices.ts'
 import { DecayingHistogram } from './decaying-histogram.ts'
+import { familyHeader, sampleLines } from './exposition.ts'
+import type { GaugeSample, MetricKind } from './exposition.ts'
+
+export type { GaugeSample }
 
 /** The name, help text and labels of a metric. It is declared once, next to the code that updates it. */
 export interface MetricSpec<L extends string = never> {
@@ -12,6 +17,8 @@ export interface MetricSpec<L extends string = never> {
   readonly labels?: readonly L[]
   /** While this returns false, a scrape omits the metric and does not collect it. */
   readonly isExposed?: () => boolean
+  /** The metric has a series for every partition, not only for faulty ones. */
+  readonly isPerPartition?: boolean
 }
 
 /** A monotonic counter. `add` is a plain addition without label hashing; text is built only on a scrape. */
@@ -38,13 +45,10 @@ export interface SummaryFamily {
   remove(...labelValues: readonly string[]): void
 }
 
-/** One value of a gauge with its label values in the declared order. */
-export type GaugeSample = readonly [value: number, ...labelValues: string[]]
-
 /** The metric registry of one node. Each name can be declared only once. */
 export interface Metrics {
   counter<L extends string = never>(spec: MetricSpec<L>): CounterFamily
-  /** `collect` is called on each scrape. Values are not cached. */
+  /** `collect` is called on each scrape. Use a generator for many samples, so that the scrape can pause. */
   gauge<L extends string = never>(spec: MetricSpec<L> & { collect(): Iterable<GaugeSample> }): void
   /**
    * A gauge whose established name (`…_count`) violates the naming rules for gauges. Kafka exporters leave such metrics
@@ -55,9 +59,11 @@ export interface Metrics {
   observedCounter<L extends string = never>(spec: MetricSpec<L> & { collect(): Iterable<GaugeSample> }): void
   /** Reports, for each child, the quantiles over the last few minutes, and the count and sum since startup. */
   summary<L extends string = never>(spec: MetricSpec<L> & { readonly quantiles: readonly number[] }): SummaryFamily
-  /**
-   * Renders the registry in the Prometheus text format. prom-client is loaded on the first scrape to keep startup fast.
-   */
+  /** Scrapes omit the per-partition metrics while `isEnabled` returns false. */
+  exposePerPartition(isEnabled: () => boolean): void
+  /** Renders the registry in the Prometheus text format, in time slices. Each chunk has whole lines. */
+  chunks(): AsyncIterable<string>
+  /** All chunks in one string. */
   text(): Promise<string>
   /** Content type of `text()`. */
   readonly contentType: string
@@ -68,7 +74,9 @@ export interface Metrics {
 /** Bounds the memory of a family, because clients control the label values. */
 const CHILDREN_MAX = 100_000
 
-/** Text format 0.0.4, which prom-client writes. */
+/** V8 allocates longer strings in its large object space, which is slower. */
+const CHUNK_LENGTH = 64 * 1024
+
 const CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8'
 
 /** The names of prom-client gauges that have a counter suffix. promtool rejects such names. */
@@ -76,71 +84,88 @@ const MISNAMED = ['nodejs_active_handles_total', 'nodejs_active_requests_total',
 
 interface Declaration {
   readonly spec: MetricSpec<string>
-  readonly kind: Kind
-  readonly values: () => MetricValue<string>[]
+  readonly kind: MetricKind
+  readonly lines: () => Iterable<string>
 }
 
 /** Creates an empty registry. */
-export function createMetrics(scheduler: Pick<Scheduler, 'soon'> = systemScheduler): Metrics {
+export function createMetrics(scheduler: Scheduler = systemScheduler): Metrics {
   const declarations = new Map<string, Declaration>()
   let withProcess = false
-  let loading: Promise<Registry> | null = null
-  const declare = (spec: MetricSpec<string>, kind: Kind, values: () => MetricValue<string>[]): void => {
+  let withPartitions: (() => boolean) | null = null
+  let ofProcess: Promise<Registry> | null = null
+  const declare = (spec: MetricSpec<string>, kind: MetricKind, lines: Declaration['lines']): void => {
     assert(!declarations.has(spec.name), 'a metric is declared once', { name: spec.name })
-    assert(loading === null, 'a metric is declared before the first scrape', { name: spec.name })
-    declarations.set(spec.name, { spec, kind, values })
+    declarations.set(spec.name, { spec, kind, lines })
+  }
+  const observe = (spec: MetricSpec<string>, kind: MetricKind, collect: () => Iterable<GaugeSample>): void =>
+    declare(spec, kind, () => sampleLines(spec.name, spec.labels ?? [], collect()))
+  async function* chunks(): AsyncIterable<string> {
+    const registry = withProcess ? await (ofProcess ??= processRegistry()) : null
+    const exposed = [...declarations.values()].filter(
+      ({ spec }) => spec.isExposed?.() !== false && (spec.isPerPartition !== true || withPartitions?.() !== false),
+    )
+    yield* rendered(exposed, registry, new TimeSlicer(scheduler))
   }
   return {
     contentType: CONTENT_TYPE,
+    chunks,
     text: async () => {
-      loading ??= registryOf(declarations.values(), withProcess)
-      return textOf(await loading, scheduler, (name) => declarations.get(name)?.spec.isExposed?.() ?? true)
+      let text = ''
+      for await (const chunk of chunks()) text += chunk
+      return text
     },
     includeProcess: () => {
       withProcess = true
     },
+    exposePerPartition: (isEnabled) => {
+      withPartitions = isEnabled
+    },
     counter: (spec) => {
       const family = new Children(spec, () => new PlainCounter())
-      declare(spec, 'counter', () => family.samples((counter) => counter.value))
+      observe(spec, 'counter', () => family.samples((counter) => counter.value))
       return family
     },
-    gauge: (spec) => declare(spec, 'gauge', () => labelled(spec, spec.collect())),
-    untyped: (spec) => declare(spec, 'untyped', () => labelled(spec, spec.collect())),
-    observedCounter: (spec) => declare(spec, 'counter', () => labelled(spec, spec.collect())),
+    gauge: (spec) => observe(spec, 'gauge', () => spec.collect()),
+    untyped: (spec) => observe(spec, 'untyped', () => spec.collect()),
+    observedCounter: (spec) => observe(spec, 'counter', () => spec.collect()),
     summary: (spec) => {
       const family = new Children(spec, () => new DecayingHistogram())
-      declare(spec, 'summary', () => [...summaryValues(spec, family)])
+      declare(spec, 'summary', () => summaryLines(spec, family))
       return family
     },
   }
 }
 
-/**
- * Renders one family per event-loop tick. With thousands of partitions a scrape takes half a second and must not block
- * clients.
- */
-async function textOf(
-  registry: Registry,
-  scheduler: Pick<Scheduler, 'soon'>,
-  isExposed: (name: string) => boolean,
-): Promise<string> {
-  const families: string[] = []
-  for (const { name } of registry.getMetricsAsArray()) {
-    if (!isExposed(name)) continue
-    families.push(await registry.getSingleMetricAsString(name))
-    await new Promise<void>((resolve) => {
-      scheduler.soon(resolve)
-    })
+async function* rendered(
+  declarations: readonly Declaration[],
+  ofProcess: Registry | null,
+  slicer: TimeSlicer,
+): AsyncIterable<string> {
+  let text = ''
+  for (const [index, { spec, kind, lines }] of declarations.entries()) {
+    text += `${index === 0 ? '' : '\n'}${familyHeader(spec.name, spec.help, kind)}`
+    for (const piece of lines()) {
+      text += piece
+      if (text.length >= CHUNK_LENGTH) {
+        yield text
+        text = ''
+      }
+      if (slicer.isOver) await slicer.next()
+    }
   }
-  return `${families.join('\n\n')}\n`
+  for (const { name } of ofProcess?.getMetricsAsArray() ?? []) {
+    text += `\n${await ofProcess!.getSingleMetricAsString(name)}\n`
+    await slicer.yieldIfExpired()
+  }
+  yield text
 }
 
 /** Loading prom-client costs 50 ms and 20 MB, so it is deferred until the first scrape. */
-async function registryOf(declarations: Iterable<Declaration>, withProcess: boolean): Promise<Registry> {
+async function processRegistry(): Promise<Registry> {
   const { Registry, collectDefaultMetrics } = await import('prom-client')
   const registry = new Registry()
-  for (const { spec, kind, values } of declarations) register(registry, spec, kind, values)
-  if (withProcess) collectDefaultMetrics({ register: registry })
+  collectDefaultMetrics({ register: registry })
   // Without this, the series would be absent from the first scrapes, until a collection has happened.
   const collections = registry.getSingleMetric('nodejs_gc_duration_seconds')
   if (collections !== undefined && 'zero' in collections)
@@ -181,12 +206,12 @@ class Children<T> {
     this.#children.delete(labelValues.join('\u0000'))
   }
 
-  *entries(): Iterable<readonly [labels: Record<string, string>, item: T]> {
-    for (const { labelValues, item } of this.#children.values()) yield [zip(this.#labels, labelValues), item]
+  entries(): Iterable<{ readonly labelValues: readonly string[]; readonly item: T }> {
+    return this.#children.values()
   }
 
-  samples(valueOf: (item: T) => number): MetricValue<string>[] {
-    return Array.from(this.entries(), ([labels, item]) => ({ value: valueOf(item), labels }))
+  *samples(valueOf: (item: T) => number): Iterable<GaugeSample> {
+    for (const { labelValues, item } of this.entries()) yield [valueOf(item), ...labelValues]
   }
 }
 
@@ -195,40 +220,18 @@ function textsOf(quantile: number): readonly string[] {
   return quantile === 0.5 ? ['0.5', '0.50'] : [String(quantile)]
 }
 
-function* summaryValues(
-  spec: MetricSpec<string> & { readonly quantiles: readonly number[] },
+function* summaryLines(
+  { name, labels = [], quantiles }: MetricSpec<string> & { readonly quantiles: readonly number[] },
   family: Children<DecayingHistogram>,
-): Iterable<MetricValue<string> & { metricName?: string }> {
-  for (const [labels, histogram] of family.entries()) {
-    const quantiles = histogram.quantiles(spec.quantiles)
-    for (const [index, quantile] of spec.quantiles.entries()) {
-      for (const text of textsOf(quantile)) yield { value: quantiles[index]!, labels: { ...labels, quantile: text } }
-    }
-    yield { metricName: `${spec.name}_sum`, value: histogram.sum, labels }
-    yield { metricName: `${spec.name}_count`, value: histogram.count, labels }
+): Iterable<string> {
+  const withQuantile = [...labels, 'quantile']
+  const texts = quantiles.flatMap((quantile, index) => textsOf(quantile).map((text) => ({ index, text })))
+  for (const { labelValues, item } of family.entries()) {
+    const { sum, count } = item
+    const values = item.quantiles(quantiles)
+    const samples = texts.map(({ index, text }): GaugeSample => [values[index]!, ...labelValues, text])
+    yield* sampleLines(name, withQuantile, samples)
+    yield* sampleLines(`${name}_sum`, labels, [[sum, ...labelValues]])
+    yield* sampleLines(`${name}_count`, labels, [[count, ...labelValues]])
   }
-}
-
-function labelled(spec: MetricSpec<string>, samples: Iterable<GaugeSample>): MetricValue<string>[] {
-  return Array.from(samples, ([value, ...labelValues]) => ({ value, labels: zip(spec.labels ?? [], labelValues) }))
-}
-
-function zip(names: readonly string[], values: readonly string[]): Record<string, string> {
-  return Object.fromEntries(names.map((name, index) => [name, values[index]!]))
-}
-
-type Kind = 'counter' | 'gauge' | 'summary' | 'untyped'
-
-/**
- * Registers a minimal metric object. prom-client reads values only through `get`, so its metric classes are not needed.
- */
-function register(registry: Registry, spec: MetricSpec<string>, type: Kind, values: () => MetricValue<string>[]): void {
-  const described = { name: spec.name, help: spec.help, type, aggregator: 'sum' as const }
-  const metric = {
-    name: spec.name,
-    get: (): Promise<MetricObjectWithValues<MetricValue<string>>> =>
-      Promise.resolve({ ...described, values: values() } as unknown as MetricObjectWithValues<MetricValue<string>>),
-    reset: () => {},
-  }
-  registry.registerMetric(metric as unknown as Parameters<Registry['registerMetric']>[0])
 }

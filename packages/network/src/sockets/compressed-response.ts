@@ -1,5 +1,5 @@
 import { promisify } from 'node:util'
-import { constants, gzip } from 'node:zlib'
+import { constants, createGzip, gzip } from 'node:zlib'
 import { backgroundScheduler } from '@kavka/kernel'
 
 export interface EncodedBody {
@@ -10,9 +10,11 @@ export interface EncodedBody {
 /** Smaller bodies are not worth compressing. */
 const BYTES_MIN = 1_024
 const COMPRESSION_MS_MAX = 1_000
+/** Each write to the compressor takes at least one event-loop tick, so a busy node needs large writes. */
+const WRITE_BYTES = 1024 * 1024
 
 /** The compressions that have missed their time limit and still wait for a thread. */
-const overdue = new Set<Promise<Buffer>>()
+const overdue = new Set<Promise<unknown>>()
 
 /**
  * Compresses the body if the client accepts gzip. Compression runs outside the event loop, because the response for
@@ -29,8 +31,39 @@ export async function answerFor(acceptEncoding: string | undefined, body: string
   return { body: compressed, headers: { ...headers, 'content-encoding': 'gzip' } }
 }
 
+/**
+ * Compresses a body while it is being produced, so that the plain body is never in memory as a whole. Returns null if
+ * the thread pool is blocked.
+ */
+export async function gzipChunks(chunks: AsyncIterable<Buffer>): Promise<readonly Buffer[] | null> {
+  if (overdue.size > 0) return null
+  const output: Buffer[] = []
+  const stream = createGzip({ level: constants.Z_BEST_SPEED, chunkSize: WRITE_BYTES / 4 })
+  stream.on('data', (chunk: Buffer) => output.push(chunk))
+  const ended = new Promise<boolean>((resolve) => {
+    stream.once('end', () => resolve(true)).once('error', () => resolve(false))
+  })
+  let written: Promise<boolean | null> = Promise.resolve(true)
+  const pending: Buffer[] = []
+  let pendingBytes = 0
+  for await (const chunk of chunks) {
+    pending.push(chunk)
+    pendingBytes += chunk.length
+    if (pendingBytes < WRITE_BYTES) continue
+    if ((await written) !== true) return null
+    pendingBytes = 0
+    written = inTime(
+      new Promise<boolean>((resolve) => {
+        stream.write(Buffer.concat(pending.splice(0)), (error) => resolve(!error))
+      }),
+    )
+  }
+  stream.end(Buffer.concat(pending))
+  return (await inTime(ended)) === true ? output : null
+}
+
 /** A hung disk can occupy the whole thread pool, and `/metrics` must still respond. Null means too late. */
-function inTime(compressing: Promise<Buffer>): Promise<Buffer | null> {
+function inTime<Value>(compressing: Promise<Value>): Promise<Value | null> {
   return new Promise((resolve, reject) => {
     const timer = backgroundScheduler.after(COMPRESSION_MS_MAX, () => {
       overdue.add(compressing)
@@ -44,7 +77,7 @@ function inTime(compressing: Promise<Buffer>): Promise<Buffer | null> {
 }
 
 /** `gzip;q=0` rejects gzip, and `*` matches any coding that is not listed. */
-function acceptsGzip(acceptEncoding = ''): boolean {
+export function acceptsGzip(acceptEncoding = ''): boolean {
   const weights = new Map(
     acceptEncoding
       .toLowerCase()

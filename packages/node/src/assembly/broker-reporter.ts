@@ -2,7 +2,7 @@
 import { BrokerReporter } from '@kavka/broker'
 import type { DynamicConfig, RequestQuotas, TopicMeters } from '@kavka/broker'
 import { minInsyncReplicas } from '@kavka/controller'
-import type { Random, Scheduler } from '@kavka/kernel'
+import type { Logger, Random, Scheduler } from '@kavka/kernel'
 import type { Listener } from '@kavka/network'
 import type { NodeId } from '@kavka/protocol'
 import type { BrokerSide } from './broker-side.ts'
@@ -11,6 +11,7 @@ import type { MetadataSide } from './metadata-side.ts'
 interface ReporterDependencies {
   readonly build: string
   readonly scheduler: Scheduler
+  readonly logger: Logger
   readonly random: Random
   readonly metadata: MetadataSide
   readonly topicMeters: TopicMeters
@@ -28,6 +29,7 @@ export function createReporter(nodeId: NodeId, broker: BrokerSide, deps: Reporte
     build: deps.build,
     scheduler,
     random,
+    logger: deps.logger,
     topicMeters,
     image,
     imageChanges: deps.metadata.imageChanges,

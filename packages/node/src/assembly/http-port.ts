@@ -2,13 +2,15 @@ import { HTTP_ENDPOINT, HttpLogins } from '@kavka/network'
 import type { NodeSecurity, FailedAttempts } from '@kavka/network'
 import { AdminHttp } from '../http/admin-http.ts'
 import type { AdminHttpDeps } from '../http/admin-http.ts'
+import { MetricsRoute } from '../http/metrics-route.ts'
+import type { Scrape } from '../http/metrics-route.ts'
 import type { World } from '../world/world.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
 
 export interface HttpPortDependencies extends PartDependencies, Pick<World, 'net'>, Pick<AdminHttpDeps, 'readiness'> {
   readonly version: string
   /** Produces the metrics of the node and its partitions. */
-  readonly scrape: AdminHttpDeps['metrics']
+  readonly scrape: Scrape
   readonly nodeSecurity: NodeSecurity
   readonly guesses: FailedAttempts
 }
@@ -33,7 +35,7 @@ export function createHttpPort({ config, layout, clusterId }: NodeSettings, deps
       logins,
       requiresCertificate: () => endpoint.requiresCertificate === true,
       logger,
-      metrics: scrape,
+      metrics: new MetricsRoute(scrape, scheduler),
       readiness,
     },
   )

@@ -1,8 +1,9 @@
 /** Registers a node's metrics. Values are read from its components on each scrape. */
 import { brokerStateNumber, EndOffsets } from '@kavka/broker'
-import type { BrokerReporter } from '@kavka/broker'
+import type { BrokerReporter, DynamicConfig } from '@kavka/broker'
 import type { MetadataImage } from '@kavka/controller'
 import { offsetGapsOf } from '@kavka/controller'
+import { inSlices } from '@kavka/kernel'
 import type { Metrics } from '@kavka/kernel'
 import type { Listener } from '@kavka/network'
 import { diagnoseCluster } from '@kavka/operations'
@@ -10,10 +11,12 @@ import type { ClusterDiagnosis } from '@kavka/operations'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
 import type { BrokerSelfReport, GroupReport, NodeId, TopicPartition } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
+import type { Scrape } from '../http/metrics-route.ts'
 import { registerClusterVerdictMetrics } from '../metrics/cluster-verdict-metrics.ts'
 import { registerControllerMetrics } from '../metrics/controller-metrics.ts'
 import { registerSpace, registerSyncTimes } from '../metrics/disk-metrics.ts'
 import { registerGroupMetrics } from '../metrics/group-metrics.ts'
+import { NO_OFFSETS, snapshotOffsets } from '../metrics/offset-snapshot.ts'
 import { registerLagDiagnosisMetrics } from '../metrics/lag-diagnosis-metrics.ts'
 import { registerLogDirectoryMetrics } from '../metrics/log-directory-metrics.ts'
 import { registerLogCleanerMetrics } from '../metrics/log-cleaner-metrics.ts'
@@ -21,6 +24,7 @@ import { registerNetworkMetrics } from '../metrics/network-metrics.ts'
 import { registerPartitionMetrics } from '../metrics/partition-metrics.ts'
 import { registerRaftMetrics } from '../metrics/raft-metrics.ts'
 import { EndOffsetCache } from '../metrics/end-offset-cache.ts'
+import type { PartitionEnds } from '../metrics/end-offset-cache.ts'
 import { registerPlacementMetrics } from '../metrics/placement-metrics.ts'
 import { registerReplicationMetrics } from '../metrics/replication-metrics.ts'
 import { registerShareConsumerMetrics } from '../metrics/share-consumer-metrics.ts'
@@ -33,24 +37,21 @@ import type { MetadataSide } from './metadata-side.ts'
 import type { NodeSettings } from './node-settings.ts'
 import type { NodeDependencies } from './node-parts.ts'
 
-/** Renders the metrics for a scrape, after fetching the required data from other brokers. */
-export interface Scrape {
-  text(): Promise<string>
-  readonly contentType: string
-}
-
 type BrokerMetricsDependencies = Pick<NodeDependencies, 'metrics' | 'scheduler' | 'fs'> & {
   readonly reporter: BrokerReporter
 }
 
 export function registerNodeMetrics(
   settings: NodeSettings,
-  deps: Pick<NodeDependencies, 'metrics' | 'scheduler' | 'version' | 'commit' | 'process'>,
+  deps: Pick<NodeDependencies, 'metrics' | 'scheduler' | 'version' | 'commit' | 'process'> & {
+    readonly dynamicConfig: DynamicConfig
+  },
   metadata: MetadataSide,
   listeners: readonly Listener[],
 ): void {
   const { metrics, version, scheduler } = deps
   const nodeId = brandedNodeId(settings.config.nodeId)
+  metrics.exposePerPartition(() => deps.dynamicConfig.current.kavkaMetricsPerPartitionEnable)
   deps.process.describe(metrics)
   registerNetworkMetrics(metrics, listeners)
   registerRaftMetrics(metrics, {
@@ -176,12 +177,26 @@ function registerLag(
     replicas: broker.replicas,
     image,
   })
-  const remote = new EndOffsetCache({ nodeId, scheduler, endOffsets, image })
-  registerGroupMetrics(deps.metrics, deps.scheduler, {
-    groups: () => broker.groups.groups(),
-    memory: () => broker.groups.memory,
-    endOffset: (topicPartition) => localEndOffset(broker, topicPartition) ?? remote.get(topicPartition),
+  const cache = new EndOffsetCache({
+    nodeId,
+    scheduler,
+    endOffsets,
+    image,
+    localEndOffset: (topicPartition) => localEndOffset(broker, topicPartition),
     offsetGaps: (topicPartition) => offsetGapsOf(image(), topicPartition),
+  })
+  let snapshot = NO_OFFSETS
+  let ends: PartitionEnds = new Map()
+  const readOffsets = async (): Promise<void> => {
+    const next = await inSlices(scheduler, snapshotOffsets(broker.groups.groups()))
+    ends = await cache.of(next.partitions)
+    snapshot = next
+  }
+  registerGroupMetrics(deps.metrics, {
+    groups: () => Array.from(broker.groups.groups()),
+    committed: () => snapshot.committed,
+    ends: () => ends,
+    memory: () => broker.groups.memory,
   })
   let reports: readonly GroupReport[] = []
   registerLagDiagnosisMetrics(deps.metrics, () => reports)
@@ -192,16 +207,16 @@ function registerLag(
   registerClusterVerdictMetrics(deps.metrics, () => diagnosis, unusedVerdicts)
   return {
     contentType: deps.metrics.contentType,
-    text: async () => {
+    async *chunks() {
       const [groups, evidence] = await Promise.all([
-        deps.reporter.request(nodeId, 'groups', null),
+        deps.reporter.lag.measured(),
         deps.reporter.request(nodeId, 'health', 'quick'),
-        remote.refresh(committedPartitions(broker)),
+        readOffsets(),
       ])
-      reports = groups ?? []
+      reports = groups
       diagnosis = evidence && diagnoseCluster(evidence)
       self = evidence?.brokers.find(({ id }) => id === nodeId)?.self ?? null
-      return deps.metrics.text()
+      yield* deps.metrics.chunks()
     },
   }
 }
@@ -209,9 +224,4 @@ function registerLag(
 function localEndOffset(broker: BrokerSide, topicPartition: TopicPartition): number | null {
   const view = broker.replicas.partition(topicPartition)
   return view?.role === 'leader' ? view.highWatermark : null
-}
-
-function* committedPartitions(broker: BrokerSide): Iterable<TopicPartition> {
-  for (const { offsets } of broker.groups.groups())
-    for (const { topic, partition } of offsets) yield { topic, partition }
 }

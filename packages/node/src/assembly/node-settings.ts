@@ -19,7 +19,7 @@ export interface NodeSettings {
 
 /** The sources of `/metrics` and `/readyz`. */
 export interface Monitoring {
-  readonly scrape: Pick<Metrics, 'text' | 'contentType'>
+  readonly scrape: Pick<Metrics, 'chunks' | 'contentType'>
   readonly readiness: () => Readiness | Promise<Readiness>
 }
 

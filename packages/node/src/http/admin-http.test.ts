@@ -1,6 +1,7 @@
 import { createServer } from 'node:http'
 import { connect } from 'node:net'
 import type { Socket } from 'node:net'
+import { Readable } from 'node:stream'
 import { gunzipSync } from 'node:zlib'
 import { silentLogger, systemScheduler } from '@kavka/kernel'
 import type { UserPassword } from '@kavka/kernel'
@@ -8,6 +9,7 @@ import { freePorts, testCaCertificate, testCertificates } from '@kavka/testkit'
 import { httpConnectionsMax, HttpLogins, machineNet, FailedAttempts } from '@kavka/network'
 import type { TlsTermination } from '@kavka/network'
 import { AdminHttp } from './admin-http.ts'
+import { MetricsRoute } from './metrics-route.ts'
 import { bindListener } from '../assembly/bind-listener.ts'
 
 const METRICS = `kafka_server_thing{topic="orders"} 1\n`.repeat(200)
@@ -26,7 +28,10 @@ function httpAt(
   tls: TlsTermination | null = null,
   requiresCertificate = false,
 ): AdminHttp {
-  const metrics = { text: () => Promise.resolve(METRICS), contentType: 'text/plain' }
+  const metrics = new MetricsRoute(
+    { chunks: () => Readable.from([METRICS]), contentType: 'text/plain' },
+    systemScheduler,
+  )
   return new AdminHttp(
     { host: '127.0.0.1', port, isChosen, version: 'test', nodeId: 1, clusterId: 'c' },
     {

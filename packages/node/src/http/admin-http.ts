@@ -4,6 +4,7 @@ import type { Logger } from '@kavka/kernel'
 import { pathPrefixOf } from '@kavka/network'
 import type { HttpAnswer, HttpLogins, HttpRequest, Net, PortServer, TlsTermination } from '@kavka/network'
 import type { Readiness } from '@kavka/broker'
+import type { MetricsRoute } from './metrics-route.ts'
 
 export interface AdminHttpOptions {
   readonly host: string
@@ -23,7 +24,7 @@ export interface AdminHttpDeps {
   /** `ssl.client.auth=required`, which does not apply to the health checks. */
   readonly requiresCertificate: () => boolean
   readonly logger: Logger
-  readonly metrics: { text(): Promise<string>; readonly contentType: string }
+  readonly metrics: Pick<MetricsRoute, 'respond' | 'close'>
   readiness(): Readiness | Promise<Readiness>
 }
 
@@ -122,6 +123,7 @@ export class AdminHttp {
 
   async close(): Promise<void> {
     this.#isClosed = true
+    this.#deps.metrics.close()
     this.#offer?.close()
     if (!this.#isOff) await this.#server.close()
     await this.#console?.close()
@@ -142,8 +144,7 @@ export class AdminHttp {
     const verdict = await this.#deps.logins.judge(request)
     if (verdict !== 'accepted') return REFUSALS[verdict]
     request.reserve('monitoring')
-    if (path === '/metrics')
-      return { status: 200, type: this.#deps.metrics.contentType, body: await this.#deps.metrics.text() }
+    if (path === '/metrics') return this.#deps.metrics.respond(request.header('accept-encoding'))
     if (path === '/') return json(200, this.#index(pathPrefixOf(request)))
     return json(404, { error: 'not found' })
   }

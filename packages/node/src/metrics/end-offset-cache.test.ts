@@ -20,29 +20,34 @@ function setUp(leaders: readonly number[]) {
   const deps = { nodeId: 1 as NodeId, scheduler, image: () => ({ topics }) as unknown as MetadataImage }
   const brokers = { request } as unknown as BrokerChannel
   const endOffsets = new EndOffsets({ ...deps, brokers, replicas: { partition: () => null } })
-  return { scheduler, requests, cache: new EndOffsetCache({ ...deps, endOffsets }) }
+  const localEndOffset = ({ partition }: { partition: number }) => (leaders[partition] === 1 ? 7 : null)
+  const cache = new EndOffsetCache({ ...deps, endOffsets, localEndOffset, offsetGaps: () => [] })
+  const offsets = async () => {
+    const ends = await cache.of(new Map([['t', new Set(leaders.keys())]]))
+    return leaders.map((_, partition) => ends.get('t')![partition]?.offset ?? null)
+  }
+  return { scheduler, requests, offsets }
 }
 
-const partitionOf = (partition: number) => ({ topic: 't', partition })
-
 test('a remote leader gets one request in five seconds, for all its partitions', async () => {
-  const { scheduler, requests, cache } = setUp([1, 2, 2])
-  // Groups that read the same partition do not count against the partition limit.
-  const wanted = [0, ...Array<number>(100_000).fill(1), 2].map(partitionOf)
-  await cache.refresh(wanted)
-  await cache.refresh(wanted)
+  const { scheduler, requests, offsets } = setUp([1, 2, 2])
+  await offsets()
+  expect(await offsets()).toEqual([7, 101, 102])
   expect(requests).toEqual(['2: 1 2'])
-  expect([0, 1, 2].map((partition) => cache.get(partitionOf(partition)))).toEqual([null, 101, 102])
   await scheduler.advance(5_000)
-  await cache.refresh(wanted)
+  await offsets()
   expect(requests).toHaveLength(2)
 })
 
+test('a request has at most 1,000 partitions', async () => {
+  const { requests, offsets } = setUp(Array<number>(2_500).fill(2))
+  expect(await offsets()).not.toContain(null)
+  expect(requests).toHaveLength(3)
+})
+
 test('an unresponsive leader delays a scrape by one second and hides only its own partitions', async () => {
-  const { scheduler, cache } = setUp([2, 3])
-  const wanted = [0, 1].map(partitionOf)
-  const refreshed = cache.refresh(wanted)
+  const { scheduler, offsets } = setUp([2, ...Array<number>(2_500).fill(3)])
+  const found = offsets()
   await scheduler.advance(1_000)
-  await refreshed
-  expect(wanted.map((one) => cache.get(one))).toEqual([100, null])
+  expect(new Set(await found)).toEqual(new Set([100, null]))
 })

@@ -1,7 +1,8 @@
-import { createMetrics } from '@kavka/kernel'
+import { createMetrics, inSlices, systemScheduler } from '@kavka/kernel'
 import { ZERO_UUID } from '@kavka/protocol'
 import type { GroupView } from '@kavka/coordinator'
 import { registerGroupMetrics } from './group-metrics.ts'
+import { snapshotOffsets } from './offset-snapshot.ts'
 
 function offsetOf(topic: string, partition: number, committedOffset: number) {
   return {
@@ -24,23 +25,21 @@ const group: GroupView = {
   memberCount: 2,
   subscribedTopics: () => [],
   clients: () => [],
+  offsetCount: () => 3,
   offsets: [offsetOf('orders', 0, 7), offsetOf('orders', 1, 30), offsetOf('orders', 2, 5)],
 }
 
 test('lag is never negative, and partitions without a known end offset are omitted from series and sums', async () => {
   const metrics = createMetrics()
-  const ends = new Map([
-    [0, 10],
-    [1, 20],
-  ])
+  const { committed } = await inSlices(systemScheduler, snapshotOffsets([group]))
   const memory = { bytes: 2_250, bytesMax: 1_000_000, refusedTotal: 3 }
   const source = {
     groups: () => [group],
     memory: () => memory,
-    endOffset: ({ partition }: { partition: number }) => ends.get(partition) ?? null,
-    offsetGaps: () => [],
+    committed: () => committed,
+    ends: () => new Map([['orders', [10, 20].map((offset) => ({ offset, gaps: [] }))]]),
   }
-  registerGroupMetrics(metrics, { monotonicMs: () => 0 }, source)
+  registerGroupMetrics(metrics, source)
   const text = await metrics.text()
   expect(text).toContain('kafka_consumergroup_lag{consumergroup="billing",topic="orders",partition="0"} 3')
   expect(text).toContain('kafka_consumergroup_lag{consumergroup="billing",topic="orders",partition="1"} 0')
@@ -53,4 +52,9 @@ test('lag is never negative, and partitions without a known end offset are omitt
   expect(text).toContain('kafka_coordinator_group_groupmetadatamanager_numgroupsstable 1')
   expect(text).toContain('kafka_server_group_coordinator_metrics_group_count{protocol="classic"} 1')
   expect(text).toContain('kafka_server_group_coordinator_metrics_consumer_group_count{state="stable"} 0')
+
+  metrics.exposePerPartition(() => false)
+  const totals = await metrics.text()
+  expect(totals).not.toContain('partition=')
+  expect(totals).toContain('kafka_consumergroup_lag_sum{consumergroup="billing",topic="orders"} 3')
 })

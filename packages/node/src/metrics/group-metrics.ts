@@ -2,30 +2,25 @@
  * `kafka_consumergroup_*` (as in kafka_exporter) and `kafka_coordinator_group_*`. Each group is reported only by its
  * coordinator. Lag is the end offset minus the committed offset, without offset gaps, and is never negative.
  */
-import type { Clock, GaugeSample, Metrics } from '@kavka/kernel'
-import type { OffsetGap, TopicPartition } from '@kavka/protocol'
+import type { GaugeSample, Metrics } from '@kavka/kernel'
 import type { GroupMemoryUse, GroupStateName, GroupView } from '@kavka/coordinator'
 import { offsetsBetween } from '@kavka/protocol'
-import { oncePerScrape } from './once-per-scrape.ts'
+import type { PartitionEnd, PartitionEnds } from './end-offset-cache.ts'
+import type { OffsetSnapshot } from './offset-snapshot.ts'
 
 export interface GroupMetricsSource {
-  groups(): Iterable<GroupView>
+  groups(): readonly GroupView[]
+  committed(): OffsetSnapshot['committed']
+  ends(): PartitionEnds
   memory(): GroupMemoryUse
-  /**
-   * Returns the last known high watermark, or null if it is unknown. The value is exact for partitions that this broker
-   * leads.
-   */
-  endOffset(topicPartition: TopicPartition): number | null
-  offsetGaps(topicPartition: TopicPartition): readonly OffsetGap[]
 }
 
-interface PartitionLag {
-  readonly group: string
-  readonly topic: string
-  readonly partition: string
-  readonly committed: number
-  readonly lag: number | null
-}
+/** Returns null to omit the partition. */
+type OffsetValue = (committedOffset: number, end: PartitionEnd | undefined) => number | null
+
+const offsetValue: OffsetValue = (committedOffset) => committedOffset
+const lagValue: OffsetValue = (committedOffset, end) =>
+  end === undefined ? null : offsetsBetween(committedOffset, end.offset, end.gaps)
 
 const stateByMetric: ReadonlyArray<readonly [suffix: string, state: GroupStateName]> = [
   ['stable', 'Stable'],
@@ -35,14 +30,9 @@ const stateByMetric: ReadonlyArray<readonly [suffix: string, state: GroupStateNa
   ['completingrebalance', 'CompletingRebalance'],
 ]
 
-export function registerGroupMetrics(
-  metrics: Metrics,
-  clock: Pick<Clock, 'monotonicMs'>,
-  source: GroupMetricsSource,
-): void {
-  const lags = oncePerScrape(clock, () => lagsOf(source))
-  registerPartitionLags(metrics, lags)
-  registerSums(metrics, lags)
+export function registerGroupMetrics(metrics: Metrics, source: GroupMetricsSource): void {
+  registerPartitionLags(metrics, source)
+  registerSums(metrics, source)
   metrics.gauge({
     name: 'kafka_consumergroup_members',
     help: 'Members of a group.',
@@ -73,46 +63,48 @@ function registerMemory(metrics: Metrics, source: GroupMetricsSource): void {
   })
 }
 
-function registerPartitionLags(metrics: Metrics, lags: () => readonly PartitionLag[]): void {
+function registerPartitionLags(metrics: Metrics, source: GroupMetricsSource): void {
   const labels = ['consumergroup', 'topic', 'partition'] as const
   metrics.gauge({
     name: 'kafka_consumergroup_current_offset',
     help: 'Committed offset.',
     labels,
-    collect: () => lags().map((one): GaugeSample => [one.committed, one.group, one.topic, one.partition]),
+    isPerPartition: true,
+    collect: () => byPartition(source, offsetValue),
   })
   metrics.gauge({
     name: 'kafka_consumergroup_lag',
     help: 'Consumer lag: records after the committed offset.',
     labels,
-    collect: () => known(lags()).map((one): GaugeSample => [one.lag, one.group, one.topic, one.partition]),
+    isPerPartition: true,
+    collect: () => byPartition(source, lagValue),
   })
 }
 
-function registerSums(metrics: Metrics, lags: () => readonly PartitionLag[]): void {
+function registerSums(metrics: Metrics, source: GroupMetricsSource): void {
   const labels = ['consumergroup', 'topic'] as const
   metrics.gauge({
     name: 'kafka_consumergroup_current_offset_sum',
     help: 'Sum of the committed offsets of a topic.',
     labels,
-    collect: () => sums(lags(), ({ committed }) => committed),
+    collect: () => byTopic(source, offsetValue),
   })
   metrics.gauge({
     name: 'kafka_consumergroup_lag_sum',
     help: 'Consumer lag summed over the partitions of a topic.',
     labels,
-    collect: () => sums(known(lags()), ({ lag }) => lag),
+    collect: () => byTopic(source, lagValue),
   })
 }
 
 function registerGroupCounts(metrics: Metrics, source: GroupMetricsSource): void {
   const name = 'kafka_coordinator_group_groupmetadatamanager_numgroups'
-  metrics.gauge({ name, help: 'Groups coordinated by this broker.', collect: () => [[[...source.groups()].length]] })
+  metrics.gauge({ name, help: 'Groups coordinated by this broker.', collect: () => [[source.groups().length]] })
   for (const [suffix, state] of stateByMetric) {
     metrics.gauge({
       name: `${name}${suffix}`,
       help: `Groups in state ${state}.`,
-      collect: () => [[[...source.groups()].filter((group) => group.state === state).length]],
+      collect: () => [[source.groups().filter((group) => group.state === state).length]],
     })
   }
 }
@@ -135,7 +127,10 @@ function registerCountsByProtocol(metrics: Metrics, source: GroupMetricsSource):
     labels: ['state'],
     collect: () =>
       counted(
-        [...source.groups()].filter(({ type }) => type === 'consumer').map(({ state }) => state.toLowerCase()),
+        source
+          .groups()
+          .filter(({ type }) => type === 'consumer')
+          .map(({ state }) => state.toLowerCase()),
         consumerGroupStates,
       ),
   })
@@ -145,7 +140,10 @@ function registerCountsByProtocol(metrics: Metrics, source: GroupMetricsSource):
     labels: ['state'],
     collect: () =>
       counted(
-        [...source.groups()].filter(({ type }) => type === 'share').map(({ state }) => state.toLowerCase()),
+        source
+          .groups()
+          .filter(({ type }) => type === 'share')
+          .map(({ state }) => state.toLowerCase()),
         ['empty', 'stable', 'dead'],
       ),
   })
@@ -155,7 +153,8 @@ function registerCountsByProtocol(metrics: Metrics, source: GroupMetricsSource):
     labels: ['state'],
     collect: () =>
       counted(
-        [...source.groups()]
+        source
+          .groups()
           .filter(({ type }) => type === 'streams')
           .map(({ state }) => (state === 'NotReady' ? 'not_ready' : state.toLowerCase())),
         streamsGroupStates,
@@ -170,29 +169,26 @@ function counted(names: readonly string[], known: readonly string[]): GaugeSampl
   return known.map((name) => [names.filter((one) => one === name).length, name])
 }
 
-function lagsOf(source: GroupMetricsSource): PartitionLag[] {
-  const lags: PartitionLag[] = []
-  for (const { groupId, offsets } of source.groups()) {
-    for (const { topic, partition, committedOffset } of offsets) {
-      const end = source.endOffset({ topic, partition })
-      const lag = end === null ? null : offsetsBetween(committedOffset, end, source.offsetGaps({ topic, partition }))
-      lags.push({ group: groupId, topic, partition: String(partition), committed: committedOffset, lag })
+function* byPartition(source: GroupMetricsSource, valueOf: OffsetValue): Iterable<GaugeSample> {
+  const ends = source.ends()
+  for (const { groupId, topic, partitions, offsets } of source.committed()) {
+    const ofTopic = ends.get(topic)
+    for (let index = 0; index < partitions.length; index++) {
+      const value = valueOf(offsets[index]!, ofTopic?.[partitions[index]!])
+      if (value !== null) yield [value, groupId, topic, `${partitions[index]}`]
     }
   }
-  return lags
 }
 
-function known(lags: readonly PartitionLag[]): (PartitionLag & { readonly lag: number })[] {
-  return lags.filter((one): one is PartitionLag & { readonly lag: number } => one.lag !== null)
-}
-
-function sums<T extends PartitionLag>(lags: readonly T[], valueOf: (lag: T) => number): GaugeSample[] {
-  const byTopic = new Map<string, { value: number; readonly group: string; readonly topic: string }>()
-  for (const lag of lags) {
-    const key = `${lag.group}\u0000${lag.topic}`
-    const sum = byTopic.get(key) ?? { value: 0, group: lag.group, topic: lag.topic }
-    sum.value += valueOf(lag)
-    byTopic.set(key, sum)
+function* byTopic(source: GroupMetricsSource, valueOf: OffsetValue): Iterable<GaugeSample> {
+  const ends = source.ends()
+  for (const { groupId, topic, partitions, offsets } of source.committed()) {
+    const ofTopic = ends.get(topic)
+    let sum: number | null = null
+    for (let index = 0; index < partitions.length; index++) {
+      const value = valueOf(offsets[index]!, ofTopic?.[partitions[index]!])
+      if (value !== null) sum = (sum ?? 0) + value
+    }
+    if (sum !== null) yield [sum, groupId, topic]
   }
-  return Array.from(byTopic.values(), ({ value, group, topic }) => [value, group, topic])
 }

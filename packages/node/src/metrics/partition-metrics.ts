@@ -64,6 +64,7 @@ function registerLeaderViews(metrics: Metrics, source: PartitionMetricsSource): 
       name: `kafka_cluster_partition_${name}`,
       help,
       labels: PARTITION_LABELS,
+      isPerPartition: true,
       collect: () => samplesOf(source.partitions(), isLed, valueOf),
     })
   }
@@ -87,6 +88,7 @@ function registerLogs(metrics: Metrics, source: PartitionMetricsSource): void {
       name: `kafka_log_log_${name}`,
       help,
       labels: PARTITION_LABELS,
+      isPerPartition: true,
       collect: () => samplesOf(source.partitions(), ({ role }) => role !== 'offline', valueOf),
     })
   }

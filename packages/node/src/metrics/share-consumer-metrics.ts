@@ -91,18 +91,21 @@ function registerSharePartitions(
     name: 'kafka_server_sharepartitionmetrics_inflightmessagecount',
     help: 'In-flight records of a share partition.',
     labels: PARTITION_LABELS,
+    isPerPartition: true,
     collect: ofPartitions(({ core }) => core.unsettled),
   })
   metrics.gauge({
     name: 'kafka_server_sharepartitionmetrics_inflightbatchcount',
     help: 'In-flight batches of a share partition: runs of adjacent records in the same state.',
     labels: PARTITION_LABELS,
+    isPerPartition: true,
     collect: ofPartitions(({ core }) => core.runCount),
   })
   metrics.observedCounter({
     name: 'kafka_server_sharepartitionmetrics_acquisitionlocktimeout_total',
     help: 'Records whose acquisition lock timed out.',
     labels: PARTITION_LABELS,
+    isPerPartition: true,
     collect: ofPartitions(({ core }) => core.lockTimeouts),
   })
 }

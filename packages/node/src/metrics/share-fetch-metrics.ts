@@ -10,6 +10,7 @@ interface PartitionSeries {
   readonly batchRecords: Summary
 }
 
+const PER_PARTITION = { labels: ['group', 'topic', 'partition'], isPerPartition: true } as const
 const quantiles = [0.5, 0.95, 0.99]
 
 export function shareFetchMetrics(
@@ -18,12 +19,7 @@ export function shareFetchMetrics(
   image: () => MetadataImage,
 ): ShareFetchObserver {
   const ofPartition = (name: string, help: string) =>
-    metrics.summary({
-      name: `kafka_server_sharepartitionmetrics_${name}`,
-      help,
-      labels: ['group', 'topic', 'partition'],
-      quantiles,
-    })
+    metrics.summary({ name: `kafka_server_sharepartitionmetrics_${name}`, help, ...PER_PARTITION, quantiles })
   const ofGroup = (name: string, help: string) =>
     metrics.summary({ name: `kafka_server_sharegroupmetrics_${name}`, help, labels: ['group'], quantiles })
   const lockTimes = ofPartition(

@@ -41,6 +41,7 @@ function registerLogs(metrics: Metrics, source: TopicPartitionMetricsSource): vo
       name: `kafka_topic_partition_${name}`,
       help,
       labels: LABELS,
+      isPerPartition: true,
       collect: function* (): Iterable<GaugeSample> {
         for (const view of source.partitions()) {
           if (isLed(view)) yield [valueOf(view), view.topicPartition.topic, String(view.topicPartition.partition)]
@@ -64,6 +65,7 @@ function registerPlacements(metrics: Metrics, source: TopicPartitionMetricsSourc
       name: `kafka_topic_partition_${name}`,
       help,
       labels: LABELS,
+      isPerPartition: true,
       collect: function* (): Iterable<GaugeSample> {
         for (const placement of placementsOf(source))
           yield [valueOf(placement), placement.topic, String(placement.partition)]
@@ -82,8 +84,9 @@ function registerPlacements(metrics: Metrics, source: TopicPartitionMetricsSourc
 
 function* placementsOf(source: TopicPartitionMetricsSource): Iterable<Placement> {
   for (const view of source.partitions()) {
+    if (!isLed(view)) continue
     const { topicPartition, leaderId: leader, replicas, isr, isUnderReplicated } = view
-    if (isLed(view)) yield { ...topicPartition, leader, replicas, isr, isUnderReplicated }
+    yield { topic: topicPartition.topic, partition: topicPartition.partition, leader, replicas, isr, isUnderReplicated }
   }
   if (source.isActiveController()) yield* leaderlessIn(source.image())
 }

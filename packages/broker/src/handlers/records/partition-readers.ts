@@ -2,10 +2,11 @@
 import type { Clock } from '@kavka/kernel'
 import type { ConnectionEnd, RequestContext } from '@kavka/network'
 import { topicPartitionName } from '@kavka/protocol'
-import type { PartitionReader, TopicPartition } from '@kavka/protocol'
+import type { LeaderPosition, PartitionReader, PositionQuery, TopicPartition } from '@kavka/protocol'
 import type { FetchPartition, FetchPartitionResult } from '@kavka/replication'
 
 interface Position {
+  readonly reader: Reader
   offset: number
   fetchedMs: number
   /** The end of the readable records in the previous response. */
@@ -31,6 +32,8 @@ const CLIENT_ID_LENGTH_MAX = 256
 export class PartitionReaders {
   readonly #clock: Pick<Clock, 'monotonicMs'>
   readonly #readers = new Map<ConnectionEnd, Reader>()
+  /** The positions of `#readers` by topic and partition. Invariant: no map or set in it is empty. */
+  readonly #byPartition = new Map<string, Map<number, Set<Position>>>()
   #count = 0
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
@@ -68,47 +71,27 @@ export class PartitionReaders {
     }
   }
 
-  /** The partitions in which a connection has fetched the same records again, as `topic-partition`. */
-  repeatedPartitions(): Set<string> {
-    const names = new Set<string>()
-    for (const { topics } of this.#readers.values())
-      for (const [topic, positions] of topics)
-        for (const [partition, { repeat }] of positions)
-          if (repeat !== null) names.add(topicPartitionName({ topic, partition }))
-    return names
-  }
-
-  /** The readers of the wanted partitions, by `topic-partition`. */
-  of(isWanted: (name: string) => boolean): Map<string, PartitionReader[]> {
-    const nowMs = this.#clock.monotonicMs()
-    const since = (timeMs: number): number => Math.round(nowMs - timeMs)
-    const found = new Map<string, PartitionReader[]>()
-    for (const { clientId, host, isReadCommitted, topics } of this.#readers.values()) {
-      for (const [topic, positions] of topics) {
-        for (const [partition, { offset, fetchedMs, isAtEnd, repeat }] of positions) {
-          const name = topicPartitionName({ topic, partition })
-          if (!isWanted(name)) continue
-          if (!found.has(name)) found.set(name, [])
-          found
-            .get(name)!
-            .push({
-              clientId,
-              host,
-              isReadCommitted,
-              offset,
-              isAtEnd,
-              idleMs: since(fetchedMs),
-              repeat: repeat && {
-                offset: repeat.offset,
-                count: repeat.count,
-                spanMs: Math.round(repeat.lastMs - repeat.firstMs),
-                idleMs: since(repeat.lastMs),
-              },
-            })
-        }
-      }
+  /** The readers that the queries ask for, by `topic-partition`. `results` has one entry for each query. */
+  *of(
+    queries: readonly PositionQuery[],
+    results: readonly (Pick<LeaderPosition, 'records'> | null)[],
+  ): Generator<void, [string, PartitionReader[]][]> {
+    const found = new Map<string, Set<Position>>()
+    for (let index = 0; index < queries.length; index++) {
+      const { 0: topic, 1: partition, 4: scope } = queries[index]!
+      const all = this.#byPartition.get(topic)?.get(partition)
+      if (all === undefined || scope === 'brief') continue
+      yield
+      const positions = [...all]
+      // A group that is stuck before its first commit has no lag, so only its repeated fetches show it.
+      if (results[index]?.records === 0 && positions.every(({ repeat }) => repeat === null)) continue
+      const name = topicPartitionName({ topic, partition })
+      const wanted = found.get(name) ?? new Set()
+      found.set(name, wanted)
+      for (const one of positions) if (scope?.includes(one.reader.clientId) !== false) wanted.add(one)
     }
-    return found
+    const nowMs = this.#clock.monotonicMs()
+    return Array.from(found, ([name, positions]) => [name, Array.from(positions, (one) => reportOf(one, nowMs))])
   }
 
   #readerOf({ connectionEnd, clientId, clientHost }: Parameters<PartitionReaders['fetched']>[0]): Reader | null {
@@ -126,17 +109,58 @@ export class PartitionReaders {
     connectionEnd.on('partition-readers', () => {
       this.#readers.delete(connectionEnd)
       this.#count -= reader.count
+      this.#removeFromIndex(reader)
     })
     return reader
+  }
+
+  #removeFromIndex({ topics }: Reader): void {
+    for (const [topic, positions] of topics) {
+      const ofTopic = this.#byPartition.get(topic)!
+      for (const [partition, position] of positions) {
+        const all = ofTopic.get(partition)!
+        all.delete(position)
+        if (all.size === 0) ofTopic.delete(partition)
+      }
+      if (ofTopic.size === 0) this.#byPartition.delete(topic)
+    }
   }
 
   #positionOf(reader: Reader, { topic, partition }: TopicPartition): Position | null {
     const known = reader.topics.get(topic)?.get(partition)
     if (known !== undefined || this.#count >= POSITIONS_MAX) return known ?? null
-    const position = { offset: -1, fetchedMs: 0, endOffset: Infinity, isAtEnd: false, servedOffset: -1, repeat: null }
+    const position = {
+      reader,
+      offset: -1,
+      fetchedMs: 0,
+      endOffset: Infinity,
+      isAtEnd: false,
+      servedOffset: -1,
+      repeat: null,
+    }
     reader.topics.set(topic, (reader.topics.get(topic) ?? new Map<number, Position>()).set(partition, position))
+    const ofTopic = this.#byPartition.get(topic) ?? new Map<number, Set<Position>>()
+    this.#byPartition.set(topic, ofTopic.set(partition, (ofTopic.get(partition) ?? new Set<Position>()).add(position)))
     reader.count++
     this.#count++
     return position
+  }
+}
+
+function reportOf({ reader, offset, fetchedMs, isAtEnd, repeat }: Position, nowMs: number): PartitionReader {
+  const { clientId, host, isReadCommitted } = reader
+  return {
+    clientId,
+    host,
+    isReadCommitted,
+    offset,
+    isAtEnd,
+    idleMs: Math.round(nowMs - fetchedMs),
+    repeat: repeat && {
+      offset: repeat.offset,
+      count: repeat.count,
+      spanMs: Math.round(repeat.lastMs - repeat.firstMs),
+      idleMs: Math.round(nowMs - repeat.lastMs),
+    },
   }
 }

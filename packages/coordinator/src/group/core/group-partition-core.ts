@@ -31,7 +31,7 @@ import { GroupReplay } from './group-replay.ts'
 import { GroupTable } from './group-table.ts'
 import type { GroupTimer } from './group-timer.ts'
 import { GroupWriteQueue } from '../../runtime/write-batch.ts'
-import { groupViews } from './group-views.ts'
+import { groupView, groupViews } from './group-views.ts'
 import type { GroupCall, GroupOperation, GroupQuery, GroupRequest } from './operation.ts'
 import { GroupEvents } from './group-events.ts'
 import type { RebalanceHistory } from '../rebalance-history.ts'
@@ -208,6 +208,11 @@ export class GroupPartitionCore implements CoordinatorCore {
 
   groups(): Iterable<GroupView> {
     return groupViews(this.#table)
+  }
+
+  group(groupId: string): GroupView | null {
+    const group = this.#table.get(groupId)
+    return group && groupView(this.#table, group)
   }
 
   has(groupId: string): boolean {

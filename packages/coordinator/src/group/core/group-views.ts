@@ -6,18 +6,21 @@ import { isTrashedName } from './offsets/trashed-names.ts'
 
 /** For lists and metrics. */
 export function* groupViews(table: GroupTable): Iterable<GroupView> {
-  for (const group of table.all()) {
-    yield {
-      groupId: group.groupId,
-      type: group.type,
-      state: group.stateName,
-      protocolType: group.protocolType ?? '',
-      generationId: group.epoch,
-      memberCount: group.memberCount,
-      offsets: offsetViews(table, group.groupId),
-      subscribedTopics: () => subscribedTopicsOf(group),
-      clients: () => group.members.values(),
-    }
+  for (const group of table.all()) yield groupView(table, group)
+}
+
+export function groupView(table: GroupTable, group: Group): GroupView {
+  return {
+    groupId: group.groupId,
+    type: group.type,
+    state: group.stateName,
+    protocolType: group.protocolType ?? '',
+    generationId: group.epoch,
+    memberCount: group.memberCount,
+    offsetCount: () => offsetCountOf(table, group.groupId),
+    offsets: offsetViews(table, group.groupId),
+    subscribedTopics: () => subscribedTopicsOf(group),
+    clients: () => group.members.values(),
   }
 }
 
@@ -53,4 +56,10 @@ function* offsetViews(table: GroupTable, groupId: string): Iterable<OffsetView> 
       commitTimestampMs: committed.commitTimestampMs,
     }
   }
+}
+
+function offsetCountOf(table: GroupTable, groupId: string): number {
+  let count = 0
+  for (const { size } of table.offsets(groupId)?.topics().values() ?? []) count += size
+  return count
 }

@@ -44,8 +44,20 @@ export function assess(group: GroupEvidence, transactionalIdOf: AssessedGroup['t
     const mayCommitRarely = !hasRhythm && throttle === null && readerAtEnd(one) !== undefined
     const lag = lagOf(one) ?? 0
     const behindMs = lag === 0 ? 0 : behindMsOf(one, nowMs)
+    // V8 is many times slower if a spread is followed by further fields.
     return {
-      ...one,
+      topic: one.topic,
+      partition: one.partition,
+      offset: one.offset,
+      isCommitted: one.isCommitted,
+      commitMs: one.commitMs,
+      completed: one.completed,
+      isSubscribed: one.isSubscribed,
+      hasLeader: one.hasLeader,
+      position: one.position,
+      readers: one.readers,
+      throttledClientId: one.throttledClientId,
+      progress: one.progress,
       lag,
       behindMs,
       isBehind: behindMs > Math.max(usualMs, mayCommitRarely ? UNKNOWN_INTERVAL_MS : 0),

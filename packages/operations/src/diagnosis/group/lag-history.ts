@@ -1,10 +1,10 @@
 /** The recent measurements of one group, reduced to its progress on each partition and to its rates. */
-import { topicPartitionName } from '@kavka/protocol'
 import type { GroupReport, TopicPartition } from '@kavka/protocol'
 import { lagOf, offsetLagOf } from './measurement.ts'
 import type { GroupMeasurement, PartitionMeasurement } from './measurement.ts'
 import { progressAfter } from './partition-progress.ts'
 import type { Progress } from './partition-progress.ts'
+import { ProgressTable } from './progress-table.ts'
 
 interface Totals {
   partitions: number
@@ -41,20 +41,39 @@ const UNKNOWN: Rates = { trend: null, consumedPerSec: null, producedPerSec: null
 
 export class LagHistory {
   #samples: Sample[] = []
-  #progress = new Map<string, Progress>()
+  readonly #progress = new ProgressTable()
   observedMs = 0
 
+  get partitionCount(): number {
+    return this.#progress.size
+  }
+
+  get topicCount(): number {
+    return this.#progress.topicCount
+  }
+
   progressOf(partition: TopicPartition): Progress | undefined {
-    return this.#progress.get(topicPartitionName(partition))
+    return this.#progress.get(partition)
   }
 
   observe(group: GroupMeasurement, samplesMax: number): GroupEvidence {
+    // V8 is many times slower if a spread is followed by further fields.
     const partitions = group.partitions.map((one) => ({
-      ...one,
+      topic: one.topic,
+      partition: one.partition,
+      offset: one.offset,
+      isCommitted: one.isCommitted,
+      commitMs: one.commitMs,
+      completed: one.completed,
+      isSubscribed: one.isSubscribed,
+      hasLeader: one.hasLeader,
+      position: one.position,
+      readers: one.readers,
+      throttledClientId: one.throttledClientId,
       progress: progressAfter(this.progressOf(one), one, group),
     }))
     this.observedMs = group.nowMs
-    this.#progress = new Map(partitions.map((one) => [topicPartitionName(one), one.progress]))
+    this.#progress.replace(partitions)
     this.#sample(group, samplesMax)
     return { ...group, partitions, history: this }
   }
