@@ -74,3 +74,16 @@ export async function inSlices<Value>(scheduler: Scheduler, steps: Generator<voi
     if (slicer.isOver) await slicer.next()
   }
 }
+
+/** Takes each item only when it is visited, so the iterator of a Map or Set skips the items that were removed. */
+export async function forEachInSlices<Item>(
+  scheduler: Scheduler,
+  items: Iterable<Item>,
+  visit: (item: Item) => void,
+): Promise<void> {
+  const slicer = new TimeSlicer(scheduler)
+  for (const item of items) {
+    visit(item)
+    if (slicer.isOver) await slicer.next()
+  }
+}

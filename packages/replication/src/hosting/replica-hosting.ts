@@ -2,6 +2,7 @@
  * Applies the metadata's replica assignment to this broker. It opens and deletes replicas, sets their roles, and
  * notifies fetchers, streams and listeners.
  */
+import { forEachInSlices } from '@kavka/kernel'
 import type { Logger, Scheduler } from '@kavka/kernel'
 import { changedLineages, directoryOf, formerTopicIds, lineageOf, moveKey } from '@kavka/controller'
 import type { MetadataChanges, MetadataImage, PartitionRegistration, TopicImage } from '@kavka/controller'
@@ -155,10 +156,11 @@ export class ReplicaHosting {
    * changed.
    */
   reviewAll(): void {
-    for (const partition of this.#hosted.all()) {
+    void forEachInSlices(this.#dependencies.scheduler, this.#hosted.all(), (partition) => {
+      if (this.#isStopped) return
       partition.reviewIsr()
       this.#reviewDirectory(partition)
-    }
+    })
   }
 
   /** The broker cannot distinguish a replaced disk from an unmounted one, so it warns the operator. */

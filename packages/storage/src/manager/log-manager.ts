@@ -2,7 +2,7 @@
  * Manages all logs of a node: locks the log directories, loads the logs, and runs retention, checkpoints and
  * compaction.
  */
-import { failure, isNearlyFull, success } from '@kavka/kernel'
+import { failure, isNearlyFull, success, TimeSlicer } from '@kavka/kernel'
 import type { DiskSpace, FileSystem, Logger, Random, Result, Scheduler, TimerHandle } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import type { Offset, TopicPartition, Uuid } from '@kavka/protocol'
@@ -312,7 +312,9 @@ export class LogManager {
     await Promise.all([this.moves.stop(), this.#cleaner?.stop(), this.#scrubber?.stop(), this.trash.close()])
     await Promise.all(this.#stores.map((store) => store.settled()))
     const unclean = new Set<LogDirectoryStore>()
+    const slicer = new TimeSlicer(this.#deps.scheduler)
     await forEachConcurrently(this.#logs.all(), CLOSING_MAX, async ({ log, store }) => {
+      if (slicer.isOver) await slicer.next()
       if (!(await log.close()) || log.needsRecovery) unclean.add(store)
     })
     await Promise.all(this.#stores.map((store) => store.closeJournal()))
@@ -383,12 +385,14 @@ export class LogManager {
     })
   }
 
-  #allLogs(): DiskLog[] {
-    return Array.from(this.#logs.named(), ({ log }) => log)
+  /** Ends at a shutdown, because a job in time slices may outlast its timer. */
+  *#allLogs(): Iterable<DiskLog> {
+    for (const { log } of this.#logs.named()) if (this.#timers.length > 0) yield log
   }
 
   #stopTimers(): void {
     for (const timer of this.#timers) timer.cancel()
+    this.#timers = []
     this.#retention.stop()
     this.#removals.cancel()
   }

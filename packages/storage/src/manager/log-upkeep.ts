@@ -1,5 +1,5 @@
 /** Periodic log maintenance: retention, overdue syncs, producer expiry and checkpoints. */
-import { every } from '@kavka/kernel'
+import { every, forEachInSlices } from '@kavka/kernel'
 import type { Scheduler, TimerHandle } from '@kavka/kernel'
 import type { LogDirectoryStore } from './log-directory-store.ts'
 import type { LogManagerOptions } from './log-manager-options.ts'
@@ -11,7 +11,7 @@ const BOUNDS_CHECK_INTERVAL_MS = 1_000
 
 export interface UpkeepSubjects {
   readonly stores: readonly LogDirectoryStore[]
-  /** Returns the current logs. */
+  /** Each log is open when the iterator returns it. */
   readonly logs: () => Iterable<DiskLog>
   readonly applyRetention: () => void
 }
@@ -22,13 +22,16 @@ export function startUpkeep(
   { stores, logs, applyRetention }: UpkeepSubjects,
   scheduler: Scheduler,
 ): readonly TimerHandle[] {
-  const onLogs = (act: (log: DiskLog) => void) => () => {
-    for (const log of logs()) act(log)
-  }
+  const onLogs = (act: (log: DiskLog) => void) => () => void forEachInSlices(scheduler, logs(), act)
   const onStores = (act: (store: LogDirectoryStore) => Promise<void>) => () => {
     for (const store of stores) {
       if (store.directory.state === 'online') act(store).catch((error: unknown) => store.directory.fail(error))
     }
+  }
+  const checkProducers = async (): Promise<void> => {
+    let count = 0
+    await forEachInSlices(scheduler, logs(), ({ producerCount }) => (count += producerCount))
+    if (count > options.producersMax) boundProducers(logs(), options.producersMax)
   }
   const continueCheckpoints = onStores((store) => store.continueCheckpoints())
   const reviewReserves = onStores(async (store) => store.reserve.review(store.logs.size))
@@ -40,7 +43,7 @@ export function startUpkeep(
       onLogs((log) => log.syncWhenOverdue()),
     ),
     every(scheduler, BOUNDS_CHECK_INTERVAL_MS, () => {
-      boundProducers(logs(), options.producersMax)
+      void checkProducers()
       continueCheckpoints()
       reviewReserves()
     }),
