@@ -8,8 +8,11 @@ import { eraseMarked } from '../deletion/deletion-gate.ts'
 /** Returns the remaining file names. */
 export function tidyDirectory(directory: string, ports: LoadPorts): readonly string[] {
   const { fs } = ports
-  dropUnfinishedSwaps(directory, ports)
   let names = fs.list(directory)
+  if (names.some((name) => name.endsWith('.cleaned'))) {
+    dropUnfinishedSwaps(directory, ports)
+    names = fs.list(directory)
+  }
   const leftovers = new Set(names.filter(isLeftover))
   for (const name of leftovers) {
     if (name.endsWith('.tmp')) removeAuxiliaryFile(fs, `${directory}/${name}`)
