@@ -15,7 +15,7 @@ import { RepeatedKeys } from './repeated-keys.ts'
 import type { RecordsOfBatch } from './repeated-keys.ts'
 
 /** Replaying this many records takes a few milliseconds. The event loop runs between slices. */
-const RECORDS_PER_SLICE_MAX = 4_000
+const RECORDS_PER_SLICE_MAX = 2_000
 
 type Addition =
   | { readonly kind: 'added'; readonly recordCount: number }

@@ -1,3 +1,4 @@
+import { TimeSlicer } from '@kavka/kernel'
 import type { Scheduler, Signal } from '@kavka/kernel'
 import type { Offset } from '@kavka/protocol'
 import type { PartitionView, ReplicaManager } from '@kavka/replication'
@@ -41,10 +42,12 @@ export async function loadPartition(request: LoadRequest, scheduler: Scheduler):
   const bytesMax = Math.min(bufferBytesMax, PIECE_BYTES_MAX)
   const readFrom = (startOffset: Offset): LogReadOutcome | Promise<LogReadOutcome> | null =>
     startOffset < end ? log.read({ startOffset, endOffsetMax: end, bytesMax, minimum: 'at-least-one-batch' }) : null
+  const slicer = new TimeSlicer(scheduler)
   let position = log.logStartOffset
   let recordCount = 0
   for (let reading = readFrom(position); reading !== null;) {
     const read = await reading
+    await slicer.yieldIfExpired()
     if (!request.isCurrent()) return { kind: 'abandoned' }
     if (read.kind !== 'read') return { kind: 'failed', reason: read.kind === 'failed' ? read.message : read.kind }
     if (read.nextOffset <= position) return { kind: 'failed', reason: `nothing to read at offset ${position}` }
@@ -56,7 +59,7 @@ export async function loadPartition(request: LoadRequest, scheduler: Scheduler):
     position = read.nextOffset
     let isReplaying = replay.sizeBytes >= bufferBytesMax || reading === null
     do {
-      await nextTick(scheduler)
+      await slicer.next()
       if (!request.isCurrent()) return { kind: 'abandoned' }
       isReplaying &&= replay.continue()
     } while (isReplaying)
@@ -65,7 +68,9 @@ export async function loadPartition(request: LoadRequest, scheduler: Scheduler):
     await nextChange(request)
     if (!request.isCurrent()) return { kind: 'abandoned' }
   }
-  return { kind: 'loaded', recordCount }
+  // Activation visits every group, and one acknowledgment can complete the loads of many partitions.
+  await slicer.yieldIfExpired()
+  return request.isCurrent() ? { kind: 'loaded', recordCount } : { kind: 'abandoned' }
 }
 
 /** Resolves when the high watermark may have advanced or the load may have been abandoned. */
@@ -73,10 +78,4 @@ async function nextChange({ view, replicas, changes }: LoadRequest): Promise<voi
   const unwatch = replicas.watch(view.topicPartition, { partitionChanged: () => changes.notify() })
   await changes.next()
   unwatch()
-}
-
-function nextTick(scheduler: Scheduler): Promise<void> {
-  return new Promise((resolve) => {
-    scheduler.soon(resolve)
-  })
 }

@@ -28,7 +28,7 @@ export function planOffsetMoves(offsets: GroupOffsets, image: MetadataImage): Of
   let isUnsettled = [...offsets.pendingEntries()].some(([topic, , pending]) => isMisplaced(image, topic, pending))
   const isBusy = (topic: string, partition: number): boolean =>
     offsets.isInFlight(topic, partition) || offsets.hasPendingTransaction(topic, partition)
-  for (const [topic, partition, committed] of offsets.entries()) {
+  for (const [topic, partition, committed] of withoutLiveTopics(offsets, image)) {
     const home = homeOf(image, committed.topicId)
     if (home === null ? !isTrashedName(topic) : !isMisplaced(image, topic, committed)) continue
     // A later copy would override the commit that is under way.
@@ -40,6 +40,15 @@ export function planOffsetMoves(offsets: GroupOffsets, image: MetadataImage): Of
     else changes.push({ topic, partition, stored: null })
   }
   return { changes: withoutOverwritten(changes, image), isUnsettled }
+}
+
+/** Skips the offsets that have the name and ID of an existing topic, which nearly all do. */
+function* withoutLiveTopics(offsets: GroupOffsets, image: MetadataImage): Iterable<[string, number, CommittedOffset]> {
+  for (const [topic, partitions] of offsets.topics()) {
+    const topicId = image.topics.byName.get(topic)?.id
+    for (const [partition, committed] of partitions)
+      if (committed.topicId !== topicId) yield [topic, partition, committed]
+  }
 }
 
 /**
