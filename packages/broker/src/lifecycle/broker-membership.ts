@@ -162,7 +162,9 @@ export class BrokerMembership implements Membership {
     const followed: MetadataPublisher = {
       publish: (image, changes, previous) => {
         publisher.publish(image, changes, previous)
-        const isLeaving = [...changes.brokersChanged].some((id) => image.brokers.get(id)?.inControlledShutdown === true)
+        const isLeaving = [...image.brokers.values()].some(
+          ({ id, inControlledShutdown, fenced }) => inControlledShutdown && (!fenced || changes.brokersChanged.has(id)),
+        )
         this.#applied(image, isLeaving ? 'broker-leaving' : 'routine')
       },
     }

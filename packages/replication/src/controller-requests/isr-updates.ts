@@ -30,6 +30,8 @@ interface PendingProposal {
 }
 
 const ALTER_PARTITION_VERSION = 3
+/** Every node applies the changes of one request within one event-loop tick. */
+const PROPOSALS_PER_REQUEST_MAX = 250
 /**
  * Delays a new proposal after a rejection, because the metadata that explains the rejection takes a moment to arrive.
  */
@@ -72,8 +74,12 @@ export class IsrUpdates {
   }
 
   #take(): readonly PendingProposal[] {
-    const asks = [...this.#waiting.values()].filter(isOpen)
-    this.#waiting.clear()
+    const asks: PendingProposal[] = []
+    for (const ask of this.#waiting.values()) {
+      if (asks.length === PROPOSALS_PER_REQUEST_MAX) break
+      this.#waiting.delete(ask.partition)
+      if (isOpen(ask)) asks.push(ask)
+    }
     return asks
   }
 

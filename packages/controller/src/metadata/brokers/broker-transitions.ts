@@ -1,4 +1,4 @@
-/** Broker state transitions. Each updates the registration and all affected partitions in one decision. */
+/** Broker state transitions. Each updates the registration and the affected partitions in one decision. */
 import type { NodeId, Uuid } from '@kavka/protocol'
 import type { DecisionContext } from '../decision.ts'
 import { directoryOf } from '../directories.ts'
@@ -8,6 +8,9 @@ import { partitionsIn, partitionsOn } from '../partition-index.ts'
 import { changesForBroker } from '../partitions/partition-changes.ts'
 import type { MetadataRecord } from '../records.ts'
 import { brokerChange } from '../records.ts'
+
+/** Every node applies the changes of one step within one event-loop tick. */
+export const CHANGES_PER_SHUTDOWN_STEP_MAX = 500
 
 /**
  * Removes the broker from all ISRs and leaderships. This is always safe because new leader epochs fence the old leader.
@@ -21,10 +24,13 @@ export function fenceBroker(
   return [...leavePartitions(context, broker, transition), ...fenced]
 }
 
-/** Removes the broker from ISRs and leaderships. It keeps serving the partitions that have not moved yet. */
-export function startControlledShutdown(context: DecisionContext, broker: BrokerRegistration): MetadataRecord[] {
+/**
+ * Removes the broker from some of its ISRs and leaderships. Each of its heartbeats takes another step, and it keeps
+ * serving the partitions that have not moved yet. The first step marks the broker, so that it rejoins no ISR.
+ */
+export function continueControlledShutdown(context: DecisionContext, broker: BrokerRegistration): MetadataRecord[] {
   const marked = broker.inControlledShutdown ? [] : [brokerChange(broker, { inControlledShutdown: true })]
-  return [...leavePartitions(context, broker), ...marked]
+  return [...leavePartitions(context, broker, 'leaves', CHANGES_PER_SHUTDOWN_STEP_MAX), ...marked]
 }
 
 /** Unfences the broker and elects it as leader of the leaderless partitions for which it is eligible. */
@@ -59,11 +65,12 @@ function leavePartitions(
   context: DecisionContext,
   broker: BrokerRegistration,
   transition: 'leaves' | 'times-out' = 'leaves',
+  changesMax = Infinity,
 ): MetadataRecord[] {
   const inSync = filtered(partitionsOn(context.image, broker.id), ({ registration }) =>
     registration.isr.includes(broker.id),
   )
-  return changesForBroker(context, inSync, { brokerId: broker.id, transition })
+  return changesForBroker(context, inSync, { brokerId: broker.id, transition }, changesMax)
 }
 
 function leaderlessPartitionsOn({ image }: DecisionContext, broker: BrokerRegistration): Iterable<LocatedPartition> {

@@ -16,7 +16,13 @@ import type { BrokerRegistration } from '../image.ts'
 import type { MetadataRecord } from '../records.ts'
 import { brokerChange } from '../records.ts'
 import type { BrokerSessions } from './broker-sessions.ts'
-import { fenceBroker, loseDirectory, startControlledShutdown, unfenceBroker } from './broker-transitions.ts'
+import {
+  CHANGES_PER_SHUTDOWN_STEP_MAX,
+  continueControlledShutdown,
+  fenceBroker,
+  loseDirectory,
+  unfenceBroker,
+} from './broker-transitions.ts'
 
 type Response = Encodable<BrokerHeartbeatResponse>
 export type BrokerState = 'fenced' | 'active' | 'controlled-shutdown' | 'may-stop'
@@ -102,18 +108,20 @@ function nextState(
   if (broker.inControlledShutdown) return mayStop(context, broker, sessions) ? 'may-stop' : 'controlled-shutdown'
   if (wantFence) return wantShutDown ? 'may-stop' : 'fenced'
   if (!wantShutDown) return 'active'
-  return leadsNothing(context, broker) ? 'may-stop' : 'controlled-shutdown'
+  return hasHandedOver(context, broker) ? 'may-stop' : 'controlled-shutdown'
 }
 
 /** Active brokers must know the new leaders before this broker stops, so that they can redirect clients. */
 function mayStop(context: DecisionContext, broker: BrokerRegistration, sessions: BrokerSessions): boolean {
   const movedAt = sessions.controlledShutdownOffset(broker.id, broker.epoch)
-  if (!leadsNothing(context, broker) || movedAt === null) return false
+  if (!hasHandedOver(context, broker) || movedAt === null) return false
   return sessions.lowestActiveOffset(context.image) >= movedAt
 }
 
-function leadsNothing({ image }: DecisionContext, broker: BrokerRegistration): boolean {
-  return !image.index.leaderCounts.has(broker.id)
+/** Whether the broker leads nothing, and its fencing can remove it from the remaining ISRs in one step. */
+function hasHandedOver(context: DecisionContext, broker: BrokerRegistration): boolean {
+  if (context.image.index.leaderCounts.has(broker.id)) return false
+  return continueControlledShutdown(context, broker).length < CHANGES_PER_SHUTDOWN_STEP_MAX
 }
 
 function recordsFor(
@@ -127,7 +135,7 @@ function recordsFor(
     case 'fenced':
       return broker.fenced ? [] : fenceBroker(context, broker)
     case 'controlled-shutdown':
-      return startControlledShutdown(context, broker)
+      return continueControlledShutdown(context, broker)
     case 'may-stop':
       return broker.fenced ? [] : fenceBroker(context, broker)
   }

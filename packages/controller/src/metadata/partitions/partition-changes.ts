@@ -104,12 +104,14 @@ export function changesForBroker(
   context: DecisionContext,
   partitions: Iterable<LocatedPartition>,
   transition: BrokerTransition,
+  changesMax = Infinity,
 ): PartitionChangeRecord[] {
   const records: PartitionChangeRecord[] = []
   const decisions = new PartitionDecisions(context)
   for (const located of partitions) {
     const change = decidePartition(afterTransition(context, decisions.of(located), transition))
     if (change !== null) records.push(change)
+    if (records.length === changesMax) break
   }
   return records
 }
