@@ -18,14 +18,7 @@ import {
 import { startCluster } from '@kavka/kavka/testing'
 import { systemRandom, systemScheduler } from '@kavka/kernel'
 import { ConfigResourceType } from '@kavka/protocol'
-import {
-  InvalidStateStoreError,
-  Serdes,
-  SessionWindows,
-  StreamsBuilder,
-  TimeWindows,
-  TopologyError,
-} from '@kavka/streams'
+import { InvalidStateStoreError, Serdes, SessionWindows, StreamsBuilder, TimeWindows } from '@kavka/streams'
 import type { KafkaStreams } from '@kavka/streams'
 import { Application, MemoryDisk } from '@kavka/streams/testing'
 import { Registry } from 'prom-client'
@@ -120,6 +113,9 @@ check('restores only what the local state lacks, and discards state of a recreat
   expect(await run('d')).toEqual([3, 1])
   await world.expectCounts('abcd')
   await deleteTopics(client, [world.changelog])
+  await expect(world.start()).rejects.toThrow('has lost state')
+  // Like a reset, this removes the metadata that names the store.
+  await commitOffsets(client, world.name, [{ topic: world.input, partition: 0, offset: 4 }])
   expect(await run('efghijk')).toEqual([0, 0])
   // This checkpoint is within the range of the new topic.
   expect(await run('l', join(world.stateDir, 'other'))).toEqual([7, 7])
@@ -352,9 +348,8 @@ check('keeps open windows after retention has emptied their changelog, or report
     await until(async () => expect(await offsetsAt(client, [changelog], OffsetTime.LATEST)).toEqual([beforeOffset]))
     await deleteRecords(client, [{ ...changelog, beforeOffset }])
   }
-  expect(world.logs).not.toContainEqual(expect.stringContaining('starts empty'))
-  await world.start({ stateDir: join(world.stateDir, 'other') }, countWindows(world, 10))
-  expect(world.logs).toContainEqual(expect.stringContaining('Store counts of task 0_0 starts empty'))
+  const other = world.start({ stateDir: join(world.stateDir, 'other') }, countWindows(world, 10))
+  await expect(other).rejects.toThrow('Cannot restore store counts of task 0_0')
 })
 
 check('logs late records, and does not start with another window size for a store', 1, async (world) => {
@@ -453,16 +448,13 @@ check('does not start without its output topic', 0, async (world) => {
   await expect(world.start()).rejects.toThrow(`Output topics are missing: ${world.output}`)
 })
 
-check('does not start with a join of unequal partition counts, or beside another topology', 1, async (world) => {
+check('does not start with a join of unequal partition counts, or with a locked state directory', 1, async (world) => {
   await world.createTopics(2, [`${world.name}-table`])
   const joining: Define = (input, builder) =>
     void input.join(builder.table(`${world.name}-table`, { ...TEXT, store: 'table' }), () => 1)
   await expect(world.start({}, joining)).rejects.toThrow('Joined topics need equal partition counts')
   await world.start()
   await expect(world.start()).rejects.toThrow('another instance of the application is using it')
-  const changed = world.start({ stateDir: join(world.stateDir, 'second') }, (input) => input.to(world.output))
-  await expect(changed).rejects.toThrow('the group has another topology')
-  await expect(changed).rejects.toBeInstanceOf(TopologyError)
 })
 
 check('rejects bad options, and closes while the broker does not respond', 0, async (world, proxy) => {

@@ -21,6 +21,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, () => Promise<AddC
     topic: async () => (await import('./commands/topic/index.ts')).addTopicCommands,
     group: async () => (await import('./commands/group/index.ts')).addGroupCommands,
     queue: async () => (await import('./commands/queue/index.ts')).addQueueCommands,
+    streams: async () => (await import('./commands/streams/index.ts')).addStreamsCommands,
     schema: async () => (await import('./commands/schema/index.ts')).addSchemaCommands,
     txn: async () => (await import('./commands/txn/index.ts')).addTxnCommands,
     broker: async () => (await import('./commands/broker/index.ts')).addBrokerCommands,

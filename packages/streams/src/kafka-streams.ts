@@ -35,6 +35,7 @@ export class KafkaStreams implements AsyncDisposable {
 
   /**
    * Resolves when the instance has joined its group and restored its first tasks, or when it is closed before that.
+   * It also resolves when the instance begins to wait for instances with an older topology to stop.
    * Waits while no broker is reachable. An instance starts only once.
    */
   start(): Promise<void> {

@@ -73,6 +73,7 @@ public class OperatorOracle {
           .leftJoin(table("b"), OperatorOracle::both).to("out");
       case "timestamp-extractor" -> builder.<String, String>stream("a", Consumed.with((record, partitionTime) ->
           record.value() == null ? Math.max(0, partitionTime) : record.timestamp() + 3)).to("out");
+      case "topic-callback" -> stream("a").to((key, value, context) -> isOdd(value) ? "odd" : "even");
       case "numbers" -> {
         var numbers = stream("a").mapValues(value -> value == null ? null : Integer.valueOf(value));
         numbers.mapValues(n -> n == null ? null : (n - 3) * 1000000007).to("int", Produced.valueSerde(Serdes.Integer()));
@@ -146,6 +147,10 @@ public class OperatorOracle {
     return StreamJoined.<String, String, String>as("j").withName("j");
   }
 
+  static KTable<String, String> outerTables() { return table("a").outerJoin(table("b"), OperatorOracle::both); }
+  static GlobalKTable<String, String> globalTable() { return builder.globalTable("b", Materialized.as("tb")); }
+  static String rowKey(String key, String value) { return isOdd(value) ? "k" : key; }
+
   static boolean defineJoins(String name) {
     var window = JoinWindows.ofTimeDifferenceAndGrace(ms(10), ms(5));
     var noGrace = JoinWindows.ofTimeDifferenceWithNoGrace(ms(5));
@@ -181,6 +186,16 @@ public class OperatorOracle {
       case "stream-stream-rekeyed" -> allRekeyed("a").leftJoin(allRekeyed("b"), OperatorOracle::both, window, joined()).to("out");
       case "join-count" -> emit(stream("a").leftJoin(stream("b"), OperatorOracle::both, window, joined())
           .groupByKey().count(Materialized.as("s")));
+      case "stream-stream-outer" -> stream("a").outerJoin(stream("b"), OperatorOracle::both, window, joined()).to("out");
+      case "stream-stream-outer-no-grace" -> stream("a").outerJoin(stream("b"), OperatorOracle::both, noGrace, joined()).to("out");
+      case "stream-stream-outer-skewed" -> stream("a").outerJoin(stream("b"), OperatorOracle::both, skewed, joined()).to("out");
+      case "table-table-outer" -> emit(outerTables());
+      case "table-table-outer-stored" -> emit(table("a").outerJoin(table("b"), OperatorOracle::both, Materialized.as("s")));
+      case "three-tables-outer" -> emit(outerTables().outerJoin(table("c"), OperatorOracle::both));
+      case "outer-regroup" -> emit(outerTables()
+          .groupBy((key, value) -> KeyValue.pair(value, key), Grouped.as("g")).count(Materialized.as("s")));
+      case "stream-global" -> stream("a").join(globalTable(), OperatorOracle::rowKey, OperatorOracle::both).to("out");
+      case "stream-global-left" -> stream("a").leftJoin(globalTable(), OperatorOracle::rowKey, OperatorOracle::both).to("out");
       case "self-join" -> {
         var source = stream("a");
         source.join(source, joiner, noGrace, joined()).to("out");
@@ -284,7 +299,7 @@ public class OperatorOracle {
       var names = new TreeSet<String>();
       for (var node : subtopology.nodes()) {
         if (node instanceof TopologyDescription.Source source) source.topicSet().forEach(topic -> names.add("from:" + topic));
-        if (node instanceof TopologyDescription.Sink sink) names.add("to:" + sink.topic());
+        if (node instanceof TopologyDescription.Sink sink && sink.topic() != null) names.add("to:" + sink.topic());
         if (node instanceof TopologyDescription.Processor processor) processor.stores().forEach(store -> names.add("store:" + store));
       }
       lines.put(subtopology.id(), subtopology.id() + " " + String.join(" ", names));

@@ -1,18 +1,19 @@
 /** Changelogs that are hard to restore. A test also fails if any result differs from the model. */
-import { deleteRecords, deleteTopics, offsetsAt, OffsetTime, throwFirstError } from '@kavka/client'
+import {
+  commitOffsets,
+  deleteRecords,
+  deleteTopics,
+  fetchCommitted,
+  offsetsAt,
+  OffsetTime,
+  throwFirstError,
+} from '@kavka/client'
 import { Serdes } from '@kavka/streams'
 import { MemoryDisk } from '@kavka/streams/testing'
+import { SHOP_ID } from '../../streams/shop.ts'
 import { withScriptedShop } from './scripted-shop.ts'
 import type { ScriptedShop } from './scripted-shop.ts'
-import {
-  changelogOf,
-  compactEagerly,
-  countOf,
-  eventsOf,
-  HOUR_MS,
-  restoreOf,
-  writeUncommittedCount,
-} from './scripted-steps.ts'
+import { changelogOf, compactEagerly, countOf, eventsOf, restoreOf, writeUncommittedCount } from './scripted-steps.ts'
 
 const CLICKS_STORE = 'matches-this-join-store'
 
@@ -23,6 +24,16 @@ async function endOf(shop: ScriptedShop, store: string): Promise<number> {
 async function deleteBefore(shop: ScriptedShop, store: string, beforeOffset: number): Promise<void> {
   const [outcome] = await deleteRecords(shop.admin, [{ ...changelogOf(store), beforeOffset }])
   expect(outcome!.error).toBeNull()
+}
+
+/** Removes the metadata of the committed offsets, which is the evidence of the stores' contents. */
+async function acceptLostState({ admin }: ScriptedShop): Promise<void> {
+  const committed = await fetchCommitted(admin, SHOP_ID, null)
+  await commitOffsets(
+    admin,
+    SHOP_ID,
+    committed.map((offset) => ({ ...offset, metadata: '' })),
+  )
 }
 
 test('a restore ends although the changelog ends with an aborted transaction', () =>
@@ -59,19 +70,6 @@ test('an old store is kept if it lacks only the commit marker of its own transac
     expect(restoreOf(await shop.run(disk, () => click([1])), 'users')).toMatchObject({ startOffset: 1, records: 0 })
   }))
 
-test('an instance starts although retention has emptied a changelog', () =>
-  withScriptedShop({}, async (shop) => {
-    const { click, purchase } = eventsOf(shop)
-    const staleDisk = new MemoryDisk()
-    await shop.run(staleDisk, () => click([0]))
-    for (const [index, disk] of [new MemoryDisk(), staleDisk].entries()) {
-      for (const store of [CLICKS_STORE, 'windows']) await deleteBefore(shop, store, await endOf(shop, store))
-      const ms = (index + 1) * HOUR_MS
-      const instance = await shop.run(disk, () => Promise.all([click([ms]), purchase(ms)]))
-      expect(restoreOf(instance, CLICKS_STORE)).toBeUndefined()
-    }
-  }))
-
 test('a store of a deleted changelog is discarded, even if the new topic has its offset', () =>
   withScriptedShop({}, async (shop) => {
     const { click } = eventsOf(shop)
@@ -79,6 +77,7 @@ test('a store of a deleted changelog is discarded, even if the new topic has its
     await shop.run(disk, () => click([0, 1]))
     const { topic } = changelogOf('users')
     throwFirstError(await deleteTopics(shop.admin, [topic]))
+    await acceptLostState(shop)
     await shop.run(new MemoryDisk(), async () => {
       for (const user of ['bob', 'eve', 'joe'])
         await shop.clients.producer.send({
@@ -97,6 +96,7 @@ test('a restore starts again if retention overtakes it', () =>
     // The changelog needs several fetches.
     const times = Array.from({ length: 8 }, (_, index) => index * 60_000)
     await shop.run(new MemoryDisk(), () => click(times, 'x'.repeat(500_000)))
+    await acceptLostState(shop)
     const instance = shop.create()
     const { application, host } = instance
     const stopWatching = application.events.on('restore', ({ phase, store }) => {

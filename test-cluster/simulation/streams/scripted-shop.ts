@@ -18,7 +18,10 @@ export interface ScriptedInstance {
 }
 
 /** Idle brokers cost most of a test's time. */
-const QUICK_START = { 'group.streams.initial.rebalance.delay.ms': '0', 'group.streams.assignment.interval.ms': '0' }
+export const QUICK_START = {
+  'group.streams.initial.rebalance.delay.ms': '0',
+  'group.streams.assignment.interval.ms': '0',
+}
 
 export function withScriptedShop(
   { properties }: Pick<TieredClusterOptions, 'properties'>,

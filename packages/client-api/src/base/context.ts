@@ -53,9 +53,9 @@ export interface ClientContext {
   open(emitter: Emitter, options?: OpenOptions): Promise<{ properties: ClientProperties; deps: ClientDeps }>
 }
 
-export function createContext(config: KafkaConfig): ClientContext {
+export function createContext(config: KafkaConfig, loggerName?: string): ClientContext {
   checkOptions('Kafka', config, CONNECTION_OPTIONS)
-  const logger = createLogger(config.logLevel ?? undefined, config.logCreator ?? undefined)
+  const logger = createLogger(config.logLevel ?? undefined, config.logCreator ?? undefined, loggerName)
   const clientId = config.clientId ?? 'kafkajs'
   const retry = config.retry ?? {}
   const millis = (name: keyof KafkaConfig, fallback: number): number =>

@@ -14,7 +14,11 @@ function writeToConsole({ namespace, label, log }: LogEntry): void {
 }
 
 /** The environment variable `KAFKAJS_LOG_LEVEL` overrides the levels of the program. */
-export function createLogger(configured: logLevel = logLevel.INFO, creator: logCreator = () => writeToConsole): Logger {
+export function createLogger(
+  configured: logLevel = logLevel.INFO,
+  creator: logCreator = () => writeToConsole,
+  loggerName = 'kafkajs',
+): Logger {
   if (!Object.values(logLevel).includes(configured))
     throw invalid(`Invalid logLevel ${configured}: use a value of the logLevel export, such as logLevel.INFO`)
   const levels: Readonly<Record<string, logLevel | undefined>> = logLevel
@@ -26,7 +30,7 @@ export function createLogger(configured: logLevel = logLevel.INFO, creator: logC
     const logAt = (label: Label) => (message: string, extra?: object) => {
       const level = logLevel[label]
       if (level > (own ?? shared)) return
-      const log = { timestamp: new Date(systemScheduler.wallMs()).toISOString(), logger: 'kafkajs', message, ...extra }
+      const log = { timestamp: new Date(systemScheduler.wallMs()).toISOString(), logger: loggerName, message, ...extra }
       write({ namespace, level, label, log })
     }
     return {

@@ -40,8 +40,9 @@ const redriveRoute = route({
   ...contract.redriveTopic,
   handle: async ({ kafka, params: { topic }, body, openConsumer, openProducer }) => {
     for (const name of [topic, body.to ?? topic]) await existingTopic(kafka, name)
-    const consumer = () => openConsumer({ 'enable.auto.commit': 'false' })
-    const clients = { deadLetters: consumer(), originals: consumer(), properties: {}, openProducer, warn: () => {} }
+    const consumer = (more = {}) => openConsumer({ 'enable.auto.commit': 'false', ...more })
+    const deadLetters = consumer({ 'isolation.level': 'read_committed' })
+    const clients = { deadLetters, originals: consumer(), properties: {}, openProducer, warn: () => {} }
     try {
       const { sent, skipped, rejected } = await redrive(topic, { ...body, num: body.limit }, clients)
       return { sent: [...sent.values()].reduce((sum, count) => sum + count, 0), skipped, rejected }

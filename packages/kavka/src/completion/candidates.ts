@@ -10,6 +10,7 @@ const NAME_SOURCES: Readonly<Record<string, (client: KafkaClient) => Promise<rea
   topics: topicNames,
   group: groupNames,
   groups: groupNames,
+  application: groupNames,
   link: async (client) => (await describeLinks(client)).map(({ name }) => name),
   user: userNames,
   users: userNames,

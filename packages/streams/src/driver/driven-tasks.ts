@@ -1,3 +1,4 @@
+import { countsOf, type JoinCounts } from '../operators/operator.ts'
 import { changelogTopicOf } from '../operators/store-serdes.ts'
 import { MemoryDisk } from '../state/memory-disk.ts'
 import { ReadCache } from '../state/read-cache.ts'
@@ -6,6 +7,7 @@ import type { TaskPorts } from '../task/task-ports.ts'
 import { Task } from '../task/task.ts'
 import type { CompiledTopology, Subtopology } from '../topology/topology.ts'
 import type { ProducedRecord } from '../types/test-driver.ts'
+import { DrivenGlobalTables } from './driven-global-tables.ts'
 
 interface DrivenTask {
   readonly subtopology: Subtopology
@@ -19,12 +21,15 @@ const CACHE_BYTES = 1 << 20
 export class DrivenTasks {
   readonly all: readonly DrivenTask[]
   readonly dropped = { late: 0, 'null-key': 0, 'null-value': 0 }
+  readonly joins = new Map<string, JoinCounts>()
+  readonly globalTables: DrivenGlobalTables
   produced: ProducedRecord[] = []
   readonly #endOffsets = new Map<string, number>()
   /** Produced records become input only between two steps, as if they had passed through a broker. */
   #undelivered: ProducedRecord[] = []
 
   constructor(topology: CompiledTopology, now: () => number, deadLetterTopic: string | undefined) {
+    this.globalTables = new DrivenGlobalTables(topology)
     const ports: TaskPorts = {
       prepare: (record) => record,
       send: ({ topic, key, value, timestamp, headers }) =>
@@ -32,6 +37,9 @@ export class DrivenTasks {
       hasLag: () => false,
       dropped: (reason) => this.dropped[reason]++,
       deadLettered: () => {},
+      joinCounts: (join) => countsOf(this.joins, join),
+      globalStore: (name) => this.globalTables.store(name),
+      checkOutputTopic: () => {},
       now,
     }
     this.all = topology.subtopologies.map((subtopology) => {
@@ -51,6 +59,7 @@ export class DrivenTasks {
   }
 
   deliver(record: ProducedRecord): void {
+    this.globalTables.deliver(record, () => this.dropped['null-key']++)
     const reader = this.all.find(({ subtopology }) => subtopology.sources.some(({ topic }) => topic === record.topic))
     const offset = this.#endOffsets.get(record.topic) ?? 0
     this.#endOffsets.set(record.topic, offset + 1)

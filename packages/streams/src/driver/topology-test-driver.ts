@@ -43,9 +43,15 @@ export class TopologyTestDriver {
     return { ...this.#tasks.dropped }
   }
 
+  /** By join name, the number of records that found a partner when they arrived, and of those that found none. */
+  get joins(): Record<string, { readonly matches: number; readonly misses: number }> {
+    return Object.fromEntries(Array.from(this.#tasks.joins, ([join, counts]) => [join, { ...counts }]))
+  }
+
   input<K, V>(topic: string, serdes: { readonly key: Serde<K>; readonly value: Serde<V> }): TestInputTopic<K, V> {
     const { key: keySerde, value: valueSerde } = serdesOf('input', { ...serdes })
     const topics = this.#topology.subtopologies.flatMap(({ sources }) => sources.map((source) => source.topic))
+    topics.push(...this.#topology.globalTables.map((table) => table.topic))
     if (!topics.includes(topic)) {
       throw new StreamsError(`input(): the topology does not read topic ${topic}; it reads ${topics.join(', ')}`)
     }
@@ -87,6 +93,8 @@ export class TopologyTestDriver {
   }
 
   store<K, V>(name: string): KeyValueStore<K, V> {
+    const globalStore = this.#tasks.globalTables.userStore<K, V>(name)
+    if (globalStore !== undefined) return globalStore
     const found = this.#findStore(name, 'keyValue')
     return userStore(name, new TypedStore(found, found), () => this.#nowMs) as KeyValueStore<K, V>
   }

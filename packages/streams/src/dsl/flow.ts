@@ -1,9 +1,10 @@
-import { dropNullKeys, passThrough } from '../operators/stateless.ts'
+import { routingSink } from '../operators/routing-sink.ts'
+import { type Callback, dropNullKeys, passThrough } from '../operators/stateless.ts'
 import { sink } from '../operators/sink.ts'
 import type { TaskOperator } from '../operators/task-services.ts'
 import type { SerdePair } from '../operators/typed-store.ts'
 import { type GraphNode, topicNameOf, type TopicUse } from '../topology/graph.ts'
-import { serdeOf } from './arguments.ts'
+import { invalid, nameOf, optionsOf, serdeOf } from './arguments.ts'
 import type { Flow, KnownSerdes } from './graph-builder.ts'
 
 export function extend(flow: Flow, label: string, create: TaskOperator, details?: Partial<GraphNode>): Flow {
@@ -22,6 +23,15 @@ export function addSink(flow: Flow, use: TopicUse): void {
   const create: TaskOperator = (context) =>
     sink(context, topicNameOf(use, context.applicationId), use, use.usesWholeKey ?? false)
   extend(flow, `sink ${use.topic}`, create, { sink: use })
+}
+
+export function addRoutingSink(flow: Flow, choose: Callback, options: unknown): void {
+  const { topics, ...given } = optionsOf('to', options, ['key', 'value', 'topics'])
+  const serdes = serdesOf('to', withSerdes(flow, given))
+  if (topics !== undefined && !Array.isArray(topics)) throw invalid('to', 'topics', 'an array', topics)
+  const listed = topics?.map((topic: unknown) => nameOf('to', 'each topic', topic))
+  const routes = (listed ?? []).map((topic) => ({ ...serdes, topic, isInternal: false }))
+  extend(flow, 'sink with a topic callback', routingSink(choose, serdes, listed), { routes })
 }
 
 export function repartitionTopicOf(name: string): string {

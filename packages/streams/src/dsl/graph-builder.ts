@@ -1,3 +1,4 @@
+import type { GlobalTableDeclaration } from '../operators/global-table.ts'
 import type { SerdePair, StoreDeclaration } from '../operators/typed-store.ts'
 import type { StoreSpec } from '../state/store-spec.ts'
 import type { GraphNode } from '../topology/graph.ts'
@@ -24,6 +25,8 @@ export class GraphBuilder {
   readonly nodes: GraphNode[] = []
   /** The stores that `StreamsBuilder.store()` has declared, by the definition that it returned. */
   readonly definitions = new Map<unknown, StoreDeclaration>()
+  /** By the result of `StreamsBuilder.globalTable()`. */
+  readonly globalTables = new Map<unknown, GlobalTableDeclaration>()
   /** By the source node of the repartition topic. */
   readonly repartitions = new Map<GraphNode, { readonly input: Flow; keepsNullKeys: boolean }>()
   /** Streams create tables and tables create streams. This injection avoids an import cycle. */
@@ -49,6 +52,15 @@ export class GraphBuilder {
   declareStore(operator: string, spec: StoreSpec, { key, value }: SerdePair): StoreDeclaration {
     this.claim(operator, `store ${spec.name}`)
     return { spec, key, value }
+  }
+
+  /** A join without a name is named after the stores that it reads. */
+  defaultJoinName(stores: readonly StoreDeclaration[]): string {
+    const base = stores.map(({ spec }) => spec.name).join('+')
+    let name = base
+    for (let number = 2; this.#claimed.has(`join ${name}`); number++) name = `${base}#${number}`
+    this.#claimed.add(`join ${name}`)
+    return name
   }
 
   checkOwns(operator: string, other: Flow): void {

@@ -1,3 +1,4 @@
+import { globalReader, type GlobalTableDeclaration } from '../operators/global-table.ts'
 import { type Callback, mapValues } from '../operators/stateless.ts'
 import { streamTableJoin } from '../operators/table-joins.ts'
 import { joinStoreSpecs, streamJoin } from '../operators/windowed/stream-join.ts'
@@ -9,7 +10,7 @@ import type { TableFlow } from './table-flow.ts'
 import { joinWindowsOf } from './windows.ts'
 
 export interface Join {
-  readonly operator: 'join' | 'leftJoin'
+  readonly operator: 'join' | 'leftJoin' | 'outerJoin'
   readonly joiner: Callback
   readonly options: unknown
 }
@@ -26,12 +27,29 @@ export function joinTable(stream: Flow, table: TableFlow, { operator, joiner, op
   }
   if (isLeft) keepNullKeys(input)
   const sources = [...input.sources, ...table.sources]
+  const name =
+    given.name === undefined ? stream.graph.defaultJoinName(table.stores) : nameOf(operator, 'name', given.name)
   const details = { stores: table.stores, copartitioned: sources }
   return {
-    ...extend(input, operator, streamTableJoin(table.reader, joiner, isLeft), details),
+    ...extend(input, operator, streamTableJoin({ name, right: table.reader, joiner, isLeft }), details),
     sources,
     value: undefined,
   }
+}
+
+/** Every instance has the whole table, so the stream needs no repartition. */
+export function joinGlobalTable(
+  stream: Flow,
+  table: GlobalTableDeclaration,
+  keySelector: Callback,
+  { operator, joiner, options }: Join,
+): Flow {
+  const given = optionsOf(operator, options, ['name'])
+  const name = given.name === undefined ? stream.graph.defaultJoinName([table]) : nameOf(operator, 'name', given.name)
+  const isLeft = operator === 'leftJoin'
+  if (isLeft) keepNullKeys(stream)
+  const create = streamTableJoin({ name, right: globalReader(table), joiner, isLeft }, keySelector)
+  return { ...extend(stream, `${operator} with global table ${table.spec.name}`, create), value: undefined }
 }
 
 export function joinStreams(
@@ -43,7 +61,7 @@ export function joinStreams(
   const windows = joinWindowsOf(operator, joinWindows)
   const given = optionsOf(operator, options, ['name', 'key', 'value', 'otherValue'])
   const name = nameOf(operator, 'name', given.name)
-  const isLeft = operator === 'leftJoin'
+  const isLeft = operator !== 'join'
   const key = serdeOf(operator, 'key', given.key ?? stream.key ?? other.key)
   const leftValue = serdeOf(operator, 'value', given.value ?? stream.value)
   const rightValue = serdeOf(operator, 'otherValue', given.otherValue ?? other.value)
@@ -54,7 +72,7 @@ export function joinStreams(
   if (isLeft) for (const side of [left, right]) keepNullKeys(side)
 
   const { graph } = stream
-  const join = { name, windows, isLeft, key, leftValue, rightValue }
+  const join = { name, windows, isLeft, isOuter: operator === 'outerJoin', key, leftValue, rightValue }
   const specs = joinStoreSpecs(join)
   const stores = [specs.left, specs.right, specs.unmatched]
     .filter((spec) => spec !== undefined)

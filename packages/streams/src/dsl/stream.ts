@@ -3,10 +3,10 @@ import { userProcessor } from '../operators/process.ts'
 import { branch, type Callback, passThrough, SIMPLE_OPERATORS, split } from '../operators/stateless.ts'
 import type { Processor } from '../types/processor.ts'
 import { callbackOf, integerOf, invalid, nameOf, optionsOf } from './arguments.ts'
-import { addSink, extend, groupInput, repartitioned, serdesOf, withSerdes } from './flow.ts'
+import { addRoutingSink, addSink, extend, groupInput, repartitioned, serdesOf, withSerdes } from './flow.ts'
 import type { Flow } from './graph-builder.ts'
 import { GroupedStream } from './grouped-stream.ts'
-import { type Join, joinStreams, joinTable } from './stream-joins.ts'
+import { type Join, joinGlobalTable, joinStreams, joinTable } from './stream-joins.ts'
 import { materialized } from './table-flow.ts'
 import { STORE_OPTIONS, Table } from './table.ts'
 
@@ -105,6 +105,7 @@ export class Stream {
   }
 
   to(topic: unknown, options?: unknown): void {
+    if (typeof topic === 'function') return addRoutingSink(this.flow, callbackOf('to', 'topic', topic), options)
     const serdes = serdesOf('to', withSerdes(this.flow, optionsOf('to', options, ['key', 'value'])))
     addSink(this.flow, { ...serdes, topic: nameOf('to', 'topic', topic), isInternal: false })
   }
@@ -133,9 +134,20 @@ export class Stream {
     return this.#join('leftJoin', other, joiner, rest)
   }
 
+  outerJoin(other: unknown, joiner: unknown, ...rest: unknown[]): Stream {
+    if (!(other instanceof Stream)) throw invalid('outerJoin', 'the other side of a stream', 'a KStream', other)
+    return this.#join('outerJoin', other, joiner, rest)
+  }
+
   #join(operator: Join['operator'], other: unknown, callback: unknown, rest: readonly unknown[]): Stream {
+    const globalTable = this.flow.graph.globalTables.get(other)
+    if (globalTable !== undefined) {
+      const keySelector = callbackOf(operator, 'keySelector', callback)
+      const joiner = callbackOf(operator, 'the joiner, which follows keySelector,', rest[0])
+      return new Stream(joinGlobalTable(this.flow, globalTable, keySelector, { operator, joiner, options: rest[1] }))
+    }
     if (!(other instanceof Stream || other instanceof Table)) {
-      throw invalid(operator, 'the other side', 'a KStream or a KTable', other)
+      throw invalid(operator, 'the other side', 'a KStream or a KTable, or a GlobalKTable of this builder', other)
     }
     this.flow.graph.checkOwns(operator, other.flow)
     const joiner = callbackOf(operator, 'joiner', callback)

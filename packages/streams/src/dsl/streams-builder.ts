@@ -1,9 +1,9 @@
 import { passThrough } from '../operators/stateless.ts'
 import { BuiltTopology } from '../topology/built-topology.ts'
 import type { Source } from '../topology/graph.ts'
-import type { KStream, KTable } from '../types/dsl.ts'
+import type { GlobalKTable, KStream, KTable } from '../types/dsl.ts'
 import { TopologyError } from '../types/errors.ts'
-import type { SourceOptions, TableOptions } from '../types/options.ts'
+import type { GlobalTableOptions, SourceOptions, TableOptions } from '../types/options.ts'
 import type { StoreDefinition } from '../types/processor.ts'
 import type { Serde } from '../types/serde.ts'
 import type { Topology } from '../types/topology.ts'
@@ -39,6 +39,17 @@ export class StreamsBuilder {
     >
   }
 
+  /** A table with all partitions of the topic on every instance. It is loaded before any record is processed. */
+  globalTable<K, V>(topic: string, options: GlobalTableOptions<K, V>): GlobalKTable<K, V> {
+    const operator = 'globalTable'
+    const given = optionsOf(operator, options, ['store', 'key', 'value'])
+    const name = nameOf(operator, 'store', given.store)
+    const store = this.#graph.declareStore(operator, { kind: 'keyValue', name }, serdesOf(operator, given))
+    const table = { topic: nameOf(operator, 'topic', topic), store: name, key: options.key, value: options.value }
+    this.#graph.globalTables.set(table, { ...store, topic })
+    return table
+  }
+
   /** Declares a key-value store for `process`. */
   store<K, V>(name: string, serdes: { readonly key: Serde<K>; readonly value: Serde<V> }): StoreDefinition<K, V> {
     const pair = serdesOf('store', optionsOf('store', serdes, ['key', 'value']))
@@ -49,13 +60,15 @@ export class StreamsBuilder {
   }
 
   build(): Topology {
-    const { nodes, definitions } = this.#graph
+    const { nodes, definitions, globalTables } = this.#graph
+    if (nodes.length === 0 && globalTables.size > 0)
+      throw new TopologyError('build(): the topology has only global tables; also call stream() or table()')
     if (nodes.length === 0) throw new TopologyError('build(): the topology reads no topic; call stream() or table()')
     for (const store of definitions.values()) {
       if (nodes.some((node) => node.stores?.includes(store))) continue
       throw new TopologyError(`build(): store ${store.spec.name} is not listed in the stores option of any process()`)
     }
-    return new BuiltTopology(nodes)
+    return new BuiltTopology(nodes, [...globalTables.values()])
   }
 
   /** One task reads each partition of a topic, so all readers of a topic share its source node. */

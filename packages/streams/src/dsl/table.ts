@@ -69,16 +69,29 @@ export class Table {
     return this.#join('leftJoin', other, joiner, options)
   }
 
+  outerJoin(other: unknown, joiner: unknown, options?: unknown): Table {
+    return this.#join('outerJoin', other, joiner, options)
+  }
+
   #join(operator: string, other: unknown, joiner: unknown, options: unknown): Table {
     if (!(other instanceof Table)) throw invalid(operator, 'the other side of a table', 'a KTable', other)
     const { flow: left } = this
     const { flow: right } = other
     left.graph.checkOwns(operator, right)
-    const isLeft = operator === 'leftJoin'
+    const isLeft = operator !== 'join'
+    const isOuter = operator === 'outerJoin'
     if (isLeft) left.requirePrevious()
-    const join = { left: left.reader, right: right.reader, joiner: callbackOf(operator, 'joiner', joiner), isLeft }
-    const demand = { needsPrevious: false }
+    if (isOuter) right.requirePrevious()
     const stores = [...new Set([...left.stores, ...right.stores])]
+    const join = {
+      name: left.graph.defaultJoinName(stores),
+      left: left.reader,
+      right: right.reader,
+      joiner: callbackOf(operator, 'joiner', joiner),
+      isLeft,
+      isOuter,
+    }
+    const demand = { needsPrevious: false }
     const sources = [...left.sources, ...right.sources]
     const create = tableTableJoin(join, demand)
     const parents = [left.node, right.node]

@@ -15,6 +15,18 @@ export interface WindowResult {
   readonly timestamp: number
 }
 
+/** The records that found a partner when they reached a join, and those that found none. */
+export interface JoinCounts {
+  matches: number
+  misses: number
+}
+
+export function countsOf(joins: Map<string, JoinCounts>, join: string): JoinCounts {
+  const counts = joins.get(join) ?? { matches: 0, misses: 0 }
+  joins.set(join, counts)
+  return counts
+}
+
 /** The task, as its operators see it. */
 export interface OperatorContext {
   readonly applicationId: string
@@ -26,6 +38,7 @@ export interface OperatorContext {
   dropped(reason: DropReason): void
   /** A result succeeds or fails by itself. Otherwise, a bad one would fail every record that closes its window. */
   emitResult(result: WindowResult, forward: () => void): void
+  joinCounts(join: string): JoinCounts
 }
 
 /** Creates an operator for one task, after the task's state is restored. */

@@ -1,3 +1,4 @@
+import type { KeyValueView } from '../state/key-value-store.ts'
 import type { Timer, TimerClock } from '../types/processor.ts'
 import type { Header, RecordMetadata } from '../types/record.ts'
 import type { Forward, OperatorContext, WindowResult } from './operator.ts'
@@ -21,13 +22,15 @@ export interface AsyncStage {
   cancel(isCanceled: (origin: Origin) => boolean): void
 }
 
-/** The parts of a task that only sinks, the asynchronous map and `process` need. */
+/** The parts of a task that only sinks, global tables, the asynchronous map and `process` need. */
 export interface TaskServices extends OperatorContext, Origin {
   readonly partition: number
   /** False between the task's steps, when a commit can be in progress. */
   readonly isProcessing: boolean
   headers: readonly Header[]
   now(): number
+  globalStore(name: string): KeyValueView
+  checkOutputTopic(topic: string): void
   send(topic: string, key: Buffer | null, value: Buffer | null, timestamp: number, partitionKey?: Buffer): void
   /** Continues with a record that an operator held back, and handles an exception of `work`. */
   continueWith(origin: Origin, work: () => void): void

@@ -14,17 +14,23 @@ import { StateDirectory } from '../state/state-directory.ts'
 import { compile } from '../topology/compile.ts'
 import type { CompiledTopology } from '../topology/topology.ts'
 import type { CloseOptions, StreamsConfig, StreamsState, TaskMetadata } from '../types/application.ts'
-import { StreamsError } from '../types/errors.ts'
+import { ProcessingError, StreamsError } from '../types/errors.ts'
 import type { Topology } from '../types/topology.ts'
 import type { Environment } from './base/environment.ts'
 import { Events } from './base/events.ts'
+import { Lookups } from './base/lookups.ts'
 import { Counters, registerMetrics } from './base/metrics.ts'
 import type { MetricsSource, PartitionLag } from './base/metrics.ts'
+import { PartitionerCheck } from './base/partitioner-check.ts'
 import { asError } from './base/recoverable.ts'
+import { RoutedTopics } from './base/routed-topics.ts'
 import { integerOf, settingsOf } from './base/settings.ts'
 import type { Settings } from './base/settings.ts'
+import { GLOBAL_TASK } from './base/task-id.ts'
 import { withTimeLimit } from './base/time-limit.ts'
+import { GlobalTables } from './global/global-tables.ts'
 import { ProcessingLoop } from './processing-loop.ts'
+import type { Current } from './queried-store.ts'
 import { Queries } from './queries.ts'
 
 const CLOSE_TIMEOUT_MS = 30_000
@@ -73,7 +79,8 @@ export class Application implements MetricsSource {
   readonly #expired = new AbortController()
   readonly #outcome = Promise.withResolvers<Error | null>()
   readonly #running = Promise.withResolvers<void>()
-  #current: { readonly loop: ProcessingLoop; readonly admin: KafkaClient } | null = null
+  #current: ReturnType<Current> = null
+  #globalTables: GlobalTables | null = null
 
   constructor(topology: Topology, config: StreamsConfig, deps = SYSTEM) {
     this.#settings = settingsOf(config)
@@ -83,7 +90,7 @@ export class Application implements MetricsSource {
     this.#topology = compile(topology, this.applicationId)
     const connection = Object.fromEntries(CONNECTION_OPTIONS.map((name) => [name, config[name]]))
     const clientId = config.clientId ?? this.applicationId
-    this.#context = createContext({ ...connection, brokers: config.brokers, clientId })
+    this.#context = createContext({ ...connection, brokers: config.brokers, clientId }, 'kavka/streams')
     this.logger = this.#context.logger.namespace('KafkaStreams')
     this.events = new Events(this.logger)
     this.queries = new Queries(this.#topology, () => this.#current)
@@ -115,7 +122,7 @@ export class Application implements MetricsSource {
   }
 
   changelogLags(): PartitionLag[] {
-    return this.#current?.loop.tasks.changelogLags ?? []
+    return [...(this.#current?.loop.tasks.changelogLags ?? []), ...(this.#globalTables?.lags ?? [])]
   }
 
   #passOn(failure: Error): never {
@@ -176,11 +183,18 @@ export class Application implements MetricsSource {
     const ending = this.#ending.signal
     const directory = await this.#openDirectory(releases)
     await abortable(this.#topology.prepare(ending), ending)
-    const environment = await this.#createEnvironment()
+    const environment = await this.#createEnvironment(directory)
     releases.push(() => environment.admin.close())
+    const globalTables = new GlobalTables(environment, ending)
+    this.#globalTables = globalTables
+    releases.push(() => {
+      this.#globalTables = null
+      return globalTables.release()
+    })
+    await globalTables.start()
     const setState = (state: StreamsState): void => void (ending.aborted || this.#setState(state))
     const loop = new ProcessingLoop(environment, directory, { ending, woken: this.#woken, setState })
-    this.#current = { loop, admin: environment.admin }
+    this.#current = { loop, admin: environment.admin, globalState: environment.globalState }
     releases.push(
       () => loop.release(),
       () => this.#leave(loop),
@@ -199,7 +213,7 @@ export class Application implements MetricsSource {
     return StateDirectory.open(disk, { cacheBytes: cacheBytesMax, newProcessId })
   }
 
-  async #createEnvironment(): Promise<Environment> {
+  async #createEnvironment(directory: StateDirectory): Promise<Environment> {
     const { scheduler, random, connect } = this.#deps
     const opening = this.#context.open(new Emitter('streams', {}, this.logger))
     const { properties, deps: opened } = await abortable(opening, this.#ending.signal)
@@ -213,7 +227,12 @@ export class Application implements MetricsSource {
       ...(connect && { connect }),
       ...(this.#config.retry && retryPolicy && { retryPolicy: { ...retryPolicy, retriesMax: Infinity } }),
     }
-    return {
+    const globalState = await directory.openTask(
+      GLOBAL_TASK,
+      this.#topology.globalTables.map(({ spec }) => spec),
+    )
+    const admin = new KafkaClient(properties, deps)
+    const environment: Environment = {
       topology: this.#topology,
       settings: this.#settings,
       logger: this.logger,
@@ -222,13 +241,30 @@ export class Application implements MetricsSource {
       random,
       properties,
       deps,
-      admin: new KafkaClient(properties, deps),
+      admin,
+      globalState,
+      routedTopics: new RoutedTopics(scheduler, (topics) =>
+        new Lookups(environment, environment.halted).absent(topics),
+      ),
+      partitioners: this.#createPartitionerCheck(admin),
       initialPartitionCounts: new Map(),
       halted: this.#halted.signal,
       fail: (error) => this.#halt(error),
+      waitsForOldInstances: () => this.#running.resolve(),
       wake: () => this.#woken.notify(),
       emit: (name, event) => this.events.emit(name, event),
     }
+    return environment
+  }
+
+  #createPartitionerCheck(admin: KafkaClient): PartitionerCheck {
+    return new PartitionerCheck(this.#topology, {
+      partitionCount: (topic) => admin.cluster.topic(topic)?.partitions.length ?? 0,
+      report: (topic, message) => {
+        this.counters.mispartitionedTopics.add(topic)
+        this.logger.error(message)
+      },
+    })
   }
 
   async #leave(loop: ProcessingLoop): Promise<void> {
@@ -245,6 +281,10 @@ export class Application implements MetricsSource {
   #finish(failure: Error | null): void {
     if (failure !== null)
       this.logger.error(`Application ${this.applicationId} has stopped: ${failure.message}`, { stack: failure.stack })
+    if (failure instanceof ProcessingError && !(failure.cause instanceof StreamsError)) {
+      const record = `--topic ${failure.topic} --partition ${failure.partition} --offset ${failure.offset}`
+      this.logger.error(`To continue without the record, run "kavka streams skip ${this.applicationId} ${record}"`)
+    }
     this.#setState(failure === null ? 'NOT_RUNNING' : 'ERROR')
     this.#outcome.resolve(failure)
   }

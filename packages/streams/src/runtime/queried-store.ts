@@ -4,6 +4,7 @@ import type { KafkaClient } from '@kavka/client'
 import { assert, assertPresent } from '@kavka/kernel'
 import { changelogTopicOf } from '../operators/store-serdes.ts'
 import type { StoreSpec } from '../state/store-spec.ts'
+import type { TaskState } from '../state/task-state.ts'
 import type { CompiledTopology, Subtopology } from '../topology/topology.ts'
 import type { HostInfo, KeyQueryMetadata } from '../types/application.ts'
 import { InvalidStateStoreError, StreamsError } from '../types/errors.ts'
@@ -13,7 +14,11 @@ import type { ProcessingLoop } from './processing-loop.ts'
 import { inputTopicsOf } from './tasks/held-task.ts'
 
 /** Returns null before the start and after the close. */
-export type Current = () => { readonly loop: ProcessingLoop; readonly admin: KafkaClient } | null
+export type Current = () => {
+  readonly loop: ProcessingLoop
+  readonly admin: KafkaClient
+  readonly globalState: TaskState
+} | null
 type ViewClass<View> = new (...parameters: never[]) => View
 
 const METHODS: Partial<Record<StoreSpec['kind'], string>> = {
@@ -35,8 +40,11 @@ export class QueriedStore<K, V> {
       .flatMap((subtopology) => subtopology.stores.map((spec) => ({ ...spec, subtopology })))
       .filter((store) => store.kind in METHODS)
     const store = stores.find((one) => one.name === name)
+    const globalNames = topology.globalTables.map(({ spec }) => spec.name)
+    if (globalNames.includes(name))
+      throw new StreamsError(`Store ${name} is a global table, which every instance has. Query it with store()`)
     if (store === undefined) {
-      const names = stores.map((one) => one.name).join(', ') || 'none'
+      const names = [...stores.map((one) => one.name), ...globalNames].join(', ') || 'none'
       throw new StreamsError(`Unknown store "${name}". The stores that can be queried are: ${names}`)
     }
     if (kind !== undefined && store.kind !== kind)

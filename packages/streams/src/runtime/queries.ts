@@ -1,9 +1,11 @@
 /** The typed, read-only stores that an application queries. */
+import { globalQueries, GlobalTableSerdes } from '../operators/global-table.ts'
 import { KeyValueView } from '../state/key-value-store.ts'
 import { SessionView } from '../state/session-store.ts'
 import { WindowView } from '../state/window-store.ts'
 import type { CompiledTopology } from '../topology/topology.ts'
 import type { KeyQueryMetadata } from '../types/application.ts'
+import { InvalidStateStoreError } from '../types/errors.ts'
 import type { ReadOnlyKeyValueStore, ReadOnlySessionStore, ReadOnlyWindowStore } from '../types/queries.ts'
 import { QueriedStore } from './queried-store.ts'
 import type { Current } from './queried-store.ts'
@@ -22,6 +24,9 @@ export class Queries {
   }
 
   keyValue<K, V>(name: string): ReadOnlyKeyValueStore<K, V> {
+    const table = this.#topology.globalTables.find(({ spec }) => spec.name === name)
+    if (table !== undefined)
+      return globalQueries(new GlobalTableSerdes(this.#topology.applicationId, table), () => this.#globalStore(name))
     const store = new QueriedStore<K, V>(this.#topology, this.#current, name, 'keyValue')
     const bound = (key: K | null): Buffer | null => (key === null ? null : store.keyBytes(key))
     const range: ReadOnlyKeyValueStore<K, V>['range'] = (from, to) =>
@@ -72,5 +77,11 @@ export class Queries {
       )
     }
     return { fetch }
+  }
+
+  #globalStore(name: string): KeyValueView {
+    const current = this.#current()
+    if (current !== null) return current.globalState.store(name, KeyValueView)
+    throw new InvalidStateStoreError(`Cannot query store ${name}: the instance has not loaded it yet, or has stopped`)
   }
 }

@@ -61,6 +61,8 @@ export function jsonTextOf(value: unknown, type: SchemaType): string {
       if (typeof given === 'bigint')
         return (JSON as unknown as { rawJSON(text: string): unknown }).rawJSON(String(given))
       if (types.isUint8Array(given)) return Buffer.from(given).toString(type === 'AVRO' ? 'latin1' : 'base64')
+      if (converted === null && types.isDate(given))
+        throw new TypeError(`Cannot serialize ${key === '' ? 'the value' : `property ${key}`}: it is an invalid date`)
       const isNonFinite = typeof given === 'number' && !Number.isFinite(given)
       if (isNonFinite && type !== 'JSON') return String(given)
       if (!isNonFinite && !types.isMap(given) && !types.isSet(given)) return converted

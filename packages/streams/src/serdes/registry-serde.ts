@@ -127,7 +127,7 @@ export class RegistrySerde<T> implements Serde<T> {
   #mockWriter(topic: string): Registered {
     if (!this.#schemas.isMock || this.#own === null) {
       throw new StreamsError(
-        `The serde has no schema ID for topic ${topic}. In a test, use the registry URL mock://, or await serde.prepare()`,
+        `The serde has no schema ID for topic ${topic}. If a callback chooses the topic, list it in the topics option of to(). In a test, use the registry URL mock://, or await serde.prepare()`,
       )
     }
     const writer = { id: this.#schemas.mockId(this.#own), schema: this.#own }

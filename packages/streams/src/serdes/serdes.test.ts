@@ -34,6 +34,13 @@ test.each([
   ['double', '1'],
   ['bytes', 'text'],
   ['json', Symbol('s')],
+  ['string', '😀'.slice(0, 1)],
+  ['json', NaN],
+  ['json', { sums: [1, -Infinity] }],
+  ['json', { at: new Date('never') }],
+  ['json', { toJSON: () => NaN }],
+  ['json', { user: Promise.resolve(1) }],
+  ['json', { ids: new Set([1]).values() }],
   ['json', new Set([1])],
   ['json', { users: [new Map()] }],
 ])('Serdes.%s rejects the value %p', (name, value) => {
@@ -58,4 +65,19 @@ test('Serdes.bytes shares no memory with its argument', () => {
   const results = [Serdes.bytes.serialize(given, 't'), Serdes.bytes.deserialize(given, 't')]
   given.fill(2)
   expect(results).toEqual([hex('01'), hex('01')])
+})
+
+test('Serdes.json names the property that it would lose, and accepts real nulls', () => {
+  expect(() => Serdes.json().serialize({ sum: { cents: NaN } }, 't')).toThrow('in property sum.cents, but got NaN')
+  const value = { none: null, text: 'null', at: new Date(0), empty: [[], {}, Object.create(null)] }
+  expect(Serdes.json().serialize(value, 't').toString()).toBe(JSON.stringify(value))
+})
+
+test('Serdes.json rounds a large integer only on request, and reads every number that it wrote', () => {
+  for (const text of ['9007199254740993', '{"id":-1234567890123456789}']) {
+    expect(() => Serdes.json().deserialize(Buffer.from(text), 't')).toThrow('cannot represent')
+    expect(Serdes.json({ roundLargeIntegers: true }).deserialize(Buffer.from(text), 't')).toEqual(JSON.parse(text))
+  }
+  const value = [2 ** 63, 1e30, 0.1 + 0.2, 'id 1234567890123456789']
+  expect(Serdes.json().deserialize(Serdes.json().serialize(value, 't'), 't')).toEqual(value)
 })

@@ -1,13 +1,15 @@
 import { isUtf8 } from 'node:buffer'
-import { inspect, types } from 'node:util'
+import { inspect } from 'node:util'
 
 import type { Serde } from '../types/serde.ts'
+import { lostValueIn, roundedIntegerIn } from './exact-json.ts'
 
 const TWO_TO_32 = 2 ** 32
 
 const string: Serde<string> = {
   serialize(value) {
     if (typeof value !== 'string') throw wrongValue('string', 'a string', value)
+    if (!value.isWellFormed()) throw wrongValue('string', 'text without a lone surrogate (see toWellFormed())', value)
     return Buffer.from(value)
   },
   deserialize: (bytes) => textOf('string', bytes),
@@ -70,23 +72,39 @@ const binary: Serde<Buffer> = {
   deserialize: (bytes) => Buffer.from(bytes),
 }
 
-const json: Serde<unknown> = {
+const roundingJson: Serde<unknown> = {
   serialize(value) {
     const text: string | undefined = JSON.stringify(value)
     if (text === undefined) throw wrongValue('json', 'a value that JSON can represent', value)
-    // A replacer is slow, so it runs only if the text has an empty object.
-    if (text.includes('{}')) JSON.stringify(value, rejectCollection)
-    return Buffer.from(text)
+    const lost = lostValueIn(value, text)
+    if (lost === null) return Buffer.from(text)
+    const where = lost.path.length === 0 ? '' : ` in property ${lost.path.join('.')}`
+    throw wrongValue('json', lost.expected + where, lost.value)
   },
+  deserialize: (bytes) => parseJson(textOf('json', bytes)),
+}
+
+const json: Serde<unknown> = {
+  ...roundingJson,
   deserialize(bytes) {
     const text = textOf('json', bytes)
-    try {
-      return JSON.parse(text)
-    } catch (cause) {
-      const hint = bytes[0] === 0 ? "; it starts like the schema registry's wire format, so use a registry serde" : ''
-      throw new SyntaxError(`Serdes.json cannot parse the data: ${(cause as Error).message}${hint}`, { cause })
-    }
+    const value = parseJson(text)
+    const rounded = roundedIntegerIn(text)
+    if (rounded === null) return value
+    throw new RangeError(
+      `Serdes.json cannot represent ${rounded} as a number; write it as a string, or accept rounding with ` +
+        'Serdes.json({ roundLargeIntegers: true })',
+    )
   },
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch (cause) {
+    const hint = text[0] === '\0' ? "; it starts like the schema registry's wire format, so use a registry serde" : ''
+    throw new SyntaxError(`Serdes.json cannot parse the data: ${(cause as Error).message}${hint}`, { cause })
+  }
 }
 
 /** Strings and numbers have the formats of Java's serdes: UTF-8, and big-endian. */
@@ -100,18 +118,13 @@ export const Serdes = {
   double,
   bytes: binary,
   /** `T` is not checked at run time. Keys are equal only if their properties are in the same order. */
-  json: <T = unknown>(): Serde<T> => json as Serde<T>,
+  json: <T = unknown>(options?: { readonly roundLargeIntegers?: boolean }): Serde<T> =>
+    (options?.roundLargeIntegers ? roundingJson : json) as Serde<T>,
 } as const
 
 function wrongValue(serde: string, expected: string, value: unknown): TypeError {
   const shown = inspect(value, { depth: 0, maxArrayLength: 5, maxStringLength: 60, breakLength: Infinity })
   return new TypeError(`Serdes.${serde} needs ${expected}, but got ${shown}`)
-}
-
-/** JSON writes a Map or a Set as `{}`, so an aggregate would silently lose its contents. */
-function rejectCollection(_: string, value: unknown): unknown {
-  if (!types.isMap(value) && !types.isSet(value)) return value
-  throw wrongValue('json', 'an array or a plain object in place of a Map or a Set', value)
 }
 
 function sized(serde: string, size: number, bytes: Buffer): Buffer {

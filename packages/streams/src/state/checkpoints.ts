@@ -10,6 +10,10 @@ export interface Checkpoint {
   readonly topicId: string
   /** When the store reached the offset, on the wall clock. */
   readonly reachedMs: number
+  /** The offset at which the store began to restore. It lacks earlier records. Default: 0. */
+  readonly firstOffset?: number
+  /** Only a global table has it, in place of `offset`: the next offset of each partition. */
+  readonly partitionOffsets?: readonly number[]
 }
 
 export interface StoredCheckpoint {

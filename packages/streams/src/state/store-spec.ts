@@ -12,7 +12,7 @@ export interface SegmentedStoreSpec {
 }
 
 /** Java's `windowstore.changelog.additional.retention.ms`, which allows for clock drift. */
-const ADDITIONAL_RETENTION_MS = 86_400_000
+export const ADDITIONAL_RETENTION_MS = 86_400_000
 
 /** The settings that Java gives the changelog topic of such a store. */
 export function changelogConfigOf(spec: StoreSpec): Record<string, string> {

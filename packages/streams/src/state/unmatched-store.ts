@@ -17,9 +17,14 @@ import { timeRange } from './segments.ts'
 import { SortedMap } from './sorted-map.ts'
 
 const LEFT_SIDE = '\u0001'
+const RIGHT_SIDE = '\u0000'
 /** A list begins with this flag and the number of its items. Each item is its length, its side and its value. */
 const VARIABLE_SIZE_ITEMS = '\u0001'
 const LIST_HEADER_BYTES = 1 + INT32_BYTES
+
+interface UnmatchedRecord extends KeyValueEntry {
+  readonly isLeft: boolean
+}
 
 function valuesOf(items: string): string[] {
   const values: string[] = []
@@ -37,8 +42,8 @@ export function encodeUnmatchedList(items: string): Buffer {
 }
 
 /**
- * The left records of a left join that have no match yet. A changelog key is the timestamp, the side and the key, and
- * its value lists all such records. `now` is the timestamp of the record in process, which the changelog carries.
+ * The records of a left or outer join that have no match yet. A changelog key is the timestamp, the side and the key.
+ * Its value lists all such records. `now` is the timestamp of the record in process, which the changelog carries.
  */
 export class UnmatchedStore implements LoggedStore {
   readonly name: string
@@ -56,28 +61,45 @@ export class UnmatchedStore implements LoggedStore {
     return newest === undefined ? undefined : readInt64(newest, 0)
   }
 
-  add(key: Buffer, value: Buffer, timestamp: number): void {
-    const listKey = int64(timestamp) + LEFT_SIDE + binaryOf(key)
-    this.#write(listKey, (this.#lists.get(listKey) ?? '') + delimited(LEFT_SIDE + binaryOf(value)), timestamp)
+  /** The timestamp of the list that follows the first open list of each side, or else the newest timestamp. */
+  timestampAfterOpen(leftFrom: number, rightFrom: number): number | undefined {
+    const openSides = new Set<boolean>()
+    for (const [listKey] of this.#lists.range(timeRange(Math.min(leftFrom, rightFrom), Infinity))) {
+      const timestamp = readInt64(listKey, 0)
+      if (openSides.size === 2) return timestamp
+      const isLeft = listKey[INT64_BYTES] === LEFT_SIDE
+      if (timestamp >= (isLeft ? leftFrom : rightFrom)) openSides.add(isLeft)
+    }
+    return this.newestTimestamp
   }
 
-  remove(key: Buffer, timestamp: number, now: number): void {
-    const listKey = int64(timestamp) + LEFT_SIDE + binaryOf(key)
+  add(key: Buffer, value: Buffer, timestamp: number, isLeft = true): void {
+    const side = isLeft ? LEFT_SIDE : RIGHT_SIDE
+    const listKey = int64(timestamp) + side + binaryOf(key)
+    this.#write(listKey, (this.#lists.get(listKey) ?? '') + delimited(side + binaryOf(value)), timestamp)
+  }
+
+  remove(key: Buffer, timestamp: number, now: number, isLeft = true): void {
+    const listKey = int64(timestamp) + (isLeft ? LEFT_SIDE : RIGHT_SIDE) + binaryOf(key)
     if (this.#lists.get(listKey) !== undefined) this.#write(listKey, null, now)
   }
 
-  /** Yields and removes the records before a time, ordered by timestamp, key and arrival. */
-  *takeBefore(time: number, now: number): Generator<KeyValueEntry, void> {
-    for (const [listKey, items] of this.#lists.range(timeRange(0, time - 1))) {
+  /** Yields and removes the records before the time of their side, ordered by timestamp, side, key and arrival. */
+  *takeBefore(leftTime: number, now: number, rightTime = leftTime): Generator<UnmatchedRecord, void> {
+    for (const [listKey, items] of this.#lists.range(timeRange(0, Math.max(leftTime, rightTime) - 1))) {
+      const timestamp = readInt64(listKey, 0)
+      const isLeft = listKey[INT64_BYTES] === LEFT_SIDE
+      if (timestamp >= (isLeft ? leftTime : rightTime)) continue
       const key = bytesOf(listKey.slice(INT64_BYTES + LEFT_SIDE.length))
       this.#write(listKey, null, now)
-      for (const value of valuesOf(items)) yield { key, value: bytesOf(value), timestamp: readInt64(listKey, 0) }
+      for (const value of valuesOf(items)) yield { key, value: bytesOf(value), timestamp, isLeft }
     }
   }
 
   restore(listKey: string, list: string | null): void {
-    if (listKey[INT64_BYTES] !== LEFT_SIDE || list?.startsWith(VARIABLE_SIZE_ITEMS) === false) {
-      throw foreignRecordError(this.name, 'left join')
+    const side = listKey[INT64_BYTES]
+    if ((side !== LEFT_SIDE && side !== RIGHT_SIDE) || list?.startsWith(VARIABLE_SIZE_ITEMS) === false) {
+      throw foreignRecordError(this.name, 'left or outer join')
     }
     this.#lists.set(listKey, list?.slice(LIST_HEADER_BYTES) ?? null)
   }

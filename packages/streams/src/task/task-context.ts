@@ -1,6 +1,7 @@
 import { AssertionError } from '@kavka/kernel'
-import type { WindowResult } from '../operators/operator.ts'
+import type { JoinCounts, WindowResult } from '../operators/operator.ts'
 import type { AsyncStage, Origin, TaskServices } from '../operators/task-services.ts'
+import type { KeyValueView } from '../state/key-value-store.ts'
 import type { TaskState } from '../state/task-state.ts'
 import { RevertibleMap } from '../state/undo-log.ts'
 import type { Subtopology } from '../topology/topology.ts'
@@ -76,6 +77,18 @@ export class TaskContext implements TaskServices {
 
   now(): number {
     return this.#ports.now()
+  }
+
+  joinCounts(join: string): JoinCounts {
+    return this.#ports.joinCounts(join)
+  }
+
+  globalStore(name: string): KeyValueView {
+    return this.#ports.globalStore(name)
+  }
+
+  checkOutputTopic(topic: string): void {
+    this.#ports.checkOutputTopic(topic)
   }
 
   /** Such a time would close all windows, and the broker would reject the whole commit after every restart. */

@@ -1,3 +1,5 @@
+import type { JoinCounts } from '../operators/operator.ts'
+import type { KeyValueView } from '../state/key-value-store.ts'
 import type { DropReason, Header } from '../types/record.ts'
 
 /** The client's `ConsumerRecord` fits this interface. */
@@ -33,6 +35,11 @@ export interface TaskPorts {
   dropped(reason: DropReason): void
   /** Reports a record that was sent to the dead-letter topic. */
   deadLettered(error: Error): void
+  /** All tasks of an instance share the counts of a join. */
+  joinCounts(join: string): JoinCounts
+  globalStore(name: string): KeyValueView
+  /** Throws if a topic that a callback has chosen is known not to exist. */
+  checkOutputTopic(topic: string): void
   /** The wall clock. */
   now(): number
 }

@@ -1,5 +1,6 @@
 import { StreamsBuilder } from '../dsl/streams-builder.ts'
 import { Serdes } from '../serdes/serdes.ts'
+import { KeyValueView } from '../state/key-value-store.ts'
 import { MemoryDisk } from '../state/memory-disk.ts'
 import { ReadCache } from '../state/read-cache.ts'
 import { TaskState } from '../state/task-state.ts'
@@ -24,6 +25,9 @@ function open(define: (builder: StreamsBuilder) => void, committed = new Map<str
     send: (record: OutputRecord) => sent.push(record),
     hasLag: (topic: string) => world.lagging.has(topic),
     dropped: () => {},
+    joinCounts: () => ({ matches: 0, misses: 0 }),
+    globalStore: (name: string) => state.store(name, KeyValueView),
+    checkOutputTopic: () => {},
     deadLettered: () => {},
     now: () => world.nowMs,
   }

@@ -11,17 +11,25 @@ import type { ProducedRecord } from '../types/test-driver.ts'
 import type { Topology } from '../types/topology.ts'
 import { joinTopologies } from './join-topologies.ts'
 import { STRINGS } from './oracle-parts.ts'
+import { outerAndGlobalTopologies } from './outer-and-global-topologies.ts'
 import { streamTopologies } from './stream-topologies.ts'
 import { tableTopologies } from './table-topologies.ts'
 import { windowTopologies } from './window-topologies.ts'
 
 const APPLICATION_ID = 'app'
-const DEFINITIONS = { ...streamTopologies, ...tableTopologies, ...joinTopologies, ...windowTopologies }
+const DEFINITIONS = {
+  ...streamTopologies,
+  ...tableTopologies,
+  ...joinTopologies,
+  ...windowTopologies,
+  ...outerAndGlobalTopologies,
+}
 
 export const TOPOLOGY_NAMES = Object.keys(DEFINITIONS)
 
 export function inputTopicsOf(name: string): string[] {
-  return compile(topologyOf(name), APPLICATION_ID).subtopologies.flatMap(({ sourceTopics }) => sourceTopics)
+  const { subtopologies, globalTables } = compile(topologyOf(name), APPLICATION_ID)
+  return [...subtopologies.flatMap(({ sourceTopics }) => sourceTopics), ...globalTables.map(({ topic }) => topic)]
 }
 
 /** Splits a transcript into cases. The first line of each names its topology. */

@@ -1,11 +1,14 @@
+import type { GlobalTableDeclaration } from '../operators/global-table.ts'
 import type { Topology } from '../types/topology.ts'
 import { connectedGroups, type GraphNode } from './graph.ts'
 
 export class BuiltTopology implements Topology {
   /** The nodes of each subtopology, parents first. Java also numbers subtopologies by their first node. */
   readonly groups: readonly (readonly GraphNode[])[]
+  readonly globalTables: readonly GlobalTableDeclaration[]
 
-  constructor(nodes: readonly GraphNode[]) {
+  constructor(nodes: readonly GraphNode[], globalTables: readonly GlobalTableDeclaration[]) {
+    this.globalTables = globalTables
     this.groups = connectedGroups(nodes, (node) => [...node.parents, ...(node.stores ?? [])])
   }
 
@@ -14,6 +17,7 @@ export class BuiltTopology implements Topology {
       `Subtopology ${id}`,
       ...nodes.map((node) => describeNode(node, nodes)),
     ])
+    for (const { spec, topic } of this.globalTables) lines.push(`Global table ${spec.name} <- ${topic}`)
     return lines.join('\n')
   }
 }

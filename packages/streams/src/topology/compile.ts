@@ -1,12 +1,13 @@
 import { topicNameProblem } from '@kavka/protocol'
 
+import type { GlobalTableDeclaration } from '../operators/global-table.ts'
 import { changelogTopicOf } from '../operators/store-serdes.ts'
 import type { SerdePair } from '../operators/typed-store.ts'
 import { TopologyError } from '../types/errors.ts'
 import type { SerdeUse } from '../types/serde.ts'
 import type { Topology } from '../types/topology.ts'
 import { BuiltTopology } from './built-topology.ts'
-import { connectedGroups, type GraphNode, storesOf, topicNameOf } from './graph.ts'
+import { connectedGroups, type GraphNode, sinksOf, storesOf, topicNameOf } from './graph.ts'
 import type { CompiledTopology, Subtopology, SubtopologySource } from './topology.ts'
 
 /** Java's settings. The application deletes the records that it has processed, so they never expire. */
@@ -23,7 +24,12 @@ export function compile(topology: Topology, applicationId: string): CompiledTopo
   }
   const subtopologies = topology.groups.map((nodes, id) => subtopologyOf(id, nodes, applicationId))
   checkInternalTopics(subtopologies, applicationId)
-  return { applicationId, subtopologies, prepare: (signal) => prepareSerdes(subtopologies, signal) }
+  const { globalTables } = topology
+  const prepare = async (signal?: AbortSignal): Promise<void> => {
+    await prepareSerdes(subtopologies, signal)
+    for (const table of globalTables) await prepareGlobalTable(table, applicationId, signal)
+  }
+  return { applicationId, subtopologies, globalTables, prepare }
 }
 
 function subtopologyOf(id: number, nodes: readonly GraphNode[], applicationId: string): Subtopology {
@@ -33,7 +39,7 @@ function subtopologyOf(id: number, nodes: readonly GraphNode[], applicationId: s
       { ...node.source, topic: topicNameOf(node.source, applicationId), node, asyncPath: asyncPathOf(node, nodes) },
     ]
   })
-  const sinks = nodes.flatMap(({ sink }) => (sink ? [{ ...sink, topic: topicNameOf(sink, applicationId) }] : []))
+  const sinks = sinksOf(nodes).map((sink) => ({ ...sink, topic: topicNameOf(sink, applicationId) }))
   const topicsOf = (uses: typeof sinks, isInternal: boolean): string[] => [
     ...new Set(uses.filter((use) => use.isInternal === isInternal).map(({ topic }) => topic)),
   ]
@@ -80,9 +86,8 @@ function checkInternalTopics(subtopologies: readonly Subtopology[], applicationI
 async function prepareSerdes(subtopologies: readonly Subtopology[], signal?: AbortSignal): Promise<void> {
   // Writers come first, because they register the schemas that readers of the same topic look up.
   for (const subtopology of subtopologies) {
-    for (const { sink } of subtopology.nodes) {
-      if (sink)
-        await preparePair(sink, { topic: topicNameOf(sink, subtopology.applicationId), isWritten: true, signal })
+    for (const sink of sinksOf(subtopology.nodes)) {
+      await preparePair(sink, { topic: topicNameOf(sink, subtopology.applicationId), isWritten: true, signal })
     }
     await prepareStores(subtopology, signal)
   }
@@ -96,6 +101,16 @@ export async function prepareStores({ storeSerdes, applicationId }: Subtopology,
   for (const [name, serdes] of storeSerdes) {
     await preparePair(serdes, { topic: changelogTopicOf(applicationId, name), isWritten: true, isStored: true, signal })
   }
+}
+
+async function prepareGlobalTable(
+  table: GlobalTableDeclaration,
+  applicationId: string,
+  signal?: AbortSignal,
+): Promise<void> {
+  const storeTopic = changelogTopicOf(applicationId, table.spec.name)
+  await table.key.prepare?.({ topic: storeTopic, part: 'key', isWritten: true, isStored: true, signal })
+  await preparePair(table, { topic: table.topic, isWritten: false, signal })
 }
 
 async function preparePair(serdes: SerdePair, use: Omit<SerdeUse, 'part'>): Promise<void> {

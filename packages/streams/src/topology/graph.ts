@@ -19,6 +19,8 @@ export interface GraphNode {
   readonly parents: readonly GraphNode[]
   readonly source?: Source
   readonly sink?: TopicUse
+  /** The listed topics of a sink whose callback chooses the topic. */
+  readonly routes?: readonly TopicUse[]
   /** The stores that the operator reads or writes. Operators that share a store run in the same task. */
   readonly stores?: readonly StoreDeclaration[]
   /** The source nodes whose topics need equal partition counts. */
@@ -44,4 +46,8 @@ export function connectedGroups<T>(items: readonly T[], linksOf: (item: T) => re
 
 export function storesOf(nodes: readonly GraphNode[]): StoreDeclaration[] {
   return [...new Set(nodes.flatMap((node) => node.stores ?? []))]
+}
+
+export function sinksOf(nodes: readonly GraphNode[]): TopicUse[] {
+  return nodes.flatMap((node) => node.sink ?? node.routes ?? [])
 }

@@ -1,3 +1,4 @@
+import type { GlobalTableDeclaration } from '../operators/global-table.ts'
 import type { SerdePair } from '../operators/typed-store.ts'
 import type { StoreSpec } from '../state/store-spec.ts'
 import type { GraphNode, Source } from './graph.ts'
@@ -7,6 +8,7 @@ export interface CompiledTopology {
   readonly applicationId: string
   /** The index is the subtopology ID. */
   readonly subtopologies: readonly Subtopology[]
+  readonly globalTables: readonly GlobalTableDeclaration[]
   /** Calls `prepare` of every serde. It must finish before a task processes records or a store is queried. */
   prepare(signal?: AbortSignal): Promise<void>
 }

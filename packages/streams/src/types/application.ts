@@ -39,7 +39,7 @@ export interface StreamsConfig extends KafkaConfig {
   uncommittedMaxBytes?: number | undefined
   /** How long the state of a task stays on disk after the task has moved away. Default: 600,000 ms. */
   stateCleanupDelay?: number | undefined
-  /** How often processed records are deleted from repartition topics. Default: 30,000 ms. */
+  /** How often repartition topics and the changelogs of windows are purged. Default: 30,000 ms. */
   repartitionPurgeInterval?: number | undefined
   /** A prom-client `Registry` that also receives the metrics. */
   registry?: MetricsRegistry | undefined

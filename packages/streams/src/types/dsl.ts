@@ -1,9 +1,12 @@
 import type {
   AsyncOptions,
   EmitOptions,
+  GlobalJoinOptions,
+  GlobalTableOptions,
   GroupOptions,
   OptionalStoreOptions,
   RepartitionOptions,
+  RoutingOptions,
   SinkOptions,
   StoreOptions,
   StreamJoinOptions,
@@ -11,7 +14,7 @@ import type {
   WindowStoreOptions,
 } from './options.ts'
 import type { ProcessOptions, Processor } from './processor.ts'
-import type { Windowed } from './record.ts'
+import type { StreamRecord, Windowed } from './record.ts'
 import type { JoinWindows, SessionWindows, TimeWindows } from './windows.ts'
 
 /** Operators turn an undefined key or value into null. */
@@ -41,6 +44,11 @@ export interface KStream<K, V> {
   repartition(options: RepartitionOptions<K, V>): KStream<K, V>
   /** The result counts as having a changed key. */
   process<L = K, W = V>(processor: Processor<K, V, L, W>, options?: ProcessOptions): KStream<L, W>
+  /** The callback chooses the topic of each record. The record fails if the topic does not exist. */
+  to(
+    topic: (key: K, value: V, record: Pick<StreamRecord<K, V>, 'timestamp' | 'headers'>) => string,
+    options?: RoutingOptions<K, V>,
+  ): void
   to(topic: string, options?: SinkOptions<K, V>): void
   toTable(options: StoreOptions<K, V>): KTable<NonNullable<K>, V | null>
 
@@ -60,6 +68,13 @@ export interface KStream<K, V> {
     windows: JoinWindows,
     options: StreamJoinOptions<K, V, O>,
   ): KStream<NonNullable<K>, Defined<R>>
+  /** `keySelector` returns the key of the row. The result keeps the key of the stream. */
+  join<L, O, R>(
+    table: GlobalKTable<L, O>,
+    keySelector: (key: K, value: NonNullable<V>) => NoInfer<L> | null | undefined,
+    joiner: (value: NonNullable<V>, other: NonNullable<O>, key: K) => R,
+    options?: GlobalJoinOptions,
+  ): KStream<K, Defined<R>>
   leftJoin<O, R>(
     table: KTable<NonNullable<K>, O | null>,
     joiner: (value: NonNullable<V>, other: O | null, key: K) => R,
@@ -72,6 +87,25 @@ export interface KStream<K, V> {
     windows: JoinWindows,
     options: StreamJoinOptions<K, V, O>,
   ): KStream<K, Defined<R>>
+  /** `keySelector` returns the key of the row. The result keeps the key of the stream. */
+  leftJoin<L, O, R>(
+    table: GlobalKTable<L, O>,
+    keySelector: (key: K, value: NonNullable<V>) => NoInfer<L> | null | undefined,
+    joiner: (value: NonNullable<V>, other: O | null, key: K) => R,
+    options?: GlobalJoinOptions,
+  ): KStream<K, Defined<R>>
+  /** An unmatched record of either stream is emitted when its window closes. */
+  outerJoin<L extends K | null, O, R>(
+    stream: KStream<L, O | null>,
+    joiner: (value: V | null, other: O | null, key: K | L) => R,
+    windows: JoinWindows,
+    options: StreamJoinOptions<K, V, O>,
+  ): KStream<K | L, Defined<R>>
+}
+
+/** The result of `StreamsBuilder.globalTable()`. Pass it to `join` or `leftJoin` of a stream. */
+export interface GlobalKTable<K, V> extends GlobalTableOptions<K, V> {
+  readonly topic: string
 }
 
 /** `V` includes null if the table can emit tombstones. Callbacks are not called for tombstones. */
@@ -99,6 +133,12 @@ export interface KTable<K, V> {
   leftJoin<O, R>(
     other: KTable<K, O | null>,
     joiner: (value: NonNullable<V>, other: O | null, key: K) => R,
+    options?: OptionalStoreOptions<K, R>,
+  ): KTable<K, Defined<R> | null>
+  /** The result has a row for each key of either table. */
+  outerJoin<O, R>(
+    other: KTable<K, O | null>,
+    joiner: (value: V | null, other: O | null, key: K) => R,
     options?: OptionalStoreOptions<K, R>,
   ): KTable<K, Defined<R> | null>
 }

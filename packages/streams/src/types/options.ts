@@ -13,6 +13,11 @@ export interface SinkOptions<K, V> {
   readonly value?: Serde<NonNullable<V>> | ([V] extends [null] ? Serde<unknown> : never)
 }
 
+export interface RoutingOptions<K, V> extends SinkOptions<K, V> {
+  /** The topics that the callback may return. They are checked at the start. Registry serdes require this option. */
+  readonly topics?: readonly string[]
+}
+
 export interface SourceOptions<K, V> {
   readonly key: Serde<K>
   readonly value: Serde<V>
@@ -25,6 +30,13 @@ export interface SourceOptions<K, V> {
 
 export interface TableOptions<K, V> extends SourceOptions<K, V> {
   readonly store: string
+}
+
+export type GlobalTableOptions<K, V> = Omit<TableOptions<K, V>, 'timestamp'>
+
+export interface GlobalJoinOptions {
+  /** Names the join in metrics. Default: the table's store. */
+  readonly name?: string
 }
 
 export interface RepartitionOptions<K, V> extends SerdeOptions<K, V> {
@@ -51,7 +63,7 @@ export interface WindowStoreOptions<K, V> extends StoreOptions<K, V> {
 }
 
 export interface TableJoinOptions<K, V> extends SerdeOptions<K, V> {
-  /** Names the repartition topic. Required if the stream's key was changed. */
+  /** Names the repartition topic, and the join in metrics. Required if the stream's key was changed. */
   readonly name?: string
 }
 

@@ -1,6 +1,18 @@
-/** Reads the headers of a share group's dead-letter record (KIP-1191). */
+/** Reads the headers of the dead-letter records of share groups (KIP-1191) and streams applications (KIP-1034). */
 import type { ConsumerRecord } from '@kavka/client'
 import { HEADER_PREFIX } from '../partition/dead-letters/dead-letter-records.ts'
+
+const STREAMS_PREFIX = '__streams.errors.'
+
+/** A record can pass through both kinds of topic. The last writer has appended its headers. */
+function prefixOf(headers: ConsumerRecord['headers']): string {
+  const last = headers.findLast(({ key }) => key.startsWith(HEADER_PREFIX) || key.startsWith(STREAMS_PREFIX))
+  return last?.key.startsWith(STREAMS_PREFIX) ? STREAMS_PREFIX : HEADER_PREFIX
+}
+
+export function isFromStreams({ headers }: Pick<ConsumerRecord, 'headers'>): boolean {
+  return prefixOf(headers) === STREAMS_PREFIX
+}
 
 export interface DeadLetterOrigin {
   readonly topic: string
@@ -14,8 +26,9 @@ export interface DeadLetterOrigin {
 
 /** Returns null if the record is not a dead-letter record. */
 export function originOf({ headers }: Pick<ConsumerRecord, 'headers'>): DeadLetterOrigin | null {
+  const prefix = prefixOf(headers)
   const header = (name: string): string | null =>
-    headers.findLast(({ key }) => key === `${HEADER_PREFIX}${name}`)?.value?.toString() ?? null
+    headers.findLast(({ key }) => key === `${prefix}${name}`)?.value?.toString() ?? null
   const [topic, partition, offset] = [
     header('topic'),
     Number(header('partition') ?? 'none'),
@@ -57,6 +70,14 @@ export function isOnlyReference({ key, value, headers }: Pick<ConsumerRecord, 'k
   return key === null && value === null && withoutOrigin(headers).length === 0
 }
 
-export function withoutOrigin(headers: ConsumerRecord['headers']): ConsumerRecord['headers'] {
-  return headers.filter(({ key }) => !key.startsWith(HEADER_PREFIX))
+export function withoutOrigin(
+  headers: ConsumerRecord['headers'],
+  prefix: string = HEADER_PREFIX,
+): ConsumerRecord['headers'] {
+  return headers.filter(({ key }) => !key.startsWith(prefix))
+}
+
+/** The timestamp is the event time, which selects the record's window. */
+export function streamsInputOf({ key, value, timestamp, headers }: ConsumerRecord) {
+  return { key, value, timestamp, headers: withoutOrigin(headers, STREAMS_PREFIX) }
 }

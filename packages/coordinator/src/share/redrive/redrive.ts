@@ -5,7 +5,14 @@ import { BrokerError, fetchCommitted, offsetsAt, OffsetTime } from '@kavka/clien
 import type { Consumer, ConsumerRecord, KafkaClient, ProducerRecord } from '@kavka/client'
 import { BatchSender, RecordRejectedError } from './batch-sender.ts'
 import type { SenderDeps, SentUpTo } from './batch-sender.ts'
-import { isOnlyReference, originOf, withoutOrigin, withoutPlaceholders } from './dead-letter.ts'
+import {
+  isFromStreams,
+  isOnlyReference,
+  originOf,
+  streamsInputOf,
+  withoutOrigin,
+  withoutPlaceholders,
+} from './dead-letter.ts'
 import type { DeadLetterOrigin } from './dead-letter.ts'
 import { readRecordAt } from './read-record-at.ts'
 import { RedriveError } from './redrive-error.ts'
@@ -31,6 +38,7 @@ export interface Redriven {
 const POLL_MS = 1_000
 
 interface Clients extends SenderDeps {
+  /** Must use `read_committed`, because a streams application writes a record again after an aborted transaction. */
   readonly deadLetters: Consumer
   readonly originals: Consumer
 }
@@ -117,7 +125,9 @@ async function itemsOf(
       continue
     }
     const place = to === undefined ? destinationOf(origin, client) : { topic: to }
-    const record = { ...place, key: source.key, value: source.value, headers: withoutOrigin(source.headers) }
+    const record = isFromStreams(deadLetter)
+      ? { ...place, ...streamsInputOf(deadLetter) }
+      : { ...place, key: source.key, value: source.value, headers: withoutOrigin(source.headers) }
     // Producing to a missing topic could auto-create it with different settings.
     const isMissing = to === undefined && client.cluster.topic(origin.topic) === null
     const problem = `source topic ${origin.topic} does not exist or access is denied; use --to TOPIC to choose another destination`

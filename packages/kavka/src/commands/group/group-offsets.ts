@@ -10,7 +10,7 @@ import {
 import type { KafkaClient } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
 
-type PartitionOffset = TopicPartition & { readonly offset: number }
+type PartitionOffset = TopicPartition & { readonly offset: number; readonly metadata?: string }
 
 /** The committed offsets of a consumer group, or the start offsets of a share group. */
 export interface GroupOffsets {

@@ -11,12 +11,14 @@ import { asUsageError } from '../../session/failures.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { UsageError } from '../../usage-error.ts'
 import { offsetsOf, parsePosition } from '../positions.ts'
+import { findApplication } from '../streams/application.ts'
 import { existingTopics } from '../topic/existing-topics.ts'
 import { groupOffsets } from './group-offsets.ts'
 import type { GroupOffsets } from './group-offsets.ts'
 
 interface SeekOptions extends ClientOptions, ConfirmOptions {
   readonly to: string
+  readonly force?: true
   readonly dryRun?: true
   readonly topic?: readonly string[]
   readonly partition?: readonly number[]
@@ -35,24 +37,38 @@ export function addSeekGroupCommand(group: Command): void {
     )
     .option('-p, --partition <number>', 'reset only this partition of each topic; may be repeated', appendedPartition)
     .option('--dry-run', 'show the new offsets without changing them')
+    .option('--force', 'rewind a streams application although its state already includes the records')
     .option('-y, --yes', 'skip the confirmation prompt')
     .action((name: string, options: SeekOptions) =>
       runAndPrint(options, async (client) => {
         const stored = await groupOffsets(client, name)
         const partitions = selected(await partitionsToMove(client, name, stored, options.topic), options.partition)
         const offsets = await offsetsOf(client, partitions, parsePosition(options.to, client.scheduler.wallMs()))
-        const before = new Map((await stored.read(partitions)).map((one) => [topicPartitionName(one), one.offset]))
+        const before = new Map((await stored.read(partitions)).map((one) => [topicPartitionName(one), one]))
         const rows = partitions.map((one, index) => ({
           ...one,
-          before: before.get(topicPartitionName(one)) ?? null,
+          before: before.get(topicPartitionName(one))?.offset ?? null,
           after: offsets[index]!,
         }))
+        const application = await findApplication(client, name)
+        const rewinds = rows.some((row) => row.after < (row.before ?? 0))
+        if (application?.changelogTopics.length) warnOfState(name, rewinds, options)
+        // A streams task keeps its times in the metadata. After a rewind, they would make every record late.
+        const metadataOf = (one: TopicPartition) =>
+          application === null || rewinds ? {} : { metadata: before.get(topicPartitionName(one))?.metadata ?? '' }
         if (options.dryRun === true) {
           process.stderr.write('Dry run: no offsets were changed.\n')
         } else {
           await confirm(`Reset the offsets of ${name} to ${options.to} in ${rows.length} partitions?`, options)
           await stored
-            .write(rows.map(({ topic, partition, after }) => ({ topic, partition, offset: after })))
+            .write(
+              rows.map(({ topic, partition, after }) => ({
+                topic,
+                partition,
+                offset: after,
+                ...metadataOf({ topic, partition }),
+              })),
+            )
             .catch((error: unknown) => {
               throw asUsageError(error, name)
             })
@@ -66,6 +82,16 @@ export function addSeekGroupCommand(group: Command): void {
         }
       }),
     )
+}
+
+function warnOfState(group: string, rewinds: boolean, { force, dryRun }: SeekOptions): void {
+  const consequence = rewinds
+    ? `a rewind counts records twice. To recompute its results, run "kavka streams reset ${group}"`
+    : `its results will lack the skipped records. To skip one bad record, use "kavka streams skip ${group}"`
+  const message = `${group} is a streams application with state, so ${consequence}`
+  if (rewinds && force !== true && dryRun !== true)
+    throw new UsageError(`kavka: ${message}. To rewind anyway, add --force`)
+  process.stderr.write(`Warning: ${message}.\n`)
 }
 
 function selected(partitions: readonly TopicPartition[], numbers: readonly number[] = []): readonly TopicPartition[] {

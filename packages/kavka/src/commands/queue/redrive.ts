@@ -12,9 +12,9 @@ import { reach } from '../../session/reach.ts'
 import { existingTopics } from '../topic/existing-topics.ts'
 import { waitForLeaders } from '../wait-for-leaders.ts'
 
-export function addRedriveCommand(queue: Command): void {
+export function addRedriveCommand(parent: Command): void {
   clientCommand(
-    queue,
+    parent,
     'redrive <topic>',
     'send the records of a dead-letter queue (DLQ) topic back to their source topics',
   )
@@ -27,7 +27,7 @@ export function addRedriveCommand(queue: Command): void {
       const properties = { ...clientPropertiesOf(options), 'enable.auto.commit': 'false' }
       const consumers: Consumer[] = []
       try {
-        consumers.push(new Consumer(properties), new Consumer(properties))
+        consumers.push(new Consumer({ ...properties, 'isolation.level': 'read_committed' }), new Consumer(properties))
         const [deadLetters, originals] = consumers as [Consumer, Consumer]
         await reach(deadLetters.client, properties)
         const [view] = await existingTopics(

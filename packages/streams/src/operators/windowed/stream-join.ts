@@ -3,14 +3,17 @@ import type { StoreSpec } from '../../state/store-spec.ts'
 import { UnmatchedStore } from '../../state/unmatched-store.ts'
 import type { Serde } from '../../types/serde.ts'
 import type { JoinWindows } from '../../types/windows.ts'
-import type { Forward, JoinOperator, OperatorContext } from '../operator.ts'
+import type { Forward, JoinCounts, JoinOperator, OperatorContext } from '../operator.ts'
 import { OperatorTime } from './operator-time.ts'
 import { StoreSerdes } from '../store-serdes.ts'
 
 export interface StreamJoinOptions {
   readonly name: string
   readonly windows: JoinWindows
+  /** Whether left records without a match are emitted. */
   readonly isLeft: boolean
+  /** Whether right records without a match are also emitted. Implies `isLeft`. */
+  readonly isOuter?: boolean
   readonly key: Serde<unknown>
   readonly leftValue: Serde<unknown>
   readonly rightValue: Serde<unknown>
@@ -22,19 +25,22 @@ interface Side {
   /** A record of this side matches records from this long before it to this long after it. */
   readonly before: number
   readonly after: number
+  readonly emitsUnmatched: boolean
 }
 
-/** The stores have Java's names. Only a left join has `unmatched`, whose values are left values. */
-export function joinStoreSpecs({ name, windows, isLeft }: Pick<StreamJoinOptions, 'name' | 'windows' | 'isLeft'>): {
+/** The stores have Java's names. An inner join lacks `unmatched`, whose values have the serde of their side. */
+export function joinStoreSpecs({ name, windows, isLeft, isOuter }: StreamJoinOptions): {
   left: StoreSpec
   right: StoreSpec
   unmatched: StoreSpec | undefined
 } {
   const retentionMs = windows.before + windows.after + windows.grace
   return {
-    left: { kind: 'join', name: `${name}-this-join-store`, retentionMs },
+    left: { kind: 'join', name: `${name}${isOuter ? '-outer' : ''}-this-join-store`, retentionMs },
     right: { kind: 'join', name: `${name}${isLeft ? '-outer' : ''}-other-join-store`, retentionMs },
-    unmatched: isLeft ? { kind: 'unmatched', name: `${name}-left-shared-join-store` } : undefined,
+    unmatched: isLeft
+      ? { kind: 'unmatched', name: `${name}-${isOuter ? 'outer' : 'left'}-shared-join-store` }
+      : undefined,
   }
 }
 
@@ -49,9 +55,14 @@ export function streamJoin(options: StreamJoinOptions): JoinOperator {
   }
 }
 
+function unmatchedPair(isLeftSide: boolean, value: unknown): unknown[] {
+  return isLeftSide ? [value, null] : [null, value]
+}
+
 class StreamJoin {
   readonly #context: OperatorContext
   readonly #forward: Forward
+  readonly #counts: JoinCounts
   readonly #grace: number
   readonly #left: Side
   readonly #right: Side
@@ -71,8 +82,14 @@ class StreamJoin {
     this.#forward = forward
     this.#grace = grace
     this.#awaitedEntry = `${left.name}:awaited`
-    this.#left = { ...open(left.name, options.leftValue), before, after }
-    this.#right = { ...open(right.name, options.rightValue), before: after, after: before }
+    this.#left = { ...open(left.name, options.leftValue), before, after, emitsUnmatched: options.isLeft }
+    this.#right = {
+      ...open(right.name, options.rightValue),
+      before: after,
+      after: before,
+      emitsUnmatched: options.isOuter === true,
+    }
+    this.#counts = context.joinCounts(options.name)
     this.#unmatched = unmatched && context.state.store(unmatched.name, UnmatchedStore)
     const timeReached = Math.max(this.#left.store.segments.storeTime, this.#right.store.segments.storeTime)
     this.#time = new OperatorTime(context, left.name, timeReached)
@@ -80,11 +97,11 @@ class StreamJoin {
 
   process(isLeftSide: boolean, key: unknown, value: unknown, timestamp: number): void {
     const time = this.#time.advance(timestamp)
+    const side = isLeftSide ? this.#left : this.#right
     if (key === null) {
-      if (isLeftSide && this.#unmatched && value !== null) return this.#forward(null, [value, null], timestamp)
+      if (side.emitsUnmatched && value !== null) return this.#forward(null, unmatchedPair(isLeftSide, value), timestamp)
       return this.#context.dropped('null-key')
     }
-    const side = isLeftSide ? this.#left : this.#right
     const keyBytes = side.serdes.keyBytes(key)
     const bytes = side.serdes.valueBytes(value)
     if (bytes === null) {
@@ -93,11 +110,13 @@ class StreamJoin {
     }
     if (timestamp === time) this.#emitUnmatched(side, time)
     const isMatched = this.#emitMatches(isLeftSide, key, keyBytes, value, timestamp)
-    if (isLeftSide && !isMatched && this.#unmatched) {
+    if (isMatched) this.#counts.matches++
+    else this.#counts.misses++
+    if (side.emitsUnmatched && !isMatched && this.#unmatched) {
       // As in Java, a record that arrives after its window has ended does not wait for the grace period.
-      if (timestamp + side.after < time) this.#forward(key, [value, null], timestamp)
+      if (timestamp + side.after < time) this.#forward(key, unmatchedPair(isLeftSide, value), timestamp)
       else {
-        this.#unmatched.add(keyBytes, bytes, timestamp)
+        this.#unmatched.add(keyBytes, bytes, timestamp, isLeftSide)
         const { metadata } = this.#context
         metadata.set(this.#awaitedEntry, Math.min(metadata.get(this.#awaitedEntry) ?? timestamp, timestamp))
       }
@@ -113,7 +132,7 @@ class StreamJoin {
     let isMatched = false
     for (const match of other.store.fetch(keyBytes, timestamp - before, timestamp + after)) {
       isMatched = true
-      if (!isLeftSide) this.#unmatched?.remove(keyBytes, match.timestamp, timestamp)
+      if (other.emitsUnmatched) this.#unmatched?.remove(keyBytes, match.timestamp, timestamp, !isLeftSide)
       const otherValue = other.serdes.value(match.value)
       this.#forward(key, isLeftSide ? [value, otherValue] : [otherValue, value], Math.max(timestamp, match.timestamp))
     }
@@ -129,13 +148,16 @@ class StreamJoin {
     const { metadata } = this.#context
     const awaited = metadata.get(this.#awaitedEntry) ?? -Infinity
     if (!this.#unmatched || awaited + trigger.after + this.#grace >= time) return
-    const newest = this.#unmatched.newestTimestamp
+    const isOuter = this.#right.emitsUnmatched
+    const leftFrom = time - this.#left.after - this.#grace
+    const rightFrom = isOuter ? time - this.#right.after - this.#grace : leftFrom
+    const newest = isOuter ? this.#unmatched.timestampAfterOpen(leftFrom, rightFrom) : this.#unmatched.newestTimestamp
     if (newest === undefined) metadata.delete(this.#awaitedEntry)
     else metadata.set(this.#awaitedEntry, newest)
-    const { serdes, after } = this.#left
-    for (const { key, value, timestamp } of this.#unmatched.takeBefore(time - after - this.#grace, time)) {
+    for (const { key, value, timestamp, isLeft } of this.#unmatched.takeBefore(leftFrom, time, rightFrom)) {
+      const { serdes } = isLeft ? this.#left : this.#right
       this.#context.emitResult({ store: this.#unmatched.name, key, value, timestamp }, () =>
-        this.#forward(serdes.key(key), [serdes.value(value), null], timestamp),
+        this.#forward(serdes.key(key), unmatchedPair(isLeft, serdes.value(value)), timestamp),
       )
     }
   }

@@ -71,6 +71,7 @@ class Run {
       state,
       streamTime: this.#streamTime,
       metadata: this.metadata,
+      joinCounts: () => ({ matches: 0, misses: 0 }),
       dropped,
       emitResult: (_: unknown, forward: () => void) => forward(),
     }

@@ -2,9 +2,12 @@
 import type { ClientDeps, ClientProperties, KafkaClient } from '@kavka/client'
 import type { Logger } from '@kavka/client-api'
 import type { Random, Scheduler } from '@kavka/kernel'
+import type { TaskState } from '../../state/task-state.ts'
 import type { CompiledTopology } from '../../topology/topology.ts'
 import type { StreamsEvents } from '../../types/application.ts'
 import type { Counters } from './metrics.ts'
+import type { PartitionerCheck } from './partitioner-check.ts'
+import type { RoutedTopics } from './routed-topics.ts'
 import type { Settings } from './settings.ts'
 
 export interface Environment {
@@ -21,10 +24,16 @@ export interface Environment {
   readonly admin: KafkaClient
   /** The partition count of each source topic when the instance started. */
   readonly initialPartitionCounts: Map<string, number>
+  /** The stores of the global tables. */
+  readonly globalState: TaskState
+  readonly routedTopics: RoutedTopics
+  readonly partitioners: PartitionerCheck
   /** Aborted with the reason when the application must stop without a commit. */
   readonly halted: AbortSignal
   /** Stops the application because background work has failed. */
   readonly fail: (error: unknown) => void
+  /** Resolves `start`, because a rolling deployment stops an old instance only when a new one has started. */
+  readonly waitsForOldInstances: () => void
   /** Tells the processing loop that it may have work. */
   readonly wake: () => void
   readonly emit: <Name extends keyof StreamsEvents>(name: Name, event: StreamsEvents[Name]) => void

@@ -1,5 +1,6 @@
 /** Looks up topics and offsets. A lookup retries through an outage, until its signal aborts. */
 import {
+  alterConfigs,
   BrokerError,
   describeTopicSetting,
   fetchCommitted,
@@ -11,7 +12,7 @@ import {
 } from '@kavka/client'
 import type { CommittedOffset, TopicView } from '@kavka/client'
 import { abortable } from '@kavka/client-api/connection'
-import { ErrorCode, errorRow } from '@kavka/protocol'
+import { ConfigResourceType, ErrorCode, errorRow } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import type { Subtopology } from '../../topology/topology.ts'
 import { StreamsError, TopologyError } from '../../types/errors.ts'
@@ -53,12 +54,17 @@ export class Lookups {
     for (const subtopology of topology.subtopologies) this.checkCopartitioning(subtopology)
     const sinks = topology.subtopologies.flatMap(({ sinkTopics }) => sinkTopics)
     const names = [...new Set([...sinks, settings.deadLetterTopic ?? []].flat())]
+    const missing = await this.absent(names)
+    if (missing.length > 0)
+      throw new TopologyError(`Output topics are missing: ${missing.join(', ')}. Create them before the start`)
+  }
+
+  /** Returns the topics that do not exist. It allows for the delay of a topic that was just created. */
+  async absent(names: readonly string[]): Promise<string[]> {
     for (let waitedMs = 0; ; waitedMs += BACKOFF_MS) {
       const missing = await this.#retry(() => this.#missing(names))
-      if (missing.length === 0) return
-      if (waitedMs >= METADATA_DELAY_MS)
-        throw new TopologyError(`Output topics are missing: ${missing.join(', ')}. Create them before the start`)
-      await abortable(admin.pause(BACKOFF_MS), this.#signal)
+      if (missing.length === 0 || waitedMs >= METADATA_DELAY_MS) return missing
+      await abortable(this.#environment.admin.pause(BACKOFF_MS), this.#signal)
     }
   }
 
@@ -118,6 +124,11 @@ export class Lookups {
   setting(topic: string, key: string): Promise<string | null> {
     const { admin } = this.#environment
     return this.#retry(async () => (await describeTopicSetting(admin, [topic], key, ATTEMPT)).get(topic) ?? null)
+  }
+
+  changeSetting(topic: string, key: string, value: string): Promise<void> {
+    const resource = { type: ConfigResourceType.TOPIC, name: topic }
+    return this.#retry(() => alterConfigs(this.#environment.admin, resource, [[key, value]], ATTEMPT))
   }
 
   async start(partition: TopicPartition): Promise<number> {

@@ -1,5 +1,6 @@
 /** The application counts in plain numbers, and prom-client reads them at each scrape. */
 import { Counter, Gauge, Registry } from 'prom-client'
+import type { JoinCounts } from '../../operators/operator.ts'
 import type { MetricsRegistry, StreamsState, TaskMetadata } from '../../types/application.ts'
 import type { DropReason } from '../../types/record.ts'
 
@@ -11,6 +12,9 @@ export class Counters {
   commitMs = 0
   recoveries = 0
   restored = 0
+  readonly joins = new Map<string, JoinCounts>()
+  /** The joined topics whose keys are in other partitions than those of the other side. */
+  readonly mispartitionedTopics = new Set<string>()
 }
 
 export interface PartitionLag {
@@ -58,6 +62,24 @@ const FAMILIES: readonly Family[] = [
     samples: ({ counters }) => Object.entries(counters.dropped).map(([reason, count]) => [count, { reason }]),
   },
   {
+    name: 'kavka_streams_join_matches_total',
+    help: 'Records that found a partner when they reached a join.',
+    labels: ['join'],
+    samples: ({ counters }) => Array.from(counters.joins, ([join, { matches }]) => [matches, { join }]),
+  },
+  {
+    name: 'kavka_streams_join_misses_total',
+    help: 'Records that found no partner when they reached a join.',
+    labels: ['join'],
+    samples: ({ counters }) => Array.from(counters.joins, ([join, { misses }]) => [misses, { join }]),
+  },
+  {
+    name: 'kavka_streams_partitioner_mismatch',
+    help: 'A joined topic whose keys are in other partitions than those of the other side, with the value 1.',
+    labels: ['topic'],
+    samples: ({ counters }) => Array.from(counters.mispartitionedTopics, (topic) => [1, { topic }]),
+  },
+  {
     name: 'kavka_streams_input_lag',
     help: 'Offsets of an input partition that its task has not processed.',
     labels: ['topic', 'partition'],
@@ -65,7 +87,7 @@ const FAMILIES: readonly Family[] = [
   },
   {
     name: 'kavka_streams_restore_lag',
-    help: 'Offsets of a changelog partition that a restoring, standby or warm-up task has not applied.',
+    help: 'Offsets of a changelog partition that a restoring, standby or warm-up task, or a global table, has not applied.',
     labels: ['topic', 'partition'],
     samples: (source) => lagSamples(source.changelogLags()),
   },

@@ -11,3 +11,6 @@ export function partsOf(task: TaskId): { readonly subtopologyId: string; readonl
   const separator = task.lastIndexOf('_')
   return { subtopologyId: task.slice(0, separator), partition: Number(task.slice(separator + 1)) }
 }
+
+/** Holds the stores of the global tables in the state directory. The coordinator does not know it. */
+export const GLOBAL_TASK: TaskId = 'global'

@@ -27,7 +27,7 @@ const PROBLEMS: readonly Problem[] = [
     graceMs: 0,
     advice:
       'Joined topics need equal partition counts, and an internal topic needs the count of its input. ' +
-      'If an input topic has grown, reset the application, because new changelog partitions would lack their keys',
+      'If an input topic has grown, reset the application (kavka streams reset), because new changelog partitions would lack their keys',
   },
   {
     name: 'MISSING_INTERNAL_TOPICS',
@@ -69,6 +69,12 @@ export function isFencedMember(error: unknown): error is BrokerError {
   return error instanceof BrokerError && codes.includes(error.code)
 }
 
+export function isOtherTopology(error: unknown): boolean {
+  return (
+    error instanceof BrokerError && error.code === ErrorCode.INVALID_REQUEST && /topology update/i.test(error.message)
+  )
+}
+
 export function heartbeatFailure(groupId: string, error: unknown): unknown {
   const failed = `Failed to join streams group ${groupId}`
   const code = error instanceof BrokerError ? error.code : null
@@ -77,10 +83,13 @@ export function heartbeatFailure(groupId: string, error: unknown): unknown {
     return new StreamsError(`${failed}: ${reason}`, { cause: error })
   }
   if (!(error instanceof BrokerError)) return error
-  if (code === ErrorCode.INVALID_REQUEST && /topology update/i.test(error.message))
-    return new TopologyError(`${failed}: the group has another topology. ${CHANGED_TOPOLOGY}`, { cause: error })
+  if (isOtherTopology(error)) {
+    const reason = 'the group has another topology, and the broker keeps it although the group is empty'
+    const advice = `Run "kavka streams reset ${groupId}", or use a new applicationId`
+    return new TopologyError(`${failed}: ${reason}. ${advice}`, { cause: error })
+  }
   if (code === ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
-    const advice = `Grant Create, Read, Write and Delete on topics with the prefix ${groupId}-, and Read on the inputs`
+    const advice = `Grant Create, Read, Write, Delete and AlterConfigs on topics with the prefix ${groupId}-, and Read on the inputs`
     return new StreamsError(`${failed} (${error.errorName}). ${advice}`, { cause: error })
   }
   const Failure = error.errorName.startsWith('STREAMS_') ? TopologyError : StreamsError

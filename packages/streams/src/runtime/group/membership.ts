@@ -7,9 +7,10 @@ import type { Environment } from '../base/environment.ts'
 import { UncommittedWorkError } from '../base/recoverable.ts'
 import { UNLIMITED_MS } from '../base/settings.ts'
 import type { Assignment, TaskId } from '../base/task-id.ts'
-import { heartbeatFailure, isFencedMember, StatusWatch } from './group-problems.ts'
+import { heartbeatFailure, isFencedMember, isOtherTopology, StatusWatch } from './group-problems.ts'
 import { assignmentOf, offsetsField, taskFields, topologyField } from './heartbeat-fields.ts'
 import { reportedTasks } from './reconcile.ts'
+import { TopologyWait } from './topology-wait.ts'
 
 const JOIN_EPOCH = 0
 const LEAVE_EPOCH = -1
@@ -42,6 +43,7 @@ export class Membership {
   readonly #processId: string
   readonly #report: () => TaskReport
   readonly #statuses: StatusWatch
+  readonly #topologyWait: TopologyWait
   readonly #changed = new Signal()
   #epoch = JOIN_EPOCH
   #endpointEpoch = -1
@@ -54,6 +56,7 @@ export class Membership {
     this.#environment = environment
     this.#processId = processId
     this.#report = report
+    this.#topologyWait = new TopologyWait(environment)
     this.#statuses = new StatusWatch(environment.settings.applicationId)
   }
 
@@ -106,7 +109,10 @@ export class Membership {
 
   async leave(): Promise<void> {
     this.stop()
-    if (!this.#hasSent) return
+    if (this.#hasSent) await this.#sendLeave()
+  }
+
+  async #sendLeave(): Promise<void> {
     await this.#send(() => this.#leaveRequest).catch((error: unknown) => {
       if (!isFencedMember(error)) throw error
     })
@@ -120,11 +126,19 @@ export class Membership {
     const isDue = (): boolean => this.#isStopped || (this.#isDue && this.fencing === null)
     while (!this.#isStopped) {
       this.#isDue = false
-      const intervalMs = await this.#heartbeat().catch((error: unknown) => this.#fence(error))
+      const intervalMs = await this.#heartbeat().catch((error: unknown) =>
+        isOtherTopology(error) ? this.#waitForTopology(error) : this.#fence(error),
+      )
       this.#changed.notify()
       this.#environment.wake()
       await this.#changed.until(isDue, this.#environment.scheduler, intervalMs)
     }
+  }
+
+  /** After a crash, the member with the old topology can be the previous process of this instance. */
+  async #waitForTopology(rejection: unknown): Promise<number> {
+    await this.#sendLeave()
+    return this.#topologyWait.afterRejection(rejection)
   }
 
   #fence(error: unknown): number {

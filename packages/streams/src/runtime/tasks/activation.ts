@@ -1,6 +1,7 @@
 /** Prepares an active task: restores its stores, and finds the offsets of its inputs. */
 import type { Environment } from '../base/environment.ts'
 import { Lookups } from '../base/lookups.ts'
+import { ChangelogGuard } from './changelog-guard.ts'
 import { inputTopicsOf } from './held-task.ts'
 import type { HeldTask } from './held-task.ts'
 import type { Restoration } from './restoration.ts'
@@ -8,10 +9,11 @@ import type { StartingPoint } from './running-task.ts'
 
 export async function activate(
   environment: Environment,
-  { subtopology, partition }: HeldTask,
+  task: HeldTask,
   restoration: Restoration,
   signal: AbortSignal,
 ): Promise<StartingPoint> {
+  const { subtopology, partition } = task
   const lookups = new Lookups(environment, signal)
   // Merged topics can have different partition counts.
   const inputs = (await lookups.topics(inputTopicsOf(subtopology)))
@@ -20,7 +22,8 @@ export async function activate(
   lookups.checkCopartitioning(subtopology)
   // The offsets come first. Once they are stable, the previous owner can commit nothing more to the changelogs.
   const committed = await lookups.committed(inputs)
-  await restoration.catchUp()
+  const guard = new ChangelogGuard(environment, task, lookups, inputs)
+  await restoration.catchUp(guard)
   const cursors = inputs.map(async (input) => {
     const endOffset = await lookups.end(input, 'read_committed')
     // A partition that was added since the start has only new records. A repartition topic has no initial count.
@@ -29,5 +32,5 @@ export async function activate(
     const offset = committed.find(({ topic }) => topic === input.topic)?.offset
     return { ...input, endOffset, offset: offset ?? (startsAtEnd ? endOffset : await lookups.start(input)) }
   })
-  return { cursors: await Promise.all(cursors), committed }
+  return { cursors: await Promise.all(cursors), committed, guard }
 }

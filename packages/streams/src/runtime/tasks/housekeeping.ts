@@ -8,7 +8,7 @@ import type { RunningTask } from './running-task.ts'
 
 const TIMEOUT = { timeoutMs: 30_000 }
 
-/** Deletes the records of repartition topics that are processed and committed. */
+/** Deletes the processed and committed records of repartition topics, and the changelog records of expired windows. */
 export class Purger {
   readonly #environment: Environment
   readonly #purged = new Map<string, number>()
@@ -21,13 +21,15 @@ export class Purger {
     const { admin, logger, halted } = this.#environment
     const partitions = tasks
       .flatMap(({ held, offsets }) => offsets.filter(({ topic }) => !held.subtopology.sourceTopics.includes(topic)))
+      .concat(tasks.flatMap(({ guard, offsets }) => guard.purgeable(offsets)))
       .filter((one) => one.offset !== (this.#purged.get(topicPartitionName(one)) ?? 0))
       .map(({ topic, partition, offset }) => ({ topic, partition, beforeOffset: offset }))
     for (const { item, error } of await deleteRecords(admin, partitions, TIMEOUT)) {
       const name = topicPartitionName(item)
       if (error === null) this.#purged.set(name, item.beforeOffset)
-      else if (!halted.aborted) logger.warn(`Failed to purge repartition topic partition ${name}: ${error.message}`)
+      else if (!halted.aborted) logger.warn(`Failed to purge internal topic partition ${name}: ${error.message}`)
     }
+    for (const { guard } of tasks) await guard.advance()
   }
 }
 

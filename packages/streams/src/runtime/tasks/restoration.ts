@@ -1,10 +1,12 @@
 /** Brings the stores of one task up to date with their changelogs. */
 import { abortable } from '@kavka/client-api/connection'
 import { changelogTopicOf } from '../../operators/store-serdes.ts'
+import type { StoreSpec } from '../../state/store-spec.ts'
 import type { RestoreProgress } from '../../types/application.ts'
 import type { Environment } from '../base/environment.ts'
 import { Lookups } from '../base/lookups.ts'
 import type { PartitionLag } from '../base/metrics.ts'
+import type { ChangelogGuard } from './changelog-guard.ts'
 import type { HeldTask } from './held-task.ts'
 import type { Cursor, PartitionReader } from './partition-reader.ts'
 import { reasonToDiscard } from './stale-store.ts'
@@ -17,6 +19,7 @@ const RESTART_BACKOFF_MS = 100
 interface ChangelogCursor extends Cursor {
   readonly store: string
   readonly topicId: string
+  readonly firstOffset: number
   readonly startOffset: number
   records: number
   loggedMs: number
@@ -45,8 +48,8 @@ export class Restoration {
   }
 
   /** Resolves when the stores have every transaction that had begun to write when it was called. */
-  catchUp(): Promise<void> {
-    return this.#run(() => true)
+  catchUp(guard: ChangelogGuard): Promise<void> {
+    return this.#run(() => true, guard)
   }
 
   /** Runs until the signal aborts. Calls `caughtUp` once, when `catchUp` would resolve. */
@@ -59,10 +62,10 @@ export class Restoration {
     })
   }
 
-  async #run(isDone: () => boolean): Promise<void> {
+  async #run(isDone: () => boolean, guard?: ChangelogGuard): Promise<void> {
     for (;;) {
       const cursors: ChangelogCursor[] = []
-      for (const { name } of this.#task.subtopology.stores) cursors.push(await this.#locate(name))
+      for (const spec of this.#task.subtopology.stores) cursors.push(await this.#locate(spec, guard))
       this.#cursors = cursors
       try {
         if (await this.#read(isDone)) return
@@ -75,7 +78,8 @@ export class Restoration {
   }
 
   /** Empties a store that does not match its changelog. */
-  async #locate(store: string): Promise<ChangelogCursor> {
+  async #locate(spec: StoreSpec, guard: ChangelogGuard | undefined): Promise<ChangelogCursor> {
+    const store = spec.name
     const { settings, logger, scheduler } = this.#environment
     const { id, state, partition } = this.#task
     const lookups = new Lookups(this.#environment, this.#signal)
@@ -85,23 +89,30 @@ export class Restoration {
     // The last stable offset is too low: a committed transaction can follow one that is still open.
     const endOffset = await lookups.end({ topic, partition }, 'read_uncommitted')
     const checkpoint = state.checkpoint(store)
-    const changelog = { topic, partition, topicId, logStartOffset, endOffset }
+    const changelog = { topic, partition, topicId, logStartOffset, endOffset, hasMarker: settings.isExactlyOnce }
     const reason = checkpoint && (await reasonToDiscard(this.#environment, lookups, checkpoint, changelog))
+    const firstOffset = checkpoint && !reason ? (checkpoint.firstOffset ?? 0) : logStartOffset
+    await guard?.verify(spec, { logStartOffset, endOffset, firstOffset })
     if (reason) {
       logger.warn(`Discarding local store ${store} of task ${id}, because ${reason}`)
       await state.wipe(store)
     }
     const kept = state.checkpoint(store)
-    if (kept === undefined && logStartOffset > 0 && logStartOffset === endOffset) {
-      logger.warn(
-        `Store ${store} of task ${id} starts empty, because all records of ${topic}-${partition} were deleted. ` +
-          'Windows that were still open are lost. Raise retention.ms of the topic above the longest time without input',
-      )
-    }
     const offset = Math.max(kept?.offset ?? 0, logStartOffset)
-    if (kept === undefined) await this.#save({ store, offset, topicId })
+    if (kept === undefined) await this.#save({ store, offset, topicId, firstOffset })
     const loggedMs = scheduler.monotonicMs()
-    return { store, topic, partition, topicId, offset, startOffset: offset, endOffset, records: 0, loggedMs }
+    return {
+      store,
+      topic,
+      partition,
+      topicId,
+      firstOffset,
+      offset,
+      startOffset: offset,
+      endOffset,
+      records: 0,
+      loggedMs,
+    }
   }
 
   /** Returns false if a changelog was recreated or lost the cursor's offset. */
@@ -137,9 +148,14 @@ export class Restoration {
     return true
   }
 
-  #save({ store, offset, topicId }: Pick<ChangelogCursor, 'store' | 'offset' | 'topicId'>): Promise<void> {
+  #save({
+    store,
+    offset,
+    topicId,
+    firstOffset,
+  }: Pick<ChangelogCursor, 'firstOffset' | 'store' | 'offset' | 'topicId'>): Promise<void> {
     const reachedMs = this.#environment.scheduler.wallMs()
-    return this.#task.state.commit(new Map([[store, { offset, topicId, reachedMs }]]))
+    return this.#task.state.commit(new Map([[store, { offset, topicId, firstOffset, reachedMs }]]))
   }
 
   #report(phase: RestoreProgress['phase'], cursor: ChangelogCursor): void {

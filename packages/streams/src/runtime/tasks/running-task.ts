@@ -1,13 +1,16 @@
 /** An active task whose state is restored: it feeds the pure `Task`, and collects what a commit needs. */
 import type { CommittedOffset, OffsetToCommit } from '@kavka/client'
 import { assertPresent } from '@kavka/kernel'
+import { countsOf } from '../../operators/operator.ts'
 import { changelogTopicOf } from '../../operators/store-serdes.ts'
 import type { Checkpoint } from '../../state/checkpoints.ts'
+import { KeyValueView } from '../../state/key-value-store.ts'
 import type { TaskPorts } from '../../task/task-ports.ts'
 import { Task } from '../../task/task.ts'
 import { StreamsError } from '../../types/errors.ts'
 import type { Environment } from '../base/environment.ts'
 import type { PartitionLag } from '../base/metrics.ts'
+import type { ChangelogGuard } from './changelog-guard.ts'
 import type { HeldTask } from './held-task.ts'
 import type { Cursor, PartitionReader } from './partition-reader.ts'
 import type { ChangelogWrite, Writer } from './writer.ts'
@@ -23,6 +26,7 @@ export interface StartingPoint {
   /** The inputs that have the task's partition. */
   readonly cursors: readonly Cursor[]
   readonly committed: readonly CommittedOffset[]
+  readonly guard: ChangelogGuard
 }
 
 export interface TaskCommit {
@@ -34,6 +38,7 @@ export interface TaskCommit {
 
 export class RunningTask {
   readonly held: HeldTask
+  readonly guard: ChangelogGuard
   /** The committed offset of every input, or else the offset at which it started. */
   offsets: readonly OffsetToCommit[]
   readonly #environment: Environment
@@ -48,6 +53,7 @@ export class RunningTask {
   constructor(environment: Environment, held: HeldTask, start: StartingPoint, reader: PartitionReader, writer: Writer) {
     const { autoOffsetReset, deadLetterTopic, timestampAheadMsMax } = environment.settings
     this.held = held
+    this.guard = start.guard
     this.#environment = environment
     this.#reader = reader
     this.#cursors = start.cursors
@@ -121,16 +127,17 @@ export class RunningTask {
   takeCommit(): TaskCommit {
     const { partition, state } = this.held
     const taken = this.#task.takeOffsets()
-    const offsets = this.offsets.map((last) => ({ ...last, ...taken.find(({ topic }) => topic === last.topic) }))
+    const reached = this.offsets.map((last) => ({ ...last, ...taken.find(({ topic }) => topic === last.topic) }))
     const checkpoints = new Map<string, Checkpoint>()
     const reachedMs = this.#environment.scheduler.wallMs()
     const changelogs = Array.from(state.takeChangelog(), ([store, records]): ChangelogWrite => {
       const topic = changelogTopicOf(this.#environment.settings.applicationId, store)
       const last = assertPresent(state.checkpoint(store), 'a restored store has a checkpoint')
       const written = (offset: number): void =>
-        void checkpoints.set(store, { topicId: last.topicId, offset: Math.max(offset, last.offset), reachedMs })
-      return { topic, partition, records, written }
+        void checkpoints.set(store, { ...last, offset: Math.max(offset, last.offset), reachedMs })
+      return { topic, partition, records: this.guard.prepareWrite(store, records), written }
     })
+    const offsets = this.guard.annotate(reached)
     this.#isDirty = false
     const complete = (): Promise<void> => {
       this.offsets = offsets
@@ -151,6 +158,7 @@ export class RunningTask {
       if (this.#reader.isOutOfRange(cursor)) throw outOfRangeError(this.#environment.settings.applicationId, cursor)
       const records = this.#reader.take(cursor, FEED_RECORDS)
       if (records === null) continue
+      this.#environment.partitioners.sample(cursor, records)
       if (records.length > 0) this.#task.add(cursor.topic, records)
       this.#task.advance(cursor.topic, cursor.offset)
       hasFed = true
@@ -186,6 +194,9 @@ export class RunningTask {
         counters.deadLetters++
         logger.warn(`Sending a record to dead-letter topic ${settings.deadLetterTopic}: ${error.message}`)
       },
+      joinCounts: (join) => countsOf(counters.joins, join),
+      globalStore: (name) => this.#environment.globalState.store(name, KeyValueView),
+      checkOutputTopic: (topic) => this.#environment.routedTopics.check(topic),
       now: () => scheduler.wallMs(),
     }
   }

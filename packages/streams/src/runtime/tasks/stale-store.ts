@@ -11,19 +11,20 @@ interface ChangelogPartition extends TopicPartition {
   readonly topicId: string
   readonly logStartOffset: number
   readonly endOffset: number
+  /** Whether the commit marker of the store's last transaction follows its checkpoint. */
+  readonly hasMarker: boolean
 }
 
 /** Returns null if the records after the checkpoint bring the store up to date. */
 export async function reasonToDiscard(
-  { settings, scheduler }: Environment,
+  { scheduler }: Environment,
   lookups: Lookups,
   checkpoint: Checkpoint,
-  { topic, partition, topicId, logStartOffset, endOffset }: ChangelogPartition,
+  { topic, partition, topicId, logStartOffset, endOffset, hasMarker }: ChangelogPartition,
 ): Promise<string | null> {
   const { offset } = checkpoint
   if (checkpoint.topicId !== topicId) return `topic ${topic} was recreated`
-  // The commit marker of the store's last transaction follows its checkpoint.
-  const completeTo = offset + (settings.isExactlyOnce ? 1 : 0)
+  const completeTo = offset + (hasMarker ? 1 : 0)
   if (completeTo < logStartOffset || offset > endOffset)
     return `its offset ${offset} is outside of ${topic}-${partition} (${logStartOffset} to ${endOffset})`
   if (endOffset <= completeTo) return null

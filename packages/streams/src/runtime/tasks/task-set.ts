@@ -5,7 +5,7 @@ import { prepareStores } from '../../topology/compile.ts'
 import type { TaskMetadata } from '../../types/application.ts'
 import type { Environment } from '../base/environment.ts'
 import type { PartitionLag } from '../base/metrics.ts'
-import { partsOf } from '../base/task-id.ts'
+import { GLOBAL_TASK, partsOf } from '../base/task-id.ts'
 import type { Assignment, TaskId, TaskRole } from '../base/task-id.ts'
 import type { TaskReport } from '../group/membership.ts'
 import { activate } from './activation.ts'
@@ -50,6 +50,7 @@ export class TaskSet {
   async load(): Promise<void> {
     const sinceMs = this.#environment.scheduler.monotonicMs()
     for (const [task, offset] of await this.#directory.taskOffsets()) this.#dormant.set(task, { offset, sinceMs })
+    this.#dormant.delete(GLOBAL_TASK)
   }
 
   get held(): Assignment {

@@ -67,6 +67,7 @@ export class Writer {
 
   /** Fences the previous producer of this instance, and completes or aborts its transaction. */
   async open(): Promise<void> {
+    this.#environment.routedTopics.restart()
     if (this.#environment.settings.isExactlyOnce) await this.#producer.initTransactions()
   }
 
@@ -121,6 +122,7 @@ export class Writer {
   ): Promise<void> {
     const { isExactlyOnce } = this.#environment.settings
     this.dispatch()
+    await this.#environment.routedTopics.verify()
     // Without a transaction, a restored store must not know of a record whose output was lost.
     if (!isExactlyOnce) await this.#flush()
     for (const { topic, partition, records, written } of changelogs) {

@@ -1,0 +1,141 @@
+/**
+ * Keeps the state of one active task in its changelogs. Brokers expire records by the wall clock, but windows close by
+ * stream time. The guard therefore disables the broker's retention, and finds the records that the task can purge.
+ */
+import { BrokerError, offsetsAt, OffsetTime } from '@kavka/client'
+import type { OffsetToCommit } from '@kavka/client'
+import type { TopicPartition } from '@kavka/protocol'
+import { changelogTopicOf } from '../../operators/store-serdes.ts'
+import { INT64_BYTES } from '../../state/binary-string.ts'
+import type { ChangelogRecord } from '../../state/changelog.ts'
+import { JoinStore } from '../../state/join-store.ts'
+import type { Segments } from '../../state/segments.ts'
+import { SessionStore } from '../../state/session-store.ts'
+import { ADDITIONAL_RETENTION_MS } from '../../state/store-spec.ts'
+import type { StoreSpec } from '../../state/store-spec.ts'
+import { WindowStore } from '../../state/window-store.ts'
+import { decodeCommitMetadata } from '../../task/commit-metadata.ts'
+import { StreamsError } from '../../types/errors.ts'
+import type { Environment } from '../base/environment.ts'
+import type { Lookups } from '../base/lookups.ts'
+import { lossOf } from '../changelogs/lost-state.ts'
+import type { ChangelogRange } from '../changelogs/lost-state.ts'
+import { neededOffsetsIn, withNeededOffsets } from '../changelogs/needed-offsets.ts'
+import type { HeldTask } from './held-task.ts'
+
+const SEGMENTED_STORES = { window: WindowStore, session: SessionStore, join: JoinStore }
+const TIMEOUT = { timeoutMs: 30_000 }
+
+export class ChangelogGuard {
+  readonly #environment: Environment
+  readonly #task: HeldTask
+  readonly #lookups: Lookups
+  readonly #inputs: readonly TopicPartition[]
+  /** The needed offsets for the next commit, by store. */
+  readonly #needed = new Map<string, number>()
+  /** The results of `advance`. A committed offset alone allows no purge, because MirrorMaker renumbers records. */
+  readonly #expiredTo = new Map<string, number>()
+
+  constructor(environment: Environment, task: HeldTask, lookups: Lookups, inputs: readonly TopicPartition[]) {
+    this.#environment = environment
+    this.#task = task
+    this.#lookups = lookups
+    this.#inputs = inputs
+  }
+
+  /** Runs before a store is restored or discarded. Rejects if a part of its state is gone. */
+  async verify(spec: StoreSpec, range: ChangelogRange): Promise<void> {
+    const { scheduler, settings } = this.#environment
+    const { topic, partition } = this.#changelogOf(spec.name)
+    const isWindowed = 'retentionMs' in spec
+    const keepsRetention = isWindowed && !(await this.#disableRetention(topic))
+    // If the task has moved on, these offsets cover every purge that `range` shows.
+    const committed = await this.#lookups.committed(this.#inputs)
+    const neededOffset = neededOffsetsIn(committed).get(spec.name)
+    const streamTime = Math.max(...committed.map(({ metadata }) => decodeCommitMetadata(metadata).partitionTime))
+    const behindMs = streamTime < 0 ? null : scheduler.wallMs() - streamTime
+    const expiresByTime = keepsRetention || (isWindowed && neededOffset === undefined)
+    const evidence = { ...range, neededOffset, behindMs, expiresByTime }
+    // For the same reason, the end offset must be newer than the committed offsets.
+    const loss =
+      lossOf(evidence) &&
+      lossOf({ ...evidence, endOffset: await this.#lookups.end({ topic, partition }, 'read_uncommitted') })
+    if (loss !== null) {
+      throw new StreamsError(
+        `Cannot restore store ${spec.name} of task ${this.#task.id}, because changelog ${topic}-${partition} has lost ` +
+          `state: ${loss}. To recompute the results, stop all instances and run "kavka streams reset ` +
+          `${settings.applicationId}". To continue with empty state, give the store or join a new name`,
+      )
+    }
+    if (range.endOffset > 0)
+      this.#needed.set(spec.name, Math.max(neededOffset ?? range.logStartOffset, range.firstOffset))
+  }
+
+  /** Returns the records to write. A purge goes by timestamps, so none may be older than its entry in the store. */
+  prepareWrite(store: string, records: readonly ChangelogRecord[]): readonly ChangelogRecord[] {
+    if (!this.#needed.has(store) && records.length > 0) this.#needed.set(store, 0)
+    if (!this.#task.subtopology.stores.some(({ name, kind }) => name === store && kind === 'session')) return records
+    return records.map((record) => {
+      const end = Number(record.key.readBigInt64BE(record.key.length - 2 * INT64_BYTES))
+      return record.timestamp < end ? { ...record, timestamp: end } : record
+    })
+  }
+
+  /** Call it after `prepareWrite`. */
+  annotate(offsets: readonly OffsetToCommit[]): OffsetToCommit[] {
+    return offsets.map((offset) => withNeededOffsets(offset, this.#needed))
+  }
+
+  /** Moves the needed offsets past expired windows. They are committed with the writes that expired those windows. */
+  async advance(): Promise<void> {
+    const { subtopology, state } = this.#task
+    const expired = subtopology.stores.flatMap((spec) => {
+      if (!('retentionMs' in spec) || !this.#needed.has(spec.name)) return []
+      const { segments } = state.store<{ segments: Segments }>(spec.name, SEGMENTED_STORES[spec.kind])
+      const time = segments.retainedFrom - ADDITIONAL_RETENTION_MS
+      return time > 0 ? { store: spec.name, time } : []
+    })
+    for (const { store, time } of expired) {
+      const changelog = this.#changelogOf(store)
+      const [offset = -1] = await offsetsAt(this.#environment.admin, [changelog], time, TIMEOUT)
+      if (offset <= (this.#expiredTo.get(store) ?? 0)) continue
+      const [logStartOffset] = await offsetsAt(this.#environment.admin, [changelog], OffsetTime.EARLIEST, TIMEOUT)
+      // Without an expired record before it, the offset may follow a deletion of open windows.
+      if (offset <= logStartOffset!) continue
+      this.#needed.set(store, offset)
+      this.#expiredTo.set(store, offset)
+    }
+  }
+
+  /** The offsets before which the changelogs of windows can be deleted. */
+  purgeable(committed: readonly OffsetToCommit[]): OffsetToCommit[] {
+    const needed = neededOffsetsIn(committed)
+    return Array.from(this.#expiredTo, ([store, offset]) => ({
+      ...this.#changelogOf(store),
+      offset: Math.min(offset, needed.get(store) ?? 0),
+    }))
+  }
+
+  #changelogOf(store: string): TopicPartition {
+    return { topic: changelogTopicOf(this.#environment.settings.applicationId, store), partition: this.#task.partition }
+  }
+
+  /**
+   * The topology keeps Java's retention, because the coordinator rejects a member whose topic settings differ from
+   * those of the group. Returns false if the cluster rejects the change.
+   */
+  async #disableRetention(topic: string): Promise<boolean> {
+    if ((await this.#lookups.setting(topic, 'retention.ms')) === '-1') return true
+    try {
+      await this.#lookups.changeSetting(topic, 'retention.ms', '-1')
+      return true
+    } catch (error) {
+      if (!(error instanceof BrokerError)) throw error
+      this.#environment.logger.warn(
+        `Failed to set retention.ms=-1 on changelog topic ${topic} (${error.errorName}), so its retention can delete ` +
+          'open windows. Grant AlterConfigs on the topic. Alternatively, grant DescribeConfigs and set the value yourself',
+      )
+      return false
+    }
+  }
+}
