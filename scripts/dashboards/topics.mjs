@@ -15,11 +15,11 @@ export const topics = {
       'Consumer groups',
       [
         series('Consumer lag (records)', 'short', [
-          [`sum by (consumergroup, topic) (kafka_consumergroup_lag${groups})`, '{{consumergroup}} {{topic}}'],
+          [`sum by (consumergroup, topic) (kafka_consumergroup_lag_sum${groups})`, '{{consumergroup}} {{topic}}'],
         ]),
         series('Consumption rate (by committed offset)', 'cps', [
           [
-            `sum by (consumergroup, topic) (rate(kafka_consumergroup_current_offset${groups}[$__rate_interval]))`,
+            `sum by (consumergroup, topic) (rate(kafka_consumergroup_current_offset_sum${groups}[$__rate_interval]))`,
             '{{consumergroup}} {{topic}}',
           ],
         ]),

@@ -15,7 +15,7 @@ import { ServiceApi } from './services/service-api.ts'
 import type { ServiceApiDeps, ServiceApiOptions } from './services/service-api.ts'
 import { staticAnswer, staticPathOf } from './serving/static-files.ts'
 import type { StaticFiles } from './serving/static-files.ts'
-import { chunkStream, eventStream, jsonAnswer } from './serving/streams.ts'
+import { chunkStream, eventStream, jsonAnswer, slicedJsonAnswer } from './serving/streams.ts'
 
 export interface HttpApiOptions extends SessionOptions, Omit<ServiceApiOptions, keyof typeof CONSOLE | 'sessions'> {
   readonly routes: readonly Route[]
@@ -76,7 +76,7 @@ function serviceRouteOf(declared: Route, scheduler: Scheduler): ServiceRoute {
     const streamDeps = { scheduler, signal: http.signal, errorOf: http.errorOf }
     switch (declared.kind) {
       case 'json':
-        return jsonAnswer(declared.status ?? 200, await declared.handle(context))
+        return slicedJsonAnswer(declared.status ?? 200, await declared.handle(context), scheduler)
       case 'events': {
         const events = await eventStream(declared.stream(context), streamDeps)
         return { status: 200, type: 'text/event-stream', body: events, headers: { 'x-accel-buffering': 'no' } }

@@ -133,6 +133,7 @@ export type {
   TopicConfig,
   UserPassword,
 } from './config/index.ts'
+export { parseInSteps, stringifyInSteps } from './json-steps.ts'
 export { createMetrics } from './metrics/metrics.ts'
 export type { Counter, CounterFamily, GaugeSample, Metrics, Summary, SummaryFamily } from './metrics/metrics.ts'
 export { exponentialBackoffMs } from './backoff.ts'

@@ -4,7 +4,7 @@ export { brokerReport } from './admin/broker-report.ts'
 export { clusterEvidence } from './admin/cluster-evidence.ts'
 export { diagnoseCluster } from './diagnosis/cluster/diagnose-cluster.ts'
 export type { ClusterDiagnosis } from './diagnosis/cluster/diagnose-cluster.ts'
-export { missingReplicas, surveyTopics } from './diagnosis/cluster/topic-survey.ts'
+export { missingReplicas, surveyInSteps } from './diagnosis/cluster/topic-survey.ts'
 export {
   BACKUP_VERDICT_KINDS,
   TIERING_VERDICT_KINDS,

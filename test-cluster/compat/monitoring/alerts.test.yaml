@@ -23,9 +23,9 @@ tests:
         values: 0x30 700x10 0x20
       - series: kavka_log_stray_logs{job="kavka", instance="a:8080", directory="/data"}
         values: 0x30 2x10 0x20
-      - series: kafka_consumergroup_lag{job="kavka", consumergroup="shop", topic="orders", partition="0"}
+      - series: kafka_consumergroup_lag_sum{job="kavka", consumergroup="shop", topic="orders"}
         values: 0+100x60
-      - series: kafka_consumergroup_lag{job="kavka", consumergroup="steady", topic="orders", partition="0"}
+      - series: kafka_consumergroup_lag_sum{job="kavka", consumergroup="steady", topic="orders"}
         values: 5000x60
       - series: nodejs_eventloop_lag_p99_seconds{job="kavka", instance="a:8080"}
         values: 0.01x30 0.8x30
@@ -383,7 +383,7 @@ tests:
         values: 0x30
       - series: kavka_cluster_problems{job="shop", instance="b:8080", kind="no-controller"}
         values: 1x30
-      - series: kafka_consumergroup_lag{job="shop", consumergroup="sink", topic="orders"}
+      - series: kafka_consumergroup_lag_sum{job="shop", consumergroup="sink", topic="orders"}
         values: 2000+10x40
       - series: kavka_consumergroup_lag_cause{job="shop", consumergroup="sink", cause="none"}
         values: 1x40

@@ -202,7 +202,7 @@ groups:
           runbook: docs/runbook.md#kafkastraylogs
 
       - alert: KafkaGroupFallsBehind
-        expr: sum by (namespace, job, consumergroup, topic) (kafka_consumergroup_lag) > 1000 and sum by (namespace, job, consumergroup, topic) (deriv(kafka_consumergroup_lag[15m])) > 0 unless on (namespace, job, consumergroup) (kavka_consumergroup_lag_cause{cause="none"} unless on (namespace, job, consumergroup) last_over_time(kavka_consumergroup_lag_cause{cause!="none"}[15m]))
+        expr: sum by (namespace, job, consumergroup, topic) (kafka_consumergroup_lag_sum) > 1000 and sum by (namespace, job, consumergroup, topic) (deriv(kafka_consumergroup_lag_sum[15m])) > 0 unless on (namespace, job, consumergroup) (kavka_consumergroup_lag_cause{cause="none"} unless on (namespace, job, consumergroup) last_over_time(kavka_consumergroup_lag_cause{cause!="none"}[15m]))
         for: 15m
         labels:
           severity: warning

@@ -1,6 +1,6 @@
 /** Serves the broker reports of @kavka/protocol, and requests them from other brokers. */
 import type { BrokerChannel } from '@kavka/coordinator'
-import { inSlices } from '@kavka/kernel'
+import { inSlices, stringifyInSteps } from '@kavka/kernel'
 import type { Logger, QuotaShare } from '@kavka/kernel'
 import type { Peer } from '@kavka/network'
 import { ErrorCode, errorMessage, isPlacementIntent, reportIn, reportRequest } from '@kavka/protocol'
@@ -98,7 +98,9 @@ export class BrokerReporter {
     const isAllowed = query.length <= QUERY_BYTES_MAX || may('ClusterAction Cluster', CLUSTER)
     const parsedQuery = isAllowed ? parsed(query) : undefined
     const report = parsedQuery === undefined ? undefined : await this.#report(kind, parsedQuery, may)
-    if (report !== DENIED) return report === undefined ? {} : { report: Buffer.from(JSON.stringify(report)) }
+    if (report === undefined) return {}
+    if (report !== DENIED)
+      return { report: Buffer.from(await inSlices(this.#deps.scheduler, stringifyInSteps(report))) }
     const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED
     return { errorCode, errorMessage: errorMessage(errorCode) }
   }

@@ -15,8 +15,8 @@ import {
 } from '@kavka/controller'
 import type { MetadataImage, TopicImage } from '@kavka/controller'
 import type { BrokerChannel } from '@kavka/coordinator'
-import { sleep } from '@kavka/kernel'
-import { surveyTopics } from '@kavka/operations'
+import { inSlices, sleep } from '@kavka/kernel'
+import { surveyInSteps } from '@kavka/operations'
 import { ApiKey, reportIn, reportRequest } from '@kavka/protocol'
 import type {
   BrokerSelfReport,
@@ -91,7 +91,7 @@ export class ClusterObserver {
   /** The time of the first unanswered request to each process. */
   readonly #askedSinceMs = new Map<string, number>()
   #hasCaughtUp = false
-  #survey: { readonly image: MetadataImage; readonly topics: TopicsEvidence } | null = null
+  #survey: { readonly image: MetadataImage; readonly topics: Promise<TopicsEvidence> } | null = null
 
   constructor(deps: ClusterObserverDependencies) {
     this.#deps = deps
@@ -144,7 +144,7 @@ export class ClusterObserver {
       }
     })
     return {
-      ...this.#topics(image, viewer),
+      ...(await this.#topics(image, viewer)),
       observer: nodeId,
       controller: viewer.mayDescribeCluster || controller.kind !== 'active' ? controller : { kind: 'unauthorized' },
       brokers: brokers.toSorted((a, b) => a.id - b.id),
@@ -221,7 +221,7 @@ export class ClusterObserver {
   }
 
   /** A survey visits every partition, so that of the whole cluster is kept until the metadata changes. */
-  #topics(image: MetadataImage, { isVisible }: Viewer): TopicsEvidence {
+  #topics(image: MetadataImage, { isVisible }: Viewer): Promise<TopicsEvidence> {
     const visible = [...image.topics.byName.values()].filter(({ name }) => isVisible(name))
     if (visible.length < image.topics.byName.size) return this.#surveyOf(image, visible)
     const kept = this.#survey
@@ -230,8 +230,8 @@ export class ClusterObserver {
     return this.#survey.topics
   }
 
-  #surveyOf(image: MetadataImage, topics: readonly TopicImage[]): TopicsEvidence {
-    return surveyTopics(topics, {
+  #surveyOf(image: MetadataImage, topics: readonly TopicImage[]): Promise<TopicsEvidence> {
+    const steps = surveyInSteps(topics, {
       minIsrOf: (topic) => this.#deps.minIsr(topic),
       shouldLead: (id) =>
         modeOf(image, id) === null &&
@@ -249,6 +249,7 @@ export class ClusterObserver {
         return { elr, withoutDirectory, lost, rebuilt: replicas.filter((id) => id === rebuiltOn) }
       },
     })
+    return inSlices(this.#deps.scheduler, steps)
   }
 }
 

@@ -9,6 +9,7 @@ import {
   throwUnlessNone,
 } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
+import { TimeSlicer } from '@kavka/kernel'
 import { brokerReport } from '@kavka/operations'
 import { ConfigResourceType, ErrorCode, GROUP_METADATA_TOPIC, topicPartitionName } from '@kavka/protocol'
 import type { GroupDetailReport, GroupReport } from '@kavka/protocol'
@@ -54,7 +55,12 @@ export async function listGroups(kafka: KafkaClient, node: ConsoleNode): Promise
   const coordinators = node.image().topics.byName.get(GROUP_METADATA_TOPIC)?.partitions ?? []
   const incomplete = !node.hasActiveController() || coordinators.some(({ leader }) => !responded.includes(leader ?? -1))
   // Two brokers can report a group while its coordinator moves.
-  const groups = new Map(reports.map((report) => [report.id, summaryOf(report)]))
+  const groups = new Map<string, GroupSummary>()
+  const slicer = new TimeSlicer(node.scheduler)
+  for (const report of reports) {
+    groups.set(report.id, summaryOf(report))
+    if (slicer.isOver) await slicer.next()
+  }
   return { groups: [...groups.values()].toSorted((a, b) => (a.id < b.id ? -1 : 1)), incomplete }
 }
 

@@ -33,6 +33,7 @@ export function eventsBetween(before: MetadataImage, after: MetadataImage, timeM
 }
 
 function changesOf(before: Partition, after: Partition): (readonly [TimelineEvent['kind'], number | null])[] {
+  if (before === after) return []
   const leaderChange =
     after.leader === null ? (['partition-offline', before.leader] as const) : (['leader-change', after.leader] as const)
   return [

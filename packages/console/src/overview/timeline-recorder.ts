@@ -153,6 +153,9 @@ export class TimelineRecorder {
     this.#checked = { image, reach }
     const nowMs = this.#node.scheduler.wallMs()
     if (isCutOff) this.#outages.reattribute(({ kind }) => kind === 'unreachable', CUT_OFF)
+    const minIsrs = new Map<string, number>()
+    const minIsrOf = (topic: string): number =>
+      minIsrs.get(topic) ?? minIsrs.set(topic, this.#node.minIsr(topic)).get(topic)!
     const blocked = blockedIn(image, (partition, topic) => {
       const { leader, isr, replicas } = partition
       const silent = unreachable.find((id) => isr.includes(id))
@@ -162,7 +165,7 @@ export class TimelineRecorder {
       }
       const isUnderMinIsr =
         isr.length < replicas.length &&
-        isr.length < Math.min(this.#node.minIsr(topic), minIsrCap(image, image.topics.byName.get(topic)!.id, partition))
+        isr.length < Math.min(minIsrOf(topic), minIsrCap(image, image.topics.byName.get(topic)!.id, partition))
       return leader === null || isUnderMinIsr ? { cause: { kind: 'other', nodeId: null }, sinceMs: nowMs } : null
     })
     this.#outages.update(blocked, nowMs)
@@ -198,7 +201,7 @@ function blockedIn(
   for (const { name: topic, partitions } of image.topics.byName.values()) {
     for (const one of partitions) {
       const why = whyBlocked(one, topic)
-      if (why !== null) blocked.push({ topic, partition: one.partition, ...why })
+      if (why !== null) blocked.push({ topic, partition: one.partition, cause: why.cause, sinceMs: why.sinceMs })
     }
   }
   return blocked

@@ -2,9 +2,12 @@
  * Turns a route's values into a response body. The body is sent as fast as the client reads it, and stops when the
  * request ends.
  */
+import { inSlices, stringifyInSteps } from '@kavka/kernel'
 import type { Scheduler } from '@kavka/kernel'
 import type { HttpAnswer } from '@kavka/network'
 import type { HttpError } from '../http-error.ts'
+
+const JSON_TYPE = 'application/json; charset=utf-8'
 
 export interface StreamDeps {
   readonly scheduler: Scheduler
@@ -68,7 +71,12 @@ export async function chunkStream<Chunk>(
 }
 
 export function jsonAnswer(status: number, value: unknown, headers: HttpAnswer['headers'] = {}): HttpAnswer {
-  return { status, type: 'application/json; charset=utf-8', body: `${jsonText(value ?? null)}\n`, headers }
+  return { status, type: JSON_TYPE, body: `${jsonText(value ?? null)}\n`, headers }
+}
+
+/** For values that grow with the cluster, such as the list of groups. */
+export async function slicedJsonAnswer(status: number, value: unknown, scheduler: Scheduler): Promise<HttpAnswer> {
+  return { status, type: JSON_TYPE, body: `${await inSlices(scheduler, stringifyInSteps(value ?? null, jsonText))}\n` }
 }
 
 /** A bigint becomes a string, which keeps it exact. */

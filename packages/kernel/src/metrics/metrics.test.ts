@@ -40,6 +40,7 @@ test('includes the process metrics, except names that promtool rejects', async (
   metrics.includeProcess()
   const text = await metrics.text()
   expect(text).toContain('process_cpu_seconds_total')
+  expect(/^process_open_fds [1-9]/m.test(text)).toBe(process.platform === 'linux')
   expect(text).not.toContain('nodejs_active_handles_total')
   expect(text).toContain('nodejs_gc_duration_seconds_count{kind="major"}')
 })

@@ -6,6 +6,7 @@ import { TimeSlicer } from '../time-slices.ts'
 import { DecayingHistogram } from './decaying-histogram.ts'
 import { familyHeader, sampleLines } from './exposition.ts'
 import type { GaugeSample, MetricKind } from './exposition.ts'
+import { processRegistry } from './process-registry.ts'
 
 export type { GaugeSample }
 
@@ -79,9 +80,6 @@ const CHUNK_LENGTH = 64 * 1024
 
 const CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8'
 
-/** The names of prom-client gauges that have a counter suffix. promtool rejects such names. */
-const MISNAMED = ['nodejs_active_handles_total', 'nodejs_active_requests_total', 'nodejs_active_resources_total']
-
 interface Declaration {
   readonly spec: MetricSpec<string>
   readonly kind: MetricKind
@@ -101,7 +99,7 @@ export function createMetrics(scheduler: Scheduler = systemScheduler): Metrics {
   const observe = (spec: MetricSpec<string>, kind: MetricKind, collect: () => Iterable<GaugeSample>): void =>
     declare(spec, kind, () => sampleLines(spec.name, spec.labels ?? [], collect()))
   async function* chunks(): AsyncIterable<string> {
-    const registry = withProcess ? await (ofProcess ??= processRegistry()) : null
+    const registry = withProcess ? await (ofProcess ??= processRegistry(scheduler)) : null
     const exposed = [...declarations.values()].filter(
       ({ spec }) => spec.isExposed?.() !== false && (spec.isPerPartition !== true || withPartitions?.() !== false),
     )
@@ -159,19 +157,6 @@ async function* rendered(
     await slicer.yieldIfExpired()
   }
   yield text
-}
-
-/** Loading prom-client costs 50 ms and 20 MB, so it is deferred until the first scrape. */
-async function processRegistry(): Promise<Registry> {
-  const { Registry, collectDefaultMetrics } = await import('prom-client')
-  const registry = new Registry()
-  collectDefaultMetrics({ register: registry })
-  // Without this, the series would be absent from the first scrapes, until a collection has happened.
-  const collections = registry.getSingleMetric('nodejs_gc_duration_seconds')
-  if (collections !== undefined && 'zero' in collections)
-    for (const kind of ['major', 'minor']) collections.zero({ kind })
-  for (const name of MISNAMED) registry.removeSingleMetric(name)
-  return registry
 }
 
 class PlainCounter implements Counter {

@@ -8,14 +8,15 @@ test('a response is sent uncompressed while a file operation blocks the thread p
   const directory = mkdtempSync(join(tmpdir(), 'kavka-pool-'))
   execFileSync('mkfifo', ['pipe'], { cwd: directory })
   const script = `
-    const { answerFor } = require(${JSON.stringify(resolve('packages/network/dist/sockets/compressed-response.js'))})
+    const { answerFor, gzipChunks } = require(${JSON.stringify(resolve('packages/network/dist/sockets/compressed-response.js'))})
     require('node:fs').open('pipe', () => {})
-    answerFor('gzip', 'x'.repeat(5000)).then(({ body }) => process.stdout.write(String(body.length)))`
+    Promise.all([answerFor('gzip', 'x'.repeat(5000)), gzipChunks(Array(3).fill(Buffer.alloc(2 ** 20)))])
+      .then(([{ body }, chunks]) => process.stdout.write(body.length + ' ' + chunks))`
   const options = { cwd: directory, env: { UV_THREADPOOL_SIZE: '1' }, timeout: 15_000 }
   const child = spawn(process.execPath, ['-e', script], options)
   const closed = once(child, 'close')
   try {
-    expect(String(await Promise.race([once(child.stdout, 'data'), closed]))).toBe('5000')
+    expect(String(await Promise.race([once(child.stdout, 'data'), closed]))).toBe('5000 null')
   } finally {
     child.kill('SIGKILL')
     await closed

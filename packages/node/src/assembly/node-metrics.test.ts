@@ -1,4 +1,4 @@
-import { ApiKey, ErrorCode } from '@kavka/protocol'
+import { ApiKey, ConfigResourceType, ErrorCode } from '@kavka/protocol'
 import type { CreateTopicsResponse } from '@kavka/protocol'
 import { KafkaTestClient } from '@kavka/network/testing'
 import { batchOf } from '@kavka/coordinator/testing'
@@ -57,6 +57,18 @@ describe('a broker', () => {
         new RegExp(`\\nkafka_network_requestmetrics_${time}timems_count\\{request="CreateTopics"\\} 1\\n`),
       )
     }
+  })
+
+  test('kavka.metrics.per.partition.enable=false omits the per-partition series without a restart', async () => {
+    const topics = [{ name: 'counted', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }]
+    await client.ask(ApiKey.CreateTopics, 7, { topics, timeoutMs: 5_000 })
+    while (!(await scrape(nodes)).includes('kafka_log_log_size{topic="counted",partition="0"}'));
+    const configs = [{ name: 'kavka.metrics.per.partition.enable', configOperation: 0, value: 'false' }]
+    await client.ask(ApiKey.IncrementalAlterConfigs, 1, {
+      resources: [{ resourceType: ConfigResourceType.BROKER, resourceName: '', configs }],
+    })
+    while ((await scrape(nodes)).includes('partition="'));
+    expect(await scrape(nodes)).toContain('kafka_topic_partitions{topic="counted"} 1')
   })
 })
 

@@ -1,7 +1,8 @@
 /** Requests one of Kavka's broker reports. */
 import type { KafkaClient } from '@kavka/client'
 import { throwUnlessNone, UnsupportedVersionError } from '@kavka/client'
-import { reportIn, reportRequest } from '@kavka/protocol'
+import { inSlices, parseInSteps } from '@kavka/kernel'
+import { reportRequest } from '@kavka/protocol'
 import type { QueryOf, ReportKind, ReportOf } from '@kavka/protocol'
 
 const TIMEOUT_MS = 3_000
@@ -20,7 +21,8 @@ export async function brokerReport<Kind extends ReportKind>(
     const connection = await client.connectTo(nodeId, { timeoutMs: TIMEOUT_MS })
     const response = await connection.request('DescribeReport', reportRequest(kind, query), { timeoutMs })
     throwUnlessNone(response.errorCode, response.errorMessage)
-    return reportIn(kind, response)
+    if (response.report === null) return null
+    return (await inSlices(client.scheduler, parseInSteps(response.report))) as ReportOf<Kind> | null
   } catch (error) {
     if (error instanceof UnsupportedVersionError) return null
     throw error

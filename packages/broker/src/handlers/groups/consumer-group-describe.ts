@@ -26,7 +26,7 @@ export const consumerGroupDescribeHandler: Handler = {
   async handle(request, _, services, may) {
     const groups = await describedGroups(
       request,
-      services.groups,
+      services,
       {
         isOn: isConsumerProtocolOn(services),
         question: describeConsumerGroup,

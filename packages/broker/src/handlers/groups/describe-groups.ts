@@ -13,6 +13,7 @@ import { authorizedOperations, GROUP_PERMISSIONS } from '../authorized-operation
 import type { GroupPermission } from '../authorized-operations.ts'
 import type { ApiHandler } from '../handler.ts'
 import type { May } from '../../security/permission.ts'
+import { eachGroup } from './each-group.ts'
 import type { GroupServices } from './group-services.ts'
 
 const NOT_FOUND_FROM = 6
@@ -30,12 +31,12 @@ export const describeGroupsHandler: ApiHandler<
   async handle(request, context, services, may) {
     const withOperations = request.includeAuthorizedOperations
     // Duplicates are removed, so that a small request cannot cause a large response.
-    const groups = Array.from(new Set(request.groups), async (groupId) => {
+    const groups = await eachGroup(services.scheduler, new Set(request.groups), async (groupId) => {
       const described = await describe(groupId, context, services, may)
       if (!withOperations || described.errorCode !== ErrorCode.NONE) return described
       return { ...described, authorizedOperations: authorizedOperations(GROUP_PERMISSIONS, groupId, may) }
     })
-    return { kind: 'response', body: { groups: await Promise.all(groups) } }
+    return { kind: 'response', body: { groups } }
   },
 }
 

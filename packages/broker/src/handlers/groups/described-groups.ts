@@ -7,6 +7,8 @@ import type { DescribedAssignment, GroupCoordinator, GroupQuery, GroupRequest } 
 import type { May } from '../../security/permission.ts'
 import { authorizedOperations, GROUP_PERMISSIONS } from '../authorized-operations.ts'
 import type { GroupPermission } from '../authorized-operations.ts'
+import { eachGroup } from './each-group.ts'
+import type { GroupServices } from './group-services.ts'
 
 export type DescribePermission = GroupPermission | 'Describe Topic'
 
@@ -32,18 +34,16 @@ interface Refused {
 
 export function describedGroups<Described extends { readonly errorCode?: number | undefined }>(
   { groupIds, includeAuthorizedOperations }: DescribeRequest,
-  groups: GroupCoordinator,
+  { groups, scheduler }: Pick<GroupServices, 'groups' | 'scheduler'>,
   kind: GroupKind<Described>,
   may: May<DescribePermission>,
 ): Promise<(Described | Refused)[]> {
   // Duplicates are removed, so that a small request cannot cause a large response.
-  return Promise.all(
-    Array.from(new Set(groupIds), async (groupId) => {
-      const group = await describedGroup(groupId, groups, kind, may)
-      if (!includeAuthorizedOperations || group.errorCode !== ErrorCode.NONE) return group
-      return { ...group, authorizedOperations: authorizedOperations(GROUP_PERMISSIONS, groupId, may) }
-    }),
-  )
+  return eachGroup(scheduler, new Set(groupIds), async (groupId) => {
+    const group = await describedGroup(groupId, groups, kind, may)
+    if (!includeAuthorizedOperations || group.errorCode !== ErrorCode.NONE) return group
+    return { ...group, authorizedOperations: authorizedOperations(GROUP_PERMISSIONS, groupId, may) }
+  })
 }
 
 async function describedGroup<Described>(

@@ -2,8 +2,10 @@
 import { GROUP_VERSION, STREAMS_VERSION } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
 import type { GroupCoordinator } from '@kavka/coordinator'
+import type { Scheduler } from '@kavka/kernel'
 
 export interface GroupServices {
+  readonly scheduler: Scheduler
   readonly groups: GroupCoordinator
   /** The newest metadata image that this node has replayed. */
   image(): MetadataImage

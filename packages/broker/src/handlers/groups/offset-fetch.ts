@@ -17,6 +17,7 @@ import type { MetadataCatchUp } from '../../lifecycle/metadata-catch-up.ts'
 import type { May } from '../../security/permission.ts'
 import { withInheritedOffsets } from './inherited-offsets.ts'
 import { withoutDuplicates } from './without-duplicates.ts'
+import { eachGroup } from './each-group.ts'
 import type { GroupServices } from './group-services.ts'
 
 const GROUP_ERROR_FROM = 2
@@ -35,12 +36,12 @@ export const offsetFetchHandler: ApiHandler<OffsetFetchRequest, OffsetFetchRespo
   versions: [1, 10],
   async handle(request, context, services, may) {
     if (context.apiVersion >= SEVERAL_GROUPS_FROM) {
-      const groups = withoutDuplicates(request.groups).map((group) =>
+      const groups = await eachGroup(services.scheduler, withoutDuplicates(request.groups), (group) =>
         fetchGroup(group, request.requireStable, context, services, may),
       )
-      return { kind: 'response', body: { groups: await Promise.all(groups) } }
+      return { kind: 'response', body: { groups } }
     }
-    const [group] = withoutDuplicates([singleGroupOf(request)]) as [RequestGroup]
+    const group = [...withoutDuplicates([singleGroupOf(request)])][0]!
     const answered = await fetchGroup(group, request.requireStable, context, services, may)
     return { kind: 'response', body: singleResponse(group, answered, context.apiVersion) }
   },

@@ -27,7 +27,7 @@ export const streamsGroupDescribeHandler: Handler = {
   async handle(request, _, services, may) {
     const groups = await describedGroups(
       request,
-      services.groups,
+      services,
       {
         isOn: isStreamsProtocolOn(services),
         question: {

@@ -6,21 +6,24 @@ import type { OffsetFetchRequest } from '@kavka/protocol'
 
 type RequestGroup = OffsetFetchRequest['groups'][number]
 
-export function withoutDuplicates(groups: readonly RequestGroup[]): readonly RequestGroup[] {
-  const seen = new Set<string>()
-  const isNew = (...path: readonly unknown[]): boolean => seen.size < seen.add(JSON.stringify(path)).size
-  return groups
-    .filter(({ groupId, topics }) => topics !== null || isNew(groupId))
-    .map((group) => ({
-      ...group,
-      topics:
-        group.topics?.map((topic) => {
-          return {
-            ...topic,
-            partitionIndexes: topic.partitionIndexes.filter((index) =>
-              isNew(group.groupId, topic.name, topic.topicId, index),
-            ),
-          }
-        }) ?? null,
-    }))
+export function* withoutDuplicates(groups: readonly RequestGroup[]): Iterable<RequestGroup> {
+  const withAllTopics = new Set<string>()
+  const seen = new Map<string, Set<number>>()
+  for (const group of groups) {
+    if (group.topics === null) {
+      if (isNew(withAllTopics, group.groupId)) yield group
+      continue
+    }
+    const topics = group.topics.map((topic) => {
+      const key = JSON.stringify([group.groupId, topic.name, topic.topicId])
+      const partitions = seen.get(key) ?? new Set()
+      seen.set(key, partitions)
+      return { ...topic, partitionIndexes: topic.partitionIndexes.filter((index) => isNew(partitions, index)) }
+    })
+    yield { ...group, topics }
+  }
+}
+
+function isNew<Item>(seen: Set<Item>, item: Item): boolean {
+  return seen.size < seen.add(item).size
 }

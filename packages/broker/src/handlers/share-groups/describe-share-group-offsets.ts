@@ -17,6 +17,7 @@ import type { May } from '../../security/permission.ts'
 import type { ApiHandler } from '../handler.ts'
 import { partitionsByTopic } from '../partitions-by-topic.ts'
 import { areShareGroupsOn, errorWithMessage, SHARE_GROUPS_OFF } from '../groups/share-group-services.ts'
+import { eachGroup } from '../groups/each-group.ts'
 import type { ShareGroupServices } from '../groups/share-group-services.ts'
 
 type Asked = 'Describe Group' | 'Describe Topic'
@@ -43,7 +44,7 @@ export const describeShareGroupOffsetsHandler: ApiHandler<
     ).values()
     return {
       kind: 'response',
-      body: { groups: await Promise.all(Array.from(distinct, (group) => describe(group, services, may))) },
+      body: { groups: await eachGroup(services.scheduler, distinct, (group) => describe(group, services, may)) },
     }
   },
 }

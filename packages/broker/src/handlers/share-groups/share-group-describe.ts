@@ -22,7 +22,7 @@ export const shareGroupDescribeHandler: ApiHandler<
   async handle(request, _, services, may) {
     const groups = await describedGroups(
       request,
-      services.groups,
+      services,
       {
         isOn: areShareGroupsOn(services),
         question: describeShareGroup,

@@ -22,9 +22,19 @@ export interface SurveySource<Partition> {
 }
 
 export function surveyTopics<Partition extends SurveyedPartition>(
+  ...input: Parameters<typeof surveyInSteps<Partition>>
+): TopicsEvidence {
+  for (const steps = surveyInSteps(...input); ;) {
+    const step = steps.next()
+    if (step.done === true) return step.value
+  }
+}
+
+/** Pauses after each topic. */
+export function* surveyInSteps<Partition extends SurveyedPartition>(
   topics: readonly { readonly name: string; readonly partitions: readonly Partition[] }[],
   source: SurveySource<Partition>,
-): TopicsEvidence {
+): Generator<void, TopicsEvidence> {
   const hosted = new Map<number, { broker: number; leaders: number; replicas: number; inSync: number }>()
   const irregular: PartitionEvidence[] = []
   const singleReplicaTopics: string[] = []
@@ -63,6 +73,7 @@ export function surveyTopics<Partition extends SurveyedPartition>(
     count += partitions.length
     if (fewestReplicas === 1) singleReplicaTopics.push(topic)
     else if (minIsr !== null && minIsr >= fewestReplicas) strictTopics.push(topic)
+    yield
   }
   return {
     topics: topics.length,
