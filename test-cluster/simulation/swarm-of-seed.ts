@@ -1,3 +1,4 @@
+import type { Random } from '@kavka/kernel'
 import { withApplications } from './applications/application-load.ts'
 import { withBackup } from './backup/backup-load.ts'
 import { FIRST_LINK_SEED, withLink } from './link/link-load.ts'
@@ -16,5 +17,14 @@ export function swarmOf(seed: number): SwarmOptions {
   if (seed >= FIRST_LINK_SEED) return withLink(chosen, random)
   const swarm = seed % 3 === 0 ? withOperator(chosen, random) : chosen
   const withBucket = withBackup({ ...swarm, tiering: chooseTiering(random) }, random)
-  return withStreams(withApplications(withBucket, world.random('applications')), world.random('streams'))
+  const loaded = withStreams(withApplications(withBucket, world.random('applications')), world.random('streams'))
+  return withOverload(loaded, world.random('overload'))
+}
+
+/** An overload must be the first fault, like a sick node. Lost messages would be a second cause of stalls. */
+function withOverload(swarm: SwarmOptions, random: Random): SwarmOptions {
+  const { operator, nodeCount, faultKinds, network } = swarm
+  const isPossible =
+    operator === null && nodeCount > 2 && network.dropProbability === 0 && !faultKinds.includes('sick-node')
+  return isPossible && random.below(2) === 0 ? { ...swarm, faultKinds: [...faultKinds, 'overload'] } : swarm
 }

@@ -178,6 +178,7 @@ export type FaultKind =
   | 'commit-untold'
   | 'silent-host'
   | 'sick-node'
+  | 'overload'
   | 'group-coordinator-moves'
   | TransactionalFault
 

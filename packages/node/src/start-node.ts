@@ -15,8 +15,6 @@ import {
   LoggerLevels,
   newIncarnation,
   ReadinessProbe,
-  RequestMeters,
-  TopicMeters,
 } from '@kavka/broker'
 import type { BrokerReporter, Incarnation, Membership, PeerServices } from '@kavka/broker'
 import { registerMemoryPoolMetrics } from './metrics/memory-pool-metrics.ts'
@@ -54,6 +52,7 @@ import { StopList } from './assembly/stop-list.ts'
 import { noteJoining, noteOwnPort, readQuorumFile, votersOf, withQuorumAddresses } from './assembly/voters.ts'
 import type { NodeTransport } from './world/node-transport.ts'
 import { watchVitals } from './assembly/broker-vitals.ts'
+import { createTrafficMeters } from './assembly/traffic-meters.ts'
 import { DiskMeter } from './vitals/disk-meter.ts'
 import { MeteredFileSystem, meteredStore } from './vitals/metered-disks.ts'
 
@@ -290,9 +289,8 @@ function createEndpoints(
 ): Endpoints {
   const { metrics, dynamicConfig, nodeSecurity, trust, clients } = deps
   const { loader } = metadata
-  const hasActiveController = (): boolean => metadata.quorum.role.leaderId !== null
   const nodeId = brandedNodeId(settings.config.nodeId)
-  const topicMeters = broker === null ? null : new TopicMeters(metrics)
+  const { topicMeters, requestMeters, overload } = createTrafficMeters(broker, deps)
   const nodeQuotas = createQuotas(dynamicConfig, deps, () => loader.publishedImage.clientQuotas)
   const reporter: BrokerReporter | null =
     broker &&
@@ -302,6 +300,7 @@ function createEndpoints(
       metadata,
       build: buildName(deps),
       topicMeters: topicMeters!,
+      overload: overload!,
       interBrokerListener: settings.layout.interBrokerListener,
       listeners: () => listeners,
     })
@@ -311,7 +310,7 @@ function createEndpoints(
   const nodeListeners = createListeners(settings, {
     ...timed,
     ...nodeQuotas,
-    meters: new RequestMeters(metrics),
+    meters: requestMeters,
     image: () => loader.image,
     tableOf: (role) => tables[role]!,
     acknowledgmentsResume: () => broker?.transactions.markers.commits.resumed ?? null,
@@ -326,11 +325,11 @@ function createEndpoints(
   registerQuotaMetrics(metrics, deps.scheduler, { ...nodeQuotas, mutations: metadata.controller?.mutations ?? null })
   const scrape =
     broker === null ? metrics : registerBrokerMetrics(settings, { ...deps, reporter: reporter! }, metadata, broker)
-  const vitals = broker && watchVitals(settings, { ...nodeListeners, metadata, broker }, deps)
+  const vitals = broker && watchVitals(settings, { ...nodeListeners, metadata, broker, overload: overload! }, deps)
   for (const monitor of [vitals, reporter?.lag]) stops.add(() => monitor?.stop())
   const readiness = new ReadinessProbe({
     nodeId,
-    hasActiveController,
+    hasActiveController: () => metadata.quorum.role.leaderId !== null,
     image: () => loader.image,
     lifecycle: () => broker?.membership ?? null,
     controllerFailure: () => trust.controllerFailure,

@@ -4,6 +4,7 @@ import type { TopicPartition } from './ids.ts'
 import type { LinkLateWrite } from './link-reports.ts'
 import type { BrokerMode, PlacementIntent } from './placement-commands.ts'
 import type { Degradation } from './degradation.ts'
+import type { OverloadReport } from './overload.ts'
 
 export type ControllerEvidence =
   | {
@@ -53,10 +54,26 @@ export interface BrokerSelfReport {
   readonly replicationProblems: readonly string[]
   /** Set on the broker that runs a stalled placement operation. */
   readonly placementStall: string | null
+  /** This field and the next three are absent before 0.6.0. */
+  readonly overload?: OverloadReport | undefined
+  /** For this broker and for the voters. */
+  readonly expiryPauses?: readonly ExpiryPause[]
+  /** The number of new replicas that do not replicate, because their disk is nearly full. */
+  readonly pausedReplicas?: number
+  /** The followers for which partitions that this broker leads keep expired tombstones. */
+  readonly tombstoneBlockers?: readonly { readonly broker: number; readonly partitions: number }[]
   /** Absent if the cluster has no tier, or if the user may not describe the cluster. */
   readonly tiering?: TieringReport | undefined
   /** Absent if the cluster has neither a backup nor a running restore, or if the user may not describe the cluster. */
   readonly backup?: BackupReport | undefined
+}
+
+/** A node deletes nothing by time, because no majority confirms its clock. */
+export interface ExpiryPause {
+  readonly nodeId: number
+  readonly reason: 'wrong' | 'disputed' | 'jumped' | 'unknown'
+  /** How far the clock is ahead of the majority, of the disputing clock, or of its time before the jump. */
+  readonly offsetMs: number
 }
 
 export interface BackupReport {

@@ -171,6 +171,7 @@ export type {
   BrokerSelfReport,
   ClusterEvidence,
   ControllerEvidence,
+  ExpiryPause,
   PartitionEvidence,
   LinkStopEvidence,
   TieredDisk,
@@ -194,3 +195,4 @@ export type {
 export * from './link-findings.ts'
 export * from './link-reports.ts'
 export * from './degradation.ts'
+export * from './overload.ts'

@@ -7,6 +7,7 @@ export { MemoryKeyValueStore } from './memory-key-value-store.ts'
 export { MemoryObjectStore, PERFECT_STORE } from './memory-object-store.ts'
 export type { MemoryObjectStoreOptions, ObjectStoreFaults, StoreOperation } from './memory-object-store.ts'
 /** Simulated hosts, processes and network links. */
+export type { CpuCost } from './machines/cpu.ts'
 export { Network } from './machines/network.ts'
 export type { Connection, ConnectionEvents } from './machines/network.ts'
 export { SimulatedProcess } from './machines/process.ts'

@@ -731,3 +731,48 @@ tests:
               summary: "Log directory /data of b has had no full scrub for 15d 0h 0m 0s"
               description: Corruption of old records can stay unnoticed. Run `kavka broker scrub --status`, and raise kavka.scrub.bytes.per.second.
               runbook: docs/runbook.md#kafkascruboverdue
+
+  - name: overload and safeguards that stop work raise alerts
+    interval: 1m
+    input_series:
+      - series: kavka_cluster_problem_node{job="shop", instance="a", kind="expiry-paused", node="2"}
+        values: 2x20
+      - series: kavka_cluster_problems{job="shop", instance="a", kind="brokers-overloaded"}
+        values: 2x20
+      - series: kavka_cluster_problems{job="shop", instance="a", kind="reassignment-paused"}
+        values: 2x20
+      - series: kafka_log_logcleanermanager_uncleanable_partitions_count{job="shop", instance="a"}
+        values: 2x20
+    alert_rule_test:
+      - alertname: KafkaRetentionPaused
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {job: shop, node: "2", severity: warning}
+            exp_annotations:
+              summary: "Time-based retention is paused on node 2 of shop"
+              description: No majority confirms the node's clock, so disks can fill up. `kavka cluster health` gives the difference. Synchronize the clocks.
+              runbook: docs/runbook.md#kafkaretentionpaused
+      - alertname: KafkaBrokerAtCapacity
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {job: shop, severity: warning}
+            exp_annotations:
+              summary: "2 of the brokers of shop are overloaded"
+              description: Their work saturates a CPU or a disk. `kavka cluster health` names the busiest partitions and clients.
+              runbook: docs/runbook.md#kafkabrokeratcapacity
+      - alertname: KafkaReassignmentPaused
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {job: shop, severity: warning}
+            exp_annotations:
+              summary: "2 of the new replicas of shop wait for disk space"
+              description: A log directory is nearly full. `kavka cluster health` names the broker. Free some space, or cancel the reassignment.
+              runbook: docs/runbook.md#kafkareassignmentpaused
+      - alertname: KafkaLogUncleanable
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {job: shop, instance: a, severity: warning}
+            exp_annotations:
+              summary: "The log cleaner of a skips 2 of its logs"
+              description: These logs are not compacted and keep growing. `kavka cluster health` names each partition and the cause.
+              runbook: docs/runbook.md#kafkaloguncleanable

@@ -21,6 +21,7 @@ import { recreateWhileDown } from './recreate-while-down.ts'
 import { reassign } from './reassign.ts'
 import { askBothSides, replaceCoordinator, whomToReplace } from './replaced-in-silence.ts'
 import type { BothSides } from './replaced-in-silence.ts'
+import { overload } from './overload.ts'
 import { overtakeProposal } from './overtaken-proposal.ts'
 import { rotBeforeElection } from './rot-before-election.ts'
 import { sickenNode } from './sick-node.ts'
@@ -180,6 +181,8 @@ export class FaultInjector {
         return this.#isolate(this.#cluster.activeController?.id ?? id, fault)
       case 'silent-host':
         return void silenceHost(this.#cluster, fault, this.injected === 1)
+      case 'overload':
+        return this.#liftAfter(fault.durationMs, overload(this.#cluster, fault))
       case 'sick-node': {
         const { durationMs, cure } = sickenNode(this.#cluster, fault, this.injected === 1)
         return this.#liftAfter(durationMs, cure)

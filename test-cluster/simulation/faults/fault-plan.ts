@@ -18,11 +18,21 @@ export interface PlannedFault<Kind = FaultKind> {
 export type Plan = readonly PlannedFault<FaultKind | OperatorStep | LinkStep>[]
 
 const DICE = 4
+/** Covers the warm-up of a new process and the confirmation of a symptom. */
+const OVERLOAD_MS = 14_000
 const STORM_MS_MIN = 2_000
 const STORM_MS_MAX = 10_000
 
 /** `fromMs` is the time at which the cluster is up. */
 export function planFaults(swarm: SwarmOptions, random: Random, fromMs: number): PlannedFault[] {
+  if (swarm.faultKinds.includes('overload')) {
+    const dice = Array.from({ length: DICE }, () => random.unit())
+    const others = { ...swarm, faultKinds: swarm.faultKinds.filter((kind) => kind !== 'overload') }
+    return [
+      { atMs: fromMs, kind: 'overload', dice, durationMs: OVERLOAD_MS },
+      ...planFaults(others, random, fromMs + OVERLOAD_MS),
+    ]
+  }
   const plan: PlannedFault[] = []
   let stormEndMs = fromMs + stormMs(swarm, random)
   for (let atMs = fromMs; atMs < fromMs + swarm.faultyMs;) {

@@ -5,6 +5,7 @@ import { withBackedUpCluster } from '../backup/backed-up-cluster.ts'
 import { commitErrorIn, commitRequest, fetchOffsetRequest, offsetIn } from '../clients/committed-offsets.ts'
 import { Position, range, TIERED, withTieredCluster } from '../tiering/tiered-cluster.ts'
 import type { TieredCluster, TieredClusterOptions } from '../tiering/tiered-cluster.ts'
+import { verdictsOf } from './diagnosis.ts'
 import { setWallSkew } from './wrong-clocks.ts'
 
 const DAY_MS = 86_400_000
@@ -47,6 +48,26 @@ test.each<[string, TieredClusterOptions, number[]]>([
     await cluster.configure('single', { 'retention.ms': '1' })
     await cluster.until(async () => (await cluster.offsetAt('single', Position.earliest)) === 2)
   }),
+)
+
+test.each([
+  { nodeCount: 1, voterCount: 1, expected: [/node 1: its clock jumped forward by 90 s/] },
+  { nodeCount: 2, voterCount: 1, expected: [/node 1: .* 90 s ahead of another/, /node 2: .* 90 s behind another/] },
+  { ...THREE, expected: [/node 1: .* 90 s ahead of the majority/] },
+])(
+  'with one wrong clock among $nodeCount, health reports paused retention and the ISR stays whole',
+  ({ expected, ...options }) =>
+    withTieredCluster(options, async (cluster) => {
+      const causes = async () => (await verdictsOf(cluster, 'expiry-paused')).map(({ cause }) => cause)
+      await cluster.createTopic('orders', WEEK, cluster.cluster.nodeIds)
+      skew(cluster, 1, 90_000)
+      await cluster.sleep(7_000)
+      expect(cluster.hosts.image.topics.byName.get('orders')!.partitions[0]!.isr).toHaveLength(options.nodeCount)
+      expect(await causes()).toEqual(expected.map((cause): unknown => expect.stringMatching(cause)))
+      skew(cluster, 1, 0)
+      await cluster.sleep(2_000)
+      expect(await causes()).toEqual([])
+    }),
 )
 
 test('a follower deletes by time only after its leader, even if the partition is idle', () =>

@@ -179,6 +179,7 @@ export const predicateNames = [
   'L4 SilentHostIsFenced',
   'L5 WritesPassSickNode',
   'L6 EmptyLogIsElected',
+  'L7 EqualNodesAreNotDemoted',
   'K-DISK ReplicasIdentical',
 ] as const
 

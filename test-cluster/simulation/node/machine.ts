@@ -3,8 +3,10 @@ import type { Random } from '@kavka/kernel'
 import type { NodeSettings } from '@kavka/node'
 import type { NodeId } from '@kavka/protocol'
 import { MemoryFileSystem, MemoryKeyValueStore } from '@kavka/testkit'
+import type { CpuCost } from '@kavka/testkit'
 import type { SwarmOptions } from '../swarm.ts'
 import { DiskClock } from '../world/disk-clock.ts'
+import type { DiskQueue } from '../world/disk-queue.ts'
 import type { World } from '../world/world.ts'
 import type { SimulatedNode } from './simulated-node.ts'
 
@@ -42,6 +44,10 @@ export interface Machine {
   storeDamage: { readonly key: string; readonly position: number; readonly bit: number } | null
   /** The maximum extra latency of each disk access. */
   slowMsMax: number
+  /** Null while work costs no CPU time. */
+  cpuCost: CpuCost | null
+  /** Null while the disk has no limit. */
+  diskQueue: DiskQueue | null
 }
 
 /** Creates a host with empty disks and no running process. */
@@ -78,6 +84,8 @@ export function createMachine(id: NodeId, { disk }: SwarmOptions, world: World):
     stopLosing: null,
     storeDamage: null,
     slowMsMax: 0,
+    cpuCost: null,
+    diskQueue: null,
   }
   return machine
 }

@@ -70,6 +70,7 @@ export class NodeSurroundings {
       congestionMs: () =>
         congestionProbability > 0 && random.unit() < congestionProbability ? random.unit() * CONGESTION_MS_MAX : null,
       isCleaned: (topic) => this.#cluster.isCleaned(topic),
+      diskQueue: () => machine.diskQueue,
       diskEvents: this.#diskEvents(machine, process),
       rot: {
         isIn: (directory) => [...rottenFiles].some((path) => path.startsWith(`${directory}/`)),

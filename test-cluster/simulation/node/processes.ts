@@ -41,6 +41,7 @@ export class Processes {
     const process = new SimulatedProcess(`node-${id}`, world)
     process.clock.wallSkewMs = machine.wallSkewMs
     process.clock.rate = machine.clockRate
+    process.cpu.cost = machine.cpuCost
     machine.diskClock.process = process
     machine.storeClock.process = process
     network.bind(id, process)

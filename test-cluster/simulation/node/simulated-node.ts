@@ -9,6 +9,8 @@ import type { NodeId } from '@kavka/protocol'
 import { CorruptStoreError, ScheduledBatchWorkers } from '@kavka/storage'
 import { ProcessFileSystem, secretsIn, SecretWatch } from '@kavka/testkit'
 import type { DiskEvents, MemoryFileSystem, MemoryKeyValueStore, SimulatedProcess } from '@kavka/testkit'
+import { QueuedFileSystem } from '../world/disk-queue.ts'
+import type { DiskQueue } from '../world/disk-queue.ts'
 import type { Sockets } from '../world/sockets.ts'
 import type { World } from '../world/world.ts'
 import { ObservedLogs } from './observed-logs.ts'
@@ -25,6 +27,7 @@ export interface NodeDependencies {
   readonly disk: MemoryFileSystem
   readonly store: MemoryKeyValueStore
   readonly diskEvents: DiskEvents
+  readonly diskQueue: () => DiskQueue | null
   readonly rot: Rot
   readonly journalCorrupt: () => void
   readonly journalSkipped: () => void
@@ -50,6 +53,13 @@ const NOT_SUMMED: SummaryFamily = { child: () => ({ observe: () => {} }), remove
 
 /** Simulated batches are tiny, so this limit is too. */
 const INLINE_BYTES_MAX = 100
+
+const UNLIMITED = {
+  descriptorsMax: Infinity,
+  heapBytesMax: Infinity,
+  lastingHeapBytesMax: Infinity,
+  describe: () => {},
+}
 
 type Metadata = NodeParts['metadata']
 type Broker = NonNullable<NodeParts['broker']>
@@ -150,7 +160,7 @@ export class SimulatedNode {
       logger: heard,
       metrics: { ...createMetrics(process), summary: () => NOT_SUMMED },
       version: 'simulated',
-      fs: new ProcessFileSystem(disk, process, diskEvents),
+      fs: new QueuedFileSystem(new ProcessFileSystem(disk, process, diskEvents), process, this.#deps.diskQueue),
       openStore: (directory) => {
         // This file tells a node that it has a metadata log. The simulated metadata store itself is not on the disk.
         if (!disk.exists(`${directory}/CURRENT`)) replaceFileDurably(disk, `${directory}/CURRENT`, '')
@@ -166,7 +176,7 @@ export class SimulatedNode {
       createBatchWorkers: () => new ScheduledBatchWorkers((run) => this.#onThread(run), INLINE_BYTES_MAX),
       net: sockets.netOf(this.id, process),
       createTransport: this.#transportFactory(),
-      process: { descriptorsMax: Infinity, heapBytesMax: Infinity, lastingHeapBytesMax: Infinity, describe: () => {} },
+      process: { ...UNLIMITED, cpuMs: () => process.cpu.usedMs, loopActiveMs: () => process.cpu.activeMs },
       assembled: (parts) => this.#assembled(parts),
     })
     if (!started.ok) return started.error

@@ -234,6 +234,46 @@ groups:
           description: The node is short of CPU, or its host is swapping. Reassign partitions to other brokers, or add nodes.
           runbook: docs/runbook.md#kafkanodeoverloaded
 
+      - alert: KafkaRetentionPaused
+        expr: max by (namespace, job, node) (kavka_cluster_problem_node{kind="expiry-paused"})
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Time-based retention is paused on node {{ $labels.node }} of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }}"
+          description: No majority confirms the node's clock, so disks can fill up. `kavka cluster health` gives the difference. Synchronize the clocks.
+          runbook: docs/runbook.md#kafkaretentionpaused
+
+      - alert: KafkaBrokerAtCapacity
+        expr: max by (namespace, job) (kavka_cluster_problems{kind="brokers-overloaded"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} of the brokers of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are overloaded"
+          description: Their work saturates a CPU or a disk. `kavka cluster health` names the busiest partitions and clients.
+          runbook: docs/runbook.md#kafkabrokeratcapacity
+
+      - alert: KafkaReassignmentPaused
+        expr: max by (namespace, job) (kavka_cluster_problems{kind="reassignment-paused"}) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} of the new replicas of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} wait for disk space"
+          description: A log directory is nearly full. `kavka cluster health` names the broker. Free some space, or cancel the reassignment.
+          runbook: docs/runbook.md#kafkareassignmentpaused
+
+      - alert: KafkaLogUncleanable
+        expr: sum by (namespace, job, instance) (kafka_log_logcleanermanager_uncleanable_partitions_count) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The log cleaner of {{ $labels.instance }} skips {{ $value }} of its logs"
+          description: These logs are not compacted and keep growing. `kavka cluster health` names each partition and the cause.
+          runbook: docs/runbook.md#kafkaloguncleanable
+
       - alert: KafkaDeadLetterQueueBlocked
         expr: kavka_share_dlq_blocked_partitions > 0
         for: 5m

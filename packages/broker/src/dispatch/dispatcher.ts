@@ -122,6 +122,7 @@ class DispatchedRequest implements PipelinedRequest {
     moments.repliedMs = this.#deps.scheduler.monotonicMs()
     meter.countRequest()
     if (moments.answeredMs > 0) return
+    this.#deps.meters.countTraffic(this.#peer, this.#frame.length)
     moments.answeredMs = moments.repliedMs // a request that has no response
     meter.observe(moments, moments.repliedMs)
   }
@@ -252,6 +253,7 @@ class DispatchedRequest implements PipelinedRequest {
   #reply(buffers: readonly Buffer[], sent?: () => void, pause: Pause | null = null): RequestOutcome {
     const { scheduler } = this.#deps
     this.#moments.answeredMs = scheduler.monotonicMs()
+    this.#deps.meters.countTraffic(this.#peer, this.#frame.length, buffers)
     return { kind: 'reply', buffers, sent: whenSent(this.#meter!, this.#moments, scheduler, sent), pause }
   }
 

@@ -1,5 +1,6 @@
 /** `kafka_network_requestmetrics_*`: rate, errors and times of requests by API. */
 import type { Counter, CounterFamily, Metrics, Summary, SummaryFamily } from '@kavka/kernel'
+import type { Peer } from '@kavka/network'
 import { ApiKey, errorName } from '@kavka/protocol'
 import type { ApiDescription } from '@kavka/protocol'
 
@@ -44,6 +45,8 @@ export class RequestMeters {
   readonly #families: Readonly<Record<keyof Times, SummaryFamily>>
   /** By API and version. */
   readonly #meters = new Map<number, ApiMeter>()
+  /** The traffic of each connection. Null unless the broker is overloaded. */
+  byPeer: Map<Peer, { requests: number; bytes: number }> | null = null
 
   constructor(metrics: Metrics) {
     const prefix = 'kafka_network_requestmetrics'
@@ -110,6 +113,14 @@ export class RequestMeters {
       responseQueue: responseQueue.child(name),
       responseSend: responseSend.child(name),
     }
+  }
+
+  countTraffic(peer: Peer, requestBytes: number, reply?: readonly Buffer[]): void {
+    if (this.byPeer === null) return
+    const traffic = this.byPeer.get(peer) ?? { requests: 0, bytes: 0 }
+    this.byPeer.set(peer, traffic)
+    traffic.requests++
+    traffic.bytes += reply?.reduce((sum, { length }) => sum + length, requestBytes) ?? requestBytes
   }
 }
 

@@ -1,6 +1,7 @@
 /** `kafka_server_brokertopicmetrics_*`: client traffic per topic, and in total (the series without a topic). */
 import type { Counter, CounterFamily, Metrics } from '@kavka/kernel'
-import type { TrafficReport } from '@kavka/protocol'
+import { topicPartitionName } from '@kavka/protocol'
+import type { TopicPartition, TrafficReport } from '@kavka/protocol'
 
 /**
  * The counters of one topic or of all topics. They are updated with plain additions, because they are on the hot path.
@@ -35,6 +36,8 @@ export class TopicMeters {
   readonly #byTopic = new Map<string, TopicMeter>()
   /** Over all topics. */
   readonly all: TopicMeter
+  /** The bytes sent to consumers, by partition name. Null unless the broker is overloaded. */
+  fetchedBytes: Map<string, number> | null = null
 
   constructor(metrics: Metrics) {
     for (const [field, [name, help]] of Object.entries(helpByName) as [keyof TopicMeter, readonly [string, string]][]) {
@@ -61,6 +64,14 @@ export class TopicMeters {
   /** Returns null if the topic was deleted during the request, so that its series are not recreated. */
   known(topic: string): TopicMeter | null {
     return this.#byTopic.get(topic) ?? null
+  }
+
+  countFetched(topicPartition: TopicPartition, bytes: number): void {
+    this.known(topicPartition.topic)?.bytesOut.add(bytes)
+    this.all.bytesOut.add(bytes)
+    if (this.fetchedBytes === null) return
+    const name = topicPartitionName(topicPartition)
+    this.fetchedBytes.set(name, (this.fetchedBytes.get(name) ?? 0) + bytes)
   }
 
   /** Removes the series of a deleted topic. */

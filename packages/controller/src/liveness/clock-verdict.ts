@@ -23,3 +23,16 @@ export function judgeClock(ownMs: number, readings: readonly (number | null)[], 
   if (ownMs < atLeastMs - skewMsMax) return { kind: 'wrong', majorityMs: atLeastMs }
   return { kind: ownMs <= atLeastMs + skewMsMax && ownMs >= atMostMs - skewMsMax ? 'confirmed' : 'disputed' }
 }
+
+/** Returns how far a clock that is wrong or disputed is ahead of the majority or of the most distant clock. */
+export function skewOf(
+  ownMs: number,
+  readings: readonly (number | null)[],
+  skewMsMax: number,
+): { readonly reason: 'wrong' | 'disputed'; readonly offsetMs: number } | null {
+  const verdict = judgeClock(ownMs, readings, skewMsMax)
+  if (verdict.kind === 'wrong') return { reason: 'wrong', offsetMs: Math.round(ownMs - verdict.majorityMs) }
+  if (verdict.kind !== 'disputed') return null
+  const offsetsMs = readings.map((reading) => Math.round(ownMs - (reading ?? ownMs)))
+  return { reason: 'disputed', offsetMs: offsetsMs.toSorted((a, b) => Math.abs(b) - Math.abs(a))[0]! }
+}

@@ -5,8 +5,8 @@
  * clock does not move the origins of the other clocks, so the first reading after the jump detects it.
  */
 import type { Clock, Logger, Scheduler } from '@kavka/kernel'
-import type { NodeId } from '@kavka/protocol'
-import { judgeClock } from './clock-verdict.ts'
+import type { ExpiryPause, NodeId } from '@kavka/protocol'
+import { judgeClock, skewOf } from './clock-verdict.ts'
 import type { ClockVerdict } from './clock-verdict.ts'
 import type { ClockReading, Pong } from './messages.ts'
 import { PING_INTERVAL_MS } from './timing.ts'
@@ -18,6 +18,8 @@ const READING_AGE_MS_MAX = 10_000
 const JITTER_MS = 1_000
 /** A node that has no other clock to compare with waits this long for a jump to be corrected. */
 const JUMP_HOLD_MS = 600_000
+/** Clocks are unknown for a moment after each start and failover, which is not worth a report. */
+const UNKNOWN_MS_MAX = 30_000
 
 export interface ClusterClockOptions {
   readonly nodeId: NodeId
@@ -45,6 +47,8 @@ export class ClusterClock {
   /** The latest forward jump, unless it has been corrected. */
   #jump: { readonly fromOriginMs: number; readonly atMs: number } | null = null
   #reviewedMs = -Infinity
+  /** Infinity unless the verdict is `unknown`. */
+  #unknownSinceMs = Infinity
 
   constructor(options: ClusterClockOptions, { clock, log }: { readonly clock: Clock; readonly log: Logger }) {
     this.#options = options
@@ -66,6 +70,25 @@ export class ClusterClock {
   get isConfirmed(): boolean {
     this.#refresh()
     return this.isShared || this.#verdict === 'confirmed'
+  }
+
+  /** The nodes that expire nothing, among this node and the voters. */
+  get pauses(): ExpiryPause[] {
+    if (this.isShared) return []
+    this.#refresh()
+    const nowMs = this.#clock.monotonicMs()
+    const { nodeId: ownId, skewMsMax } = this.#options
+    const origins = [...this.#countedVoters(), ...this.#countedBrokers(nowMs)].map((id) => this.#originOf(id, nowMs))
+    if (this.#verdict === 'unknown') {
+      if (origins.length === 1 && this.#jump !== null && this.#voters.includes(ownId))
+        return [{ nodeId: ownId, reason: 'jumped', offsetMs: Math.round(this.#ownOriginMs - this.#jump.fromOriginMs) }]
+      return nowMs - this.#unknownSinceMs < UNKNOWN_MS_MAX ? [] : [{ nodeId: ownId, reason: 'unknown', offsetMs: 0 }]
+    }
+    return [...new Set([ownId, ...this.#voters])].flatMap((nodeId) => {
+      const originMs = this.#originOf(nodeId, nowMs)
+      const skew = originMs === null ? null : skewOf(originMs, origins, skewMsMax)
+      return skew === null ? [] : { nodeId, ...skew }
+    })
   }
 
   /**
@@ -182,6 +205,7 @@ export class ClusterClock {
     const verdict: ClockVerdict =
       isAlone && this.#mustWait(nowMs) ? { kind: 'unknown' } : judgeClock(this.#ownOriginMs, origins, skewMsMax)
     this.#verdict = verdict.kind
+    this.#unknownSinceMs = verdict.kind === 'unknown' ? Math.min(this.#unknownSinceMs, nowMs) : Infinity
     if (verdict.kind === 'confirmed') this.#agreedOriginMs = this.#ownOriginMs
     else if (verdict.kind === 'wrong') this.#agreedOriginMs = verdict.majorityMs
     else if (isAlone) this.#agreedOriginMs = null

@@ -5,7 +5,9 @@ import { minInsyncReplicas } from '@kavka/controller'
 import type { Logger, Random, Scheduler } from '@kavka/kernel'
 import type { Listener } from '@kavka/network'
 import type { NodeId } from '@kavka/protocol'
+import type { OverloadWatch } from '../vitals/overload-watch.ts'
 import type { BrokerSide } from './broker-side.ts'
+import { conditionReports } from './condition-reports.ts'
 import type { MetadataSide } from './metadata-side.ts'
 
 interface ReporterDependencies {
@@ -15,6 +17,7 @@ interface ReporterDependencies {
   readonly random: Random
   readonly metadata: MetadataSide
   readonly topicMeters: TopicMeters
+  readonly overload: OverloadWatch
   readonly quotas: RequestQuotas
   readonly dynamicConfig: DynamicConfig
   readonly interBrokerListener: string
@@ -44,7 +47,7 @@ export function createReporter(nodeId: NodeId, broker: BrokerSide, deps: Reporte
     controller: broker.gateway,
     probes: broker.channels.channel('probes'),
     replicas: broker.replicas,
-    features: broker.features,
+    features: [...broker.features, conditionReports(broker, deps.metadata, deps.overload)],
     placement: broker.placement,
     groups: broker.groups,
     transactions: broker.transactions.coordinator,

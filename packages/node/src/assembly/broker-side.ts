@@ -44,6 +44,8 @@ export interface BrokerSide extends Omit<CoordinatorSide, 'stop'>, BrokerFeature
   readonly throttles: NodeThrottles
   readonly placement: PlacementService
   readonly fetchSessions: FetchSessionCache
+  /** The number of new replicas that wait for disk space. */
+  readonly pausedReplicas: () => number
   /** Stops the replicas and coordinators. The logs stay open. */
   stop(): Promise<void>
 }
@@ -148,6 +150,7 @@ export function createBrokerSide(
   metadata.imageChanges.subscribe(() => servingChanges.notify())
   const throttles = replicationThrottles(dynamicConfig, scheduler)
   const logger = loggers.get('kafka.server.ReplicaManager')
+  const pausing = withFullDiskPause(withMoveThrottles(throttles, dynamicConfig, scheduler), dynamicConfig, logs, logger)
   const replicas: ReplicaManagerShell = new ReplicaManagerShell(replicaManagerOptions(settings), {
     logs,
     transport: deps.transport.replication(),
@@ -159,7 +162,7 @@ export function createBrokerSide(
     mayBeFencedEarly: () => membership.mayBeFencedEarly,
     // The dynamic configuration is updated before the replica manager receives the same image.
     logConfigOf: (topic) => dynamicConfig.topicConfig(topic),
-    throttles: withFullDiskPause(withMoveThrottles(throttles, dynamicConfig, scheduler), dynamicConfig, logs, logger),
+    throttles: pausing,
     lineageRules: lineageRules({ logger, scheduler }),
     keeper: new TrashedReplicas(brandedNodeId(config.nodeId), logs),
     storeOf: (partition) => tiering.storeOf(partition),
@@ -167,10 +170,8 @@ export function createBrokerSide(
     onDeferredReplica: () => servingChanges.notify(),
     readReplica: (replica, request) => requestReplicaBatches(coordinators.channels.channel('repair'), replica, request),
   })
-  const fetchSessions = new FetchSessionCache(
-    { sessionsMax: config.maxIncrementalFetchSessionCacheSlots, evictionMs: FETCH_SESSION_EVICTION_MS },
-    { random },
-  )
+  const sessionsMax = config.maxIncrementalFetchSessionCacheSlots
+  const fetchSessions = new FetchSessionCache({ sessionsMax, evictionMs: FETCH_SESSION_EVICTION_MS }, { random })
   const isCurrentBroker = (): boolean => membership.isCurrentBroker
   const coordinators: CoordinatorSide = createCoordinatorSide(
     settings,
@@ -191,7 +192,7 @@ export function createBrokerSide(
     await replicas.stop()
   }
   const parts = { logs, membership, replicas, replicationCheck, throttles, placement, fetchSessions }
-  return { ...coordinators, ...parts, features, tiering, backup, stop }
+  return { ...coordinators, ...parts, features, tiering, backup, pausedReplicas: pausing.pausedCount, stop }
 }
 
 function handleFailedDirectories(logs: LogManager, membership: BrokerMembership, deps: BrokerSideDependencies): void {

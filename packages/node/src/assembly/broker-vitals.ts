@@ -1,6 +1,7 @@
 /** Connects the `VitalsMonitor` to the parts of a broker that it measures. */
 import type { Metrics } from '@kavka/kernel'
 import type { DiskMeter } from '../vitals/disk-meter.ts'
+import type { OverloadWatch } from '../vitals/overload-watch.ts'
 import { VitalsMonitor } from '../vitals/vitals-monitor.ts'
 import type { World } from '../world/world.ts'
 import type { BrokerSide } from './broker-side.ts'
@@ -10,7 +11,13 @@ import type { NodeSettings, PartDependencies } from './node-settings.ts'
 
 export function watchVitals(
   { config }: NodeSettings,
-  { metadata, broker, limits, listeners }: NodeListeners & { metadata: MetadataSide; broker: BrokerSide },
+  {
+    metadata,
+    broker,
+    limits,
+    listeners,
+    overload,
+  }: NodeListeners & { metadata: MetadataSide; broker: BrokerSide; overload: OverloadWatch },
   deps: PartDependencies & Pick<World, 'process'> & { readonly disks: DiskMeter; readonly metrics: Metrics },
 ): VitalsMonitor {
   return new VitalsMonitor(
@@ -18,6 +25,7 @@ export function watchVitals(
     {
       ...deps,
       logger: deps.loggers.get('kafka.server.BrokerLifecycleManager'),
+      overload,
       membership: broker.membership,
       cpuMs: () => deps.process.cpuMs?.() ?? 0,
       loopActiveMs: () => deps.process.loopActiveMs?.() ?? 0,

@@ -17,7 +17,10 @@ test.each([
     get: () => ({ directory: '/data/orders-0' }) as never,
     spaceOf: () => ({ totalBytes: 100 * GIB, freeBytes }),
   }
-  const { follower } = withFullDiskPause({ leader: free, follower: free }, { image }, logs, silentLogger)
+  const { follower, pausedCount } = withFullDiskPause({ leader: free, follower: free }, { image }, logs, silentLogger)
   const partition = { topicPartition: { topic: 'orders', partition: 0 }, isr: [nodeId(1)] }
   expect(follower.waitMs(partition, nodeId(2)) > 0).toBe(isPaused)
+  expect(pausedCount()).toBe(Number(isPaused))
+  byName.clear()
+  expect(pausedCount()).toBe(0)
 })

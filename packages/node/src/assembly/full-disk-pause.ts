@@ -16,7 +16,9 @@ export function withFullDiskPause(
   dynamicConfig: Pick<DynamicConfig, 'image'>,
   logs: Pick<LogManager, 'get' | 'spaceOf'>,
   logger: Logger,
-): ReplicationThrottles {
+): ReplicationThrottles & { readonly pausedCount: () => number } {
+  /** By partition name, a check whether the pause still holds. Nothing else reports a cancelled reassignment. */
+  const pauses = new Map<string, () => boolean>()
   const paused = new WeakSet<object>()
   const isNew = ({ topic: name, partition }: TopicPartition, id: NodeId): boolean => {
     const { image } = dynamicConfig
@@ -40,14 +42,21 @@ export function withFullDiskPause(
     paused.add(log)
     return true
   }
+  const isPaused = (partition: TopicPartition, id: NodeId): boolean => isNew(partition, id) && mustPause(partition)
   return {
     leader,
     follower: {
       take: (partition, id, sizeBytes) => follower.take(partition, id, sizeBytes),
-      waitMs: (partition, id) =>
-        !partition.isr.includes(id) && isNew(partition.topicPartition, id) && mustPause(partition.topicPartition)
-          ? PAUSE_MS
-          : follower.waitMs(partition, id),
+      waitMs: (partition, id) => {
+        const { isr, topicPartition } = partition
+        if (isr.includes(id) || !isPaused(topicPartition, id)) return follower.waitMs(partition, id)
+        pauses.set(topicPartitionName(topicPartition), () => isPaused(topicPartition, id))
+        return PAUSE_MS
+      },
+    },
+    pausedCount: () => {
+      for (const [name, holds] of pauses) if (!holds()) pauses.delete(name)
+      return pauses.size
     },
   }
 }

@@ -58,7 +58,7 @@ export interface MetadataSide {
   /** The channel to the active controller. */
   readonly channel: ControllerChannel
   readonly voterLease: VoterLease
-  readonly clock: Pick<ClusterClock, 'offsetMs' | 'isConfirmed'>
+  readonly clock: Pick<ClusterClock, 'offsetMs' | 'isConfirmed' | 'pauses'>
   /** Joins the quorum. Messages received earlier are ignored. */
   start(bound: readonly ListenerLayout[]): Promise<void>
   /** See VoterMembership. */

@@ -47,9 +47,9 @@ export class DirectoryMeters {
     if (elapsedMs < SLOW_SYNC_MS) this.blockedMs += elapsedMs
   }
 
-  sample(nowMs: number): void {
-    this.syncs.sample(nowMs)
-    this.reads.sample(nowMs)
+  sample(nowMs: number, tickMs: number): void {
+    this.syncs.sample(nowMs, tickMs)
+    this.reads.sample(nowMs, tickMs)
     this.#writes.add(this.#writtenBytes || null, nowMs)
     this.#writtenInStallBytes = this.syncs.stallMs === 0 ? 0 : this.#writtenInStallBytes + this.#writtenBytes
     this.#writtenBytes = 0
@@ -82,9 +82,9 @@ export class DiskMeter {
   }
 
   /** The worst log directory counts. The work is that of a slow directory, or else that of the busiest one. */
-  sample(nowMs: number): DiskVitals {
+  sample(nowMs: number, tickMs: number): DiskVitals {
     const all = this.#directories
-    for (const meter of [this.metadataWrites, ...all]) meter.sample(nowMs)
+    for (const meter of [this.metadataWrites, ...all]) meter.sample(nowMs, tickMs)
     const slow = all.filter(({ syncs, reads }) => syncs.isSlow || reads.isStalled)
     const judged = slow.length > 0 ? slow : all
     const stallsMs = all.flatMap(({ syncs, reads }) => [syncs.stallMs, reads.stallMs])

@@ -6,7 +6,7 @@ import { WorkRate } from './work-rate.ts'
 const SAMPLES_MIN = 3
 /** A new process is slower than its peers until it has loaded its state and compiled its code. */
 const WARM_UP_MS = 10_000
-const SATURATED_PERCENT = 90
+export const SATURATED_PERCENT = 90
 /** A shorter burst of work explains no stalled stream. */
 const SATURATED_AFTER_MS = 500
 /** The time that the stalled streams get to resume after the work has ended. */
@@ -21,6 +21,8 @@ export interface LoopTimes {
 }
 
 export class LoopMeter {
+  /** An estimate of the current length of an event-loop tick. Unlike `delayMs`, it is known during the warm-up. */
+  tickMs = 0
   readonly #delays = new RecentSamples()
   readonly #utilization = new RecentSamples()
   readonly #work = new WorkRate()
@@ -66,6 +68,7 @@ export class LoopMeter {
     }
     if (percent < SATURATED_PERCENT) this.#idleAtMs = atMs
     else if (this.isSaturated || atMs - this.#idleAtMs >= SATURATED_AFTER_MS) this.#saturatedAtMs = atMs
+    this.tickMs = Math.max(delayMs, this.tickMs / 2)
     this.#last = now
   }
 }

@@ -1,5 +1,5 @@
 /** Times the asynchronous operations of one kind on one disk, and counts their work. */
-import { SLOW_SYNC_MS, SUSPECT_STALL_MS, VITALS_INTERVAL_MS } from '@kavka/controller'
+import { SLOW_SYNC_MS, SUSPECT_STALL_MS, TICKS_PER_SYNC, VITALS_INTERVAL_MS } from '@kavka/controller'
 import type { Clock } from '@kavka/kernel'
 import { RecentSamples, WINDOW_MS } from './recent-samples.ts'
 import { WorkRate } from './work-rate.ts'
@@ -72,7 +72,7 @@ export class OperationMeter {
   }
 
   /** A stall grows by one interval per call, so that a pause of the process is not blamed on the disk. */
-  sample(nowMs: number): void {
+  sample(nowMs: number, tickMs: number): void {
     const isWaiting = this.#pending > 0 && this.#completed === 0
     // The samples of a long hang would make the disk look slow after it has recovered.
     if (!isWaiting && this.stallMs >= WINDOW_MS / 2) this.#delays.clear()
@@ -82,7 +82,8 @@ export class OperationMeter {
     const isUsed = this.#pending + this.#completed > 0
     const delayMs = Math.max(this.#lastDelayMs, isWaiting ? nowMs - this.#busySinceMs : 0)
     const wasSlow = isUsed && delayMs >= SLOW_SYNC_MS
-    this.#delays.add(isUsed ? delayMs : null, nowMs)
+    const waitedForLoop = wasSlow && delayMs < TICKS_PER_SYNC * tickMs
+    this.#delays.add(isUsed && !waitedForLoop ? delayMs : null, nowMs)
     this.#byteRate.add(this.#completedBytes, nowMs - this.#sampledMs, wasSlow, nowMs)
     this.#operationRate.add(this.#completed, nowMs - this.#sampledMs, wasSlow, nowMs)
     this.#completed = this.#completedMs = this.#completedBytes = 0

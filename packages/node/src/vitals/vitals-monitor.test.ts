@@ -18,6 +18,7 @@ function monitored() {
       membership,
       logger: silentLogger,
       metrics: createMetrics(),
+      overload: { measured: () => {} },
       cpuMs: () => 0,
       loopActiveMs: () => 0,
       connectionsMax: () => 1_000,
@@ -52,4 +53,14 @@ test('a broker that cannot store metadata rejects clients only from its demotion
   membership.isDemoted = true
   await scheduler.advance(2_000)
   expect(rejections).toEqual([expect.stringContaining('hangs'), null])
+})
+
+test('a large sync counts as work for as long as the disk may be writing it, and earlier writes do not', async () => {
+  const { scheduler, disks, reports } = monitored()
+  disks.of('/a').wrote(1e9)
+  await scheduler.advance(250)
+  void disks.of('/a').syncs.track(new Promise(() => {}), 40e6)
+  await scheduler.advance(10_000)
+  expect(reports.at(8)).toMatchObject({ diskStallMs: 2_000, work: { diskBytesPerSecond: 20e6 } })
+  expect(reports.at(-1)).toMatchObject({ diskStallMs: 10_000, work: { diskBytesPerSecond: 4e6 } })
 })

@@ -17,6 +17,7 @@ export interface VitalsMonitorDependencies {
   readonly metrics: Metrics
   readonly disks: DiskMeter
   readonly membership: { readonly isDemoted: boolean; measured(vitals: Vitals, isUrgent: boolean): void }
+  readonly overload: { measured(vitals: Vitals, utilizationPercent: number): void }
   cpuMs(): number
   loopActiveMs(): number
   connectionsMax(): number
@@ -73,7 +74,7 @@ export class VitalsMonitor {
     const loop = this.#loop
     const wasSaturated = loop.isSaturated
     loop.sample(this.#loopTimes())
-    const disks = deps.disks.sample(deps.scheduler.monotonicMs())
+    const disks = deps.disks.sample(deps.scheduler.monotonicMs(), loop.tickMs)
     const vitals: Vitals = {
       ...disks,
       work: { ...disks.work, connectionsMax: deps.connectionsMax(), isSaturated: loop.isSaturated },
@@ -87,6 +88,7 @@ export class VitalsMonitor {
       Math.max(vitals.diskStallMs, ...vitals.followers.map(({ stallMs }) => stallMs)) >= SUSPECT_STALL_MS
     deps.membership.measured(vitals, isStalled || this.#wasStalled || loop.isSaturated !== wasSaturated)
     this.#wasStalled = isStalled
+    deps.overload.measured(vitals, loop.utilizationPercent)
     this.#noteDiskStall(vitals.diskStallMs)
     this.#reviewClients()
   }

@@ -1,17 +1,21 @@
 /** A simulated process. It has its own scheduler, can be paused, and runs no callbacks after it is killed. */
 import type { Scheduler, TimerHandle } from '@kavka/kernel'
+import { SimulatedCpu } from './cpu.ts'
 import { LocalClock } from './local-clock.ts'
 import type { Universe } from './universe.ts'
 
 /** A timer that is rescheduled if it fires early. */
 class ProlongedTimer implements TimerHandle {
   handle: TimerHandle
+  /** A timer can be cancelled while its callback waits for the CPU. */
+  isCancelled = false
 
   constructor(handle: TimerHandle) {
     this.handle = handle
   }
 
   cancel(): void {
+    this.isCancelled = true
     this.handle.cancel()
   }
 }
@@ -23,12 +27,14 @@ export class SimulatedProcess implements Scheduler {
   #deferred: (() => void)[] | null = null
   isAlive = true
   readonly clock: LocalClock
+  readonly cpu: SimulatedCpu
 
   constructor(name: string, universe: Universe) {
     this.name = name
     this.#universe = universe
     this.#isAboutToRun = universe.watch(name)
     this.clock = new LocalClock(universe.scheduler)
+    this.cpu = new SimulatedCpu(universe.scheduler)
   }
 
   get isPaused(): boolean {
@@ -48,7 +54,7 @@ export class SimulatedProcess implements Scheduler {
     const dueMs = clock.monotonicMs() + delayMs
     const { scheduler } = this.#universe
     const look = (): void => {
-      if (clock.reaches(dueMs)) this.run(callback)
+      if (clock.reaches(dueMs)) this.run(this.cpu.isLimited ? () => timer.isCancelled || callback() : callback)
       else timer.handle = scheduler.after(clock.trueDelayMs(dueMs - clock.monotonicMs()), look)
     }
     const timer = new ProlongedTimer(scheduler.after(clock.trueDelayMs(delayMs), look))
@@ -61,6 +67,11 @@ export class SimulatedProcess implements Scheduler {
 
   /** Runs a callback in this process. It is deferred while the process is paused and dropped if the process is dead. */
   run(callback: () => void): void {
+    if (this.cpu.isLimited) this.cpu.submit(() => this.#runNow(callback))
+    else this.#runNow(callback)
+  }
+
+  #runNow(callback: () => void): void {
     if (!this.isAlive) return
     if (this.#deferred !== null) {
       this.#deferred.push(callback)

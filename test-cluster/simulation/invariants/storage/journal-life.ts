@@ -13,15 +13,16 @@ const FLUSH_MS_PER_LOG = 50
 /** One more flush allows for erasing, and for the latency of the disk. */
 const FLUSHES_MAX = 4
 
-/** The age of a frame counts only while its node runs with a healthy disk. */
+/** The age of a frame counts only while its node runs with a healthy disk that can keep the pace of a flush. */
 export function watchJournals(cluster: Cluster): void {
   const { world } = cluster
   let ages = new Map<string, number>()
   const sample = (): void => {
     const next = new Map<string, number>()
     for (const { id, logs, process } of cluster.nodes()) {
-      const { disk, diskClock, slowMsMax, clockRate, stopLosing } = cluster.machine(id)
-      if (logs === null || process.isPaused || diskClock.isHung || slowMsMax > 0 || stopLosing !== null) continue
+      const { disk, diskClock, diskQueue, slowMsMax, clockRate, stopLosing } = cluster.machine(id)
+      const isSlow = diskClock.isHung || slowMsMax > 0 || diskQueue !== null
+      if (logs === null || process.isPaused || isSlow || stopLosing !== null) continue
       const lifeMsMax = FLUSHES_MAX * Math.max(FLUSH_MS_MIN, [...logs.logs()].length * FLUSH_MS_PER_LOG)
       let oldestMs = 0
       for (const frame of framesOn(disk)) {

@@ -277,16 +277,10 @@ class Fetch {
   #meterResults(results: readonly FetchPartitionResult[]): void {
     for (let index = 0; index < results.length; index++) {
       const { recordsSizeBytes, errorCode } = results[index]!
-      const { topic } = this.#wanted[index]!.topicPartition
-      if (recordsSizeBytes > 0) this.#meterRead(topic, recordsSizeBytes)
-      else if (errorCode !== ErrorCode.NONE && !expectedOfReads.has(errorCode)) this.#meterFailure(topic)
+      const { topicPartition } = this.#wanted[index]!
+      if (recordsSizeBytes > 0) this.#services.topicMeters.countFetched(topicPartition, recordsSizeBytes)
+      else if (errorCode !== ErrorCode.NONE && !expectedOfReads.has(errorCode)) this.#meterFailure(topicPartition.topic)
     }
-  }
-
-  #meterRead(topic: string, bytes: number): void {
-    const { topicMeters } = this.#services
-    topicMeters.known(topic)?.bytesOut.add(bytes)
-    topicMeters.all.bytesOut.add(bytes)
   }
 
   #meterFailure(topic: string): void {

@@ -1,7 +1,7 @@
 /** The symptoms that a broker measures itself, each with the work that can cause it on a healthy host. */
 import type { DegradationCause } from '@kavka/protocol'
 import type { Vitals } from './observed-broker.ts'
-import { SLOW_LOOP_MS, SLOW_SYNC_MS } from './thresholds.ts'
+import { SLOW_LOOP_MS, SLOW_SYNC_MS, TICKS_PER_SYNC } from './thresholds.ts'
 
 interface Work {
   of(vitals: Vitals): number
@@ -34,9 +34,6 @@ const DISK_SYNCS: Work = { of: ({ work }) => work?.syncsPerSecond ?? 0, light: 2
 const CPU: Work = { of: ({ cpuMsPerSecond }) => Math.min(1_000, cpuMsPerSecond), light: 75, provenBy: withHeadroom }
 /** A broker that refuses clients holds as many connections as it can. An unknown limit fails every comparison. */
 const CONNECTIONS: Work = { of: ({ work }) => work?.connectionsMax ?? NaN, light: 0, provenBy: withHeadroom }
-
-/** A sync and its callback take several event-loop ticks, so a late event loop makes a healthy disk look slow. */
-const TICKS_PER_SYNC = 5
 
 export const SLOW_DISK: Measure = {
   cause: 'disk-slow',

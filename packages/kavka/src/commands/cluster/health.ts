@@ -65,6 +65,8 @@ const PROBLEMS: Readonly<Partial<Record<VerdictKind, string>>> = {
   'offline-partitions': 'offline partitions',
   'under-min-isr': 'partitions under min ISR',
   'under-replicated': 'under-replicated partitions',
+  'expiry-paused': 'retention paused on nodes:',
+  'brokers-overloaded': 'overloaded brokers:',
   'tiering-failed': 'tiered storage fails',
   'bucket-unreadable': 'bucket unreadable for followers',
   'uploads-lagging': 'uploads lag',

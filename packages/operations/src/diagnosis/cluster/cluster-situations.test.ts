@@ -119,6 +119,27 @@ test.each<[string, Situation, status: string, verdicts: string[], text: string]>
     'No broker has room',
   ],
   [
+    'a new replica on a nearly full disk',
+    { brokers: { 3: reporting({ pausedReplicas: 2 }) } },
+    'healthy',
+    ['reassignment-paused disk-full 3'],
+    '2 new replicas',
+  ],
+  [
+    'a follower that has not compacted',
+    { brokers: { 1: reporting({ tombstoneBlockers: [{ broker: 3, partitions: 4 }] }) } },
+    'healthy',
+    ['tombstone-removal-blocked unknown 3'],
+    '4 partitions until broker 3',
+  ],
+  [
+    'a dedicated controller with a wrong clock',
+    { brokers: { 1: reporting({ expiryPauses: [{ nodeId: 9, reason: 'wrong', offsetMs: -90_000 }] }) } },
+    'degraded',
+    ['expiry-paused clock 9'],
+    '90 s behind the majority',
+  ],
+  [
     'a running broker in maintenance',
     { brokers: { 1: { mode: 'maintenance' } }, partition: { leader: 2 } },
     'healthy',

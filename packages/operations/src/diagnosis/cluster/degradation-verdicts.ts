@@ -13,12 +13,15 @@ const FIXES: Readonly<Record<DegradationCause, string>> = {
   replication: "Check the broker's process, and the firewall and MTU between the inter-broker listeners.",
 }
 
+const DEMOTION_RULE =
+  'A demotion needs a majority of healthier brokers that can take the load, and kavka.broker.demotion.enable=true.'
+
 export function degradationVerdicts({ brokers }: ClusterEvidence): Verdict[] {
   return brokers.flatMap(({ id, degradation }) => {
     if (degradation === undefined) return []
     const action = degradation.isDemoted
       ? `Broker ${id} is demoted: it hands over its leaderships and leaves each ISR that can spare it. It returns by itself after a stable period.`
-      : `Broker ${id} is not demoted. A demotion needs a majority of healthier brokers and kavka.broker.demotion.enable=true.`
+      : `Broker ${id} is not demoted. ${degradation.cause === 'clock' ? 'A wrong clock delays no request.' : DEMOTION_RULE}`
     return verdict({
       kind: 'brokers-degraded',
       reason: 'broker-degraded',

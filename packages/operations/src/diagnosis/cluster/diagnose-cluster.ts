@@ -7,9 +7,11 @@ import { degradationVerdicts } from './degradation-verdicts.ts'
 import { linkVerdicts } from './link-verdicts.ts'
 import { brokersDown, lostController, nodeVerdicts } from './node-verdicts.ts'
 import { notices } from './notices.ts'
+import { overloadVerdicts } from './overload-verdicts.ts'
 import { partitionVerdicts } from './partition-verdicts.ts'
 import { isDown } from './replica-causes.ts'
 import type { Brokers } from './replica-causes.ts'
+import { safeguardVerdicts } from './safeguard-verdicts.ts'
 import { tieringVerdicts } from './tiering-verdicts.ts'
 import { isUnderMinIsr, missingReplicas } from './topic-survey.ts'
 import { upgradeNotices } from './upgrade-state.ts'
@@ -52,6 +54,8 @@ export function diagnoseCluster(evidence: ClusterEvidence): ClusterDiagnosis {
           ...degradationVerdicts(evidence),
           ...nodeVerdicts(evidence, brokers),
           ...partitionVerdicts(evidence, brokers),
+          ...overloadVerdicts(evidence),
+          ...safeguardVerdicts(evidence),
           ...tieringVerdicts(evidence),
           ...backupVerdicts(evidence),
           ...linkVerdicts(evidence),

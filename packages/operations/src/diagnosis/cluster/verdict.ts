@@ -28,11 +28,15 @@ export const VERDICT_KINDS = [
   'controllers-replaced',
   'controllers-down',
   'under-replicated',
+  'expiry-paused',
+  'brokers-overloaded',
   ...TIERING_VERDICT_KINDS,
   ...BACKUP_VERDICT_KINDS,
   'link-stopped',
   'link-late-writes',
   'placement-stalled',
+  'reassignment-paused',
+  'tombstone-removal-blocked',
   'reassignment',
   'maintenance',
   'unpreferred-leaders',
@@ -64,6 +68,8 @@ export const VERDICT_REASONS = [
   'bucket-object',
   'open-transaction',
   'link-source',
+  'clock',
+  'load',
 ] as const
 
 export type VerdictKind = (typeof VERDICT_KINDS)[number]
