@@ -20,6 +20,7 @@ export const programs = {
     ['link', 'bench/link/main.ts', 'a cluster link beside MirrorMaker 2, its lag, and the write pause of a promotion'],
     ['memory', 'bench/memory-pressure.ts', 'one node whose clients would need gigabytes of buffers'],
     ['metadata', 'bench/large-metadata/main.ts', 'the controller with the metadata of a very large cluster'],
+    ['overload', 'bench/overload/main.ts', 'Kavka and Apache Kafka at up to five times their capacity'],
     ['partitions', 'bench/many-partitions.ts', 'three nodes with thousands of partitions each'],
     ['processes', 'bench/host-processes.ts', 'one broker process per host compared with two'],
     ['reads', 'bench/reading.ts', 'the CPU cost of serving consumers'],

@@ -56,6 +56,12 @@ export class ProduceRequests {
     this.#frames = Array.from({ length: inFlight }, () => Buffer.from(frame))
   }
 
+  /** Returns the latest `count` requests in their order, for a retry. */
+  latest(count: number): Buffer[] {
+    const first = this.#requestCount - count
+    return Array.from({ length: count }, (_, index) => this.#frames[(first + index) % this.#frames.length]!)
+  }
+
   next(): Buffer {
     const { partitions, producer, batch } = this.#shape
     const frame = this.#frames[this.#requestCount++ % this.#frames.length]!
