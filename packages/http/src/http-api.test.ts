@@ -4,7 +4,7 @@ import type { IncomingMessage } from 'node:http'
 import { BrokerError } from '@kavka/client'
 import { createMetrics, failure, silentLogger, success, systemScheduler } from '@kavka/kernel'
 import type { Scheduler } from '@kavka/kernel'
-import { machineNet } from '@kavka/network'
+import { FairShares, machineNet } from '@kavka/network'
 import type { PortServer } from '@kavka/network'
 import { ErrorCode } from '@kavka/protocol'
 import * as z from 'zod'
@@ -118,6 +118,7 @@ async function serve(options: Partial<HttpApiOptions> = {}): Promise<void> {
     },
     {
       scheduler,
+      shares: new FairShares(scheduler),
       logger: silentLogger,
       apiMetrics: new ApiMetrics(createMetrics()),
       userOfCertificate: null,

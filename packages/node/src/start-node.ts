@@ -6,6 +6,7 @@ import { AssertionError, failure, success } from '@kavka/kernel'
 import type { ListenerLayout, Result } from '@kavka/kernel'
 import { AUDIT_LOGGER, AuditTrail, emptyImage, modeOf } from '@kavka/controller'
 import type { ClusterClock } from '@kavka/controller'
+import { FairShares } from '@kavka/network'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import {
@@ -161,6 +162,7 @@ interface SharedServices extends NodeDependencies, SecuredNode {
   readonly batchWorkers: BatchWorkers
   readonly incarnation: Incarnation
   readonly clients: ClientGate
+  readonly shares: FairShares
   readonly disks: DiskMeter
   readonly dynamicConfig: DynamicConfig
   readonly voters: ReturnType<typeof votersOf>
@@ -251,7 +253,7 @@ async function openState(
   if (broker !== null) stops.add(() => broker.stop())
   return success({
     settings,
-    deps: { ...deps, ...secured.value, dynamicConfig, voters, transport },
+    deps: { ...deps, ...secured.value, dynamicConfig, voters, transport, shares: new FairShares(world.scheduler) },
     metadata,
     broker,
     failed,

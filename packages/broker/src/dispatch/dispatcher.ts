@@ -38,6 +38,7 @@ import type { BoundHandler } from '../handlers/api-table.ts'
 import type { ApiMeter, RequestMoments } from '../meters/request-meters.ts'
 import { acceptedNow, ApiCall, reportFailure, throttleTimeOf } from './api-call.ts'
 import type { ApiCallDeps } from './api-call.ts'
+import { isDroppable } from './droppable-requests.ts'
 import { LISTING_BYTES, replyLaneOf } from './large-responses.ts'
 import { startupResponse } from './startup-response.ts'
 import { AWAITING_RESTORE, delayOf, noteRequest, withholds } from './response-gate.ts'
@@ -73,6 +74,7 @@ class DispatchedRequest implements PipelinedRequest {
   readonly #moments: RequestMoments
   #meter: ApiMeter | null = null
   #memory!: ReplyMemory
+  #isDroppable: boolean | null = null
   /** Set if an extension request arrived in its legacy form, in which the sender also expects the response. */
   #legacy: { codec: MessageCodec<unknown>; apiVersion: number; extension: ConvertedRequest } | null = null
 
@@ -87,6 +89,11 @@ class DispatchedRequest implements PipelinedRequest {
 
   get sizeBytes(): number {
     return this.#frame.length
+  }
+
+  isDroppable(): boolean {
+    // Nothing is decoded for an unauthenticated client.
+    return (this.#isDroppable ??= this.#peer.isAuthenticating !== true && isDroppable(this.#frame))
   }
 
   run(memory: ReplyMemory): RequestOutcome | Promise<RequestOutcome> {

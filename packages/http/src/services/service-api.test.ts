@@ -1,4 +1,5 @@
 import { createMetrics, failure, silentLogger, success, systemScheduler } from '@kavka/kernel'
+import { FairShares } from '@kavka/network'
 import { ApiMetrics } from '../serving/api-metrics.ts'
 import type { ServiceContext } from './http-service.ts'
 import { ServiceApi } from './service-api.ts'
@@ -31,6 +32,7 @@ async function send(line: string, headers: Record<string, string> = {}, options:
     },
     {
       scheduler: systemScheduler,
+      shares: new FairShares(systemScheduler),
       logger: silentLogger,
       apiMetrics: new ApiMetrics(createMetrics()),
       userOfCertificate: null,
@@ -51,6 +53,7 @@ async function send(line: string, headers: Record<string, string> = {}, options:
     authorization: null,
     certificate: null,
     address: '127.0.0.1',
+    connection: {},
     signal: ended.signal,
     header: (name) => ({ host: 'localhost', ...headers })[name] ?? null,
     readBody: () => Promise.resolve(null),

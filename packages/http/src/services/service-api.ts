@@ -1,5 +1,5 @@
 /** The request pipeline of every `HttpService`: site checks, authentication, read-only mode, limits, the route. */
-import type { HttpAnswer, HttpRequest } from '@kavka/network'
+import type { FairShares, HttpAnswer, HttpRequest } from '@kavka/network'
 import { ClientRole } from '@kavka/protocol'
 import { Authentication, checkCsrfToken } from '../access/authentication.ts'
 import type { AuthenticationDeps, Caller, SessionOptions } from '../access/authentication.ts'
@@ -14,6 +14,7 @@ import { RouteTable } from '../routes/route-table.ts'
 import { isWrite } from '../routes/route.ts'
 import { Admission } from '../serving/admission.ts'
 import type { AdmissionDeps } from '../serving/admission.ts'
+import { HttpShares } from '../serving/http-shares.ts'
 import type { HttpService, ServiceContext, ServiceRoute } from './http-service.ts'
 
 export interface ServiceApiOptions extends SiteOptions {
@@ -35,6 +36,7 @@ export interface ServiceApiOptions extends SiteOptions {
 
 export interface ServiceApiDeps extends AuthenticationDeps, PrincipalClientsDeps, AdmissionDeps {
   readonly scheduler: AdmissionDeps['scheduler']
+  readonly shares: FairShares
 }
 
 const SECURITY_HEADERS = { 'cross-origin-resource-policy': 'same-origin', 'x-content-type-options': 'nosniff' }
@@ -70,6 +72,7 @@ export class ServiceApi {
   readonly #firstSegments: ReadonlySet<string>
   readonly #clients: PrincipalClients
   readonly #admission: Admission
+  readonly #shares: HttpShares
 
   constructor(service: HttpService, options: ServiceApiOptions, deps: ServiceApiDeps) {
     this.#service = service
@@ -83,6 +86,7 @@ export class ServiceApi {
     this.#clients = new PrincipalClients(deps, options.settingsPrefix.replaceAll('.', '-'), role)
     const streamsSetting = `${options.settingsPrefix}.max.streams`
     this.#admission = new Admission({ ...options, streamsSetting, requestsPerUserMax }, deps)
+    this.#shares = new HttpShares(deps.shares)
   }
 
   /** Whether the path belongs to this service on a port that it shares. */
@@ -133,13 +137,15 @@ export class ServiceApi {
     const isStream = typeof route.isStream === 'function' ? route.isStream(request) : route.isStream === true
     const signal = this.#admission.admit(request, caller, isStream)
     const limit = { bytesMax: requestBytesMax, name: `${settingsPrefix}.max.request.bytes` }
-    const readBody = (): Promise<Buffer> => readBytes(request, limit, this.#deps.scheduler)
     try {
+      const admitted = await this.#shares.admit(request)
+      signal.throwIfAborted()
+      const readBody = (): Promise<Buffer> => readBytes(admitted, limit, this.#deps.scheduler)
       return await route.handle({
         ...this.#clients.accessFor({ principal: caller.principal, host: request.address }, signal),
         params,
         query,
-        request,
+        request: admitted,
         principal: caller.principal,
         clientHost: request.address,
         signal,

@@ -40,10 +40,12 @@ export class Connection implements RequestMemoryHolder {
   #phase: Phase = { kind: 'sniffing', start: null }
   #isGreeted = false
   #hasPeerEnded = false
+  #hasPeerGivenUp = false
   #pumping = false
   #progressMark = -1
   #progressMs = 0
   #requestsRead = 0
+  readonly #budget: ConnectionDeps['budget']
   readonly #pacer: ConnectionDeps['pacer']
   readonly #throttle: ConnectionThrottle
   readonly #requestMemory: RequestMemory
@@ -53,6 +55,7 @@ export class Connection implements RequestMemoryHolder {
     this.#options = options
     this.#socket = deps.socket
     this.#events = deps.events
+    this.#budget = deps.budget
     this.#pacer = deps.pacer
     this.#throttle = new ConnectionThrottle(deps.scheduler, () => this.#unmute())
     this.#requestMemory = new RequestMemory(deps.pools.requests, deps.peer, this)
@@ -217,14 +220,22 @@ export class Connection implements RequestMemoryHolder {
 
   /** All input has been read. Complete frames may still be queued in the assembler, and a partial frame is dropped. */
   readonly #onEnd = (): void => {
-    this.#hasPeerEnded = true
+    this.#peerClosed()
     this.drain()
+  }
+
+  /** Only the first sign of the close counts. A reset can follow it much later, in reply to a response. */
+  #peerClosed(): void {
+    if (this.#hasPeerEnded) return
+    this.#hasPeerEnded = true
+    this.#hasPeerGivenUp = this.#budget?.clientClosed() === 'timed-out'
   }
 
   /**
    * Handles a close by the peer or by the idle timeout. A client may commit, leave its group and close the connection.
    * Such a connection looks half-closed at first. The commit response then triggers a TCP reset, and the next write
-   * fails. Which requests have run by then depends on timing, so all of them are executed.
+   * fails. Which requests have run by then depends on timing, so all of them are executed, unless the client has
+   * timed out.
    */
   readonly #onClose = (): void => {
     this.#throttle.cancel()
@@ -238,6 +249,7 @@ export class Connection implements RequestMemoryHolder {
       return this.#events.closed()
     }
     this.#phase = { kind: 'disconnected' }
+    this.#peerClosed()
     this.#pipeline.peerGone()
     this.#pump()
   }
@@ -320,6 +332,8 @@ export class Connection implements RequestMemoryHolder {
     if (!this.#takesRequests()) return
     if (this.#phase.kind === 'kafka') this.#steerReading(starved)
     else if (starved && this.#pipeline.isDone) this.#end()
+    else if (starved && this.#hasPeerGivenUp && this.#pipeline.isDroppable)
+      this.evict('the client disconnected while its requests waited on this overloaded node; they were dropped')
   }
 
   #hasMemory(): boolean {

@@ -1,28 +1,18 @@
-import type { Scheduler } from '@kavka/kernel'
 import { MemoryNet } from '../testing/memory-net.ts'
 import type { MemorySocket } from '../testing/memory-net.ts'
 import { framed, testListener } from '../testing/test-listener.ts'
+import { TickScheduler } from '../testing/tick-scheduler.ts'
 import { FLOOD_SLICES, PRODUCE_BURST_MS, PRODUCE_WINDOW, REQUESTS_PER_TICK_MAX, TIME_SLICE_MS } from './fair-shares.ts'
 import type { Overlap } from './pipeline.ts'
 
 /** A listener whose event-loop ticks the test ends, and whose requests each take `requestMs`. */
 function harness(overlap: Overlap, requestMs: number) {
-  let nowMs = 0
-  const atTickEnd: (() => void)[] = []
-  const timers: { delayMs: number; callback: () => void }[] = []
-  const scheduler: Scheduler = {
-    wallMs: () => nowMs,
-    monotonicMs: () => nowMs,
-    soon: (callback) => void atTickEnd.push(callback),
-    after: (delayMs, callback) => {
-      timers.push({ delayMs, callback })
-      return { cancel: () => {} }
-    },
-  }
+  const scheduler = new TickScheduler()
+  const { timers, endTicks } = scheduler
   const net = new MemoryNet()
   const started: string[] = []
   const run = (frame: Buffer) => {
-    nowMs += requestMs
+    scheduler.nowMs += requestMs
     started.push(String(frame))
     return { kind: 'silent' } as const
   }
@@ -31,9 +21,6 @@ function harness(overlap: Overlap, requestMs: number) {
     scheduler,
     requestOf: (frame) => ({ overlap, sizeBytes: frame.length, run: () => run(frame), replied: () => {} }),
   })
-  const endTicks = (count: number): void => {
-    for (let tick = 0; tick < count; tick++) for (const callback of atTickEnd.splice(0)) callback()
-  }
   return { listener, started, timers, endTicks, connect: () => net.connect('127.0.0.1') }
 }
 

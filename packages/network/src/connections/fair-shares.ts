@@ -1,11 +1,13 @@
 /**
  * Gives each client connection a time slice per event-loop tick. One socket can deliver thousands of requests in a
  * tick. A connection that has used its slice continues after the tick's other I/O, so replication, heartbeats and other
- * clients come first.
+ * clients come first. A node has one instance for all its ports, and `TickBudget` limits the sum of the slices.
  */
 import type { Scheduler } from '@kavka/kernel'
 import type { Peer } from './peer.ts'
 import type { Overlap, WorkBudget } from './pipeline.ts'
+import { TickBudget } from './tick-budget.ts'
+import type { Waiter } from './tick-budget.ts'
 
 /** An acks=all write takes several ticks on its leader, and waits for one slice in each. */
 export const TIME_SLICE_MS = 0.25
@@ -25,8 +27,17 @@ const MUTE_FACTOR = 3
 const MUTE_MS_MAX = 100
 /** Muting only slows a client down if no other has sent a request for this long. */
 const ALONE_MS = 1_000
+/**
+ * A client has timed out if it closes its connection after a request has waited this long to start. A client that
+ * half-closes to wait for its responses, or that never reads them, closes right after its last request.
+ */
+export const GIVE_UP_MS = 500
+const GIVE_UP_TICKS = 3
 
 interface Slice {
+  /** Non-null while the connection is in the queue. */
+  waiter: Waiter | null
+  readonly isAsync: boolean
   tick: number
   startedMs: number
   requests: number
@@ -36,46 +47,74 @@ interface Slice {
 
 export class FairShares {
   readonly #scheduler: Scheduler
-  readonly #deferred: (() => void)[] = []
-  #tick = 0
+  readonly #ticks: TickBudget
   #lastSlice: Slice | null = null
   /** When two connections last took turns. */
   #sharedMs = -Infinity
-  #isTickOpen = false
-  #sliceMs = TIME_SLICE_MS
+  /** The number of connections that used up their slice in the current tick, and in the tick before. */
+  readonly #backlogs = { tick: 0, current: 0, previous: 0 }
 
   constructor(scheduler: Scheduler) {
     this.#scheduler = scheduler
+    this.#ticks = new TickBudget(scheduler)
   }
 
-  /** Other nodes have no limit, because the requests of many clients wait for theirs. */
+  /** Call this for each accepted TCP connection. */
+  accepted(): void {
+    this.#ticks.accepted()
+  }
+
+  /** Nodes have no limit, because the requests of many clients wait for theirs. */
   budgetOf(peer: Pick<Peer, 'session' | 'isBroker'>): WorkBudget {
-    const slice: Slice = { tick: -1, startedMs: 0, requests: 0, isUsedUp: false, usedUpInARow: 0 }
+    const slice = newSlice(false)
     return {
-      admit: (overlap, later) => {
-        if (peer.session.nodeId !== null || peer.isBroker === true || this.#take(slice, overlap)) return true
-        this.#defer(slice, overlap, later)
-        return false
-      },
+      admit: (overlap, later) => isNode(peer) || this.#admit(slice, overlap, later),
+      clientClosed: () => this.#closed(slice),
     }
+  }
+
+  /** For a connection whose admitted requests start in a promise callback, as those of HTTP do. */
+  asyncBudget(): WorkBudget {
+    const slice = newSlice(true)
+    return { admit: (overlap, later) => this.#admit(slice, overlap, later), clientClosed: () => this.#closed(slice) }
+  }
+
+  #admit(slice: Slice, overlap: Overlap, later: () => void): boolean {
+    const nowMs = this.#scheduler.monotonicMs()
+    if (slice.tick !== this.#ticks.tick) {
+      if (!this.#ticks.admit(nowMs)) {
+        this.#wait(slice, overlap, later)
+        return false
+      }
+      this.#renew(slice, nowMs)
+    }
+    if (this.#take(slice, overlap, nowMs)) return true
+    this.#defer(slice, overlap, later)
+    return false
+  }
+
+  #renew(slice: Slice, nowMs: number): void {
+    slice.tick = this.#ticks.tick
+    slice.startedMs = nowMs
+    slice.requests = 0
+    if (!slice.isUsedUp) slice.usedUpInARow = 0
+    slice.isUsedUp = false
+    const backlogs = this.#backlogs
+    if (backlogs.tick === slice.tick) return
+    backlogs.tick = slice.tick
+    backlogs.previous = backlogs.current
+    backlogs.current = 0
   }
 
   /** A slice counts elapsed time, so that it includes the promise callbacks of asynchronous handlers. */
-  #take(slice: Slice, overlap: Overlap): boolean {
-    const nowMs = this.#scheduler.monotonicMs()
-    if (slice.tick !== this.#tick) {
-      slice.tick = this.#tick
-      slice.startedMs = nowMs
-      slice.requests = 0
-      if (!slice.isUsedUp) slice.usedUpInARow = 0
-      slice.isUsedUp = false
-      this.#openTick()
-    }
+  #take(slice: Slice, overlap: Overlap, nowMs: number): boolean {
     if (slice !== (this.#lastSlice ?? slice)) this.#sharedMs = nowMs
     this.#lastSlice = slice
     slice.requests++
     if (overlap === 'produce' && slice.requests <= PRODUCE_WINDOW) return true
-    const limitMs = overlap === 'produce' && slice.usedUpInARow === 0 ? PRODUCE_BURST_MS : this.#sliceMs
+    // Connections with a backlog divide one slice, so that a client gains little by opening more of them.
+    const sliceMs = TIME_SLICE_MS / Math.max(1, this.#backlogs.previous)
+    const limitMs = overlap === 'produce' && slice.usedUpInARow === 0 ? PRODUCE_BURST_MS : sliceMs
     return slice.requests <= REQUESTS_PER_TICK_MAX && nowMs - slice.startedMs < limitMs
   }
 
@@ -90,21 +129,40 @@ export class FairShares {
     // Slow requests also delay replication and the other listeners.
     const harms = slice.startedMs - this.#sharedMs < ALONE_MS || muteMs >= MUTE_FACTOR * PRODUCE_BURST_MS
     if (overlap !== 'produce' && slice.usedUpInARow >= FLOOD_SLICES && harms) this.#scheduler.after(muteMs, later)
-    else this.#deferred.push(later)
+    else {
+      this.#backlogs.current++
+      this.#wait(slice, overlap, later)
+    }
   }
 
-  #openTick(): void {
-    if (this.#isTickOpen) return
-    this.#isTickOpen = true
-    this.#scheduler.soon(this.#endTick)
+  #wait(slice: Slice, overlap: Overlap, later: () => void): void {
+    slice.waiter = {
+      hasPriority: overlap === 'alone' && slice.usedUpInARow < FLOOD_SLICES,
+      isAsync: slice.isAsync,
+      tick: this.#ticks.tick,
+      sinceMs: this.#scheduler.monotonicMs(),
+      resume: () => {
+        slice.waiter = null
+        later()
+      },
+    }
+    this.#ticks.wait(slice.waiter)
   }
 
-  readonly #endTick = (): void => {
-    this.#isTickOpen = false
-    this.#tick++
-    const due = this.#deferred.splice(0)
-    // Deferred connections divide one slice, so that a client gains little by opening more of them.
-    this.#sliceMs = TIME_SLICE_MS / Math.max(1, due.length)
-    for (const later of due) later()
+  #closed({ waiter }: Slice): 'timed-out' | 'done' {
+    // After a stall of the node, a close that came right after the request is read late, but within a few ticks.
+    if (waiter === null || this.#ticks.tick - waiter.tick < GIVE_UP_TICKS) return 'done'
+    const waitedMs = this.#scheduler.monotonicMs() - waiter.sinceMs
+    if (waitedMs < GIVE_UP_MS) return 'done'
+    this.#ticks.timedOut(waiter, waitedMs)
+    return 'timed-out'
   }
+}
+
+function newSlice(isAsync: boolean): Slice {
+  return { isAsync, waiter: null, tick: -1, startedMs: 0, requests: 0, isUsedUp: false, usedUpInARow: 0 }
+}
+
+function isNode({ session, isBroker }: Pick<Peer, 'session' | 'isBroker'>): boolean {
+  return session.nodeId !== null || isBroker === true || session.principal.type === 'Node'
 }

@@ -7,7 +7,7 @@ import { ArrivalPacer } from './arrival-pacer.ts'
 import { Connection } from './connection.ts'
 import type { ConnectionOptions } from './connection-ports.ts'
 import type { ConnectionLimits, LimitedListener } from './connection-limits.ts'
-import { FairShares } from './fair-shares.ts'
+import type { FairShares } from './fair-shares.ts'
 import { endIdle } from './idle-connections.ts'
 import type { LoginQueue } from './login-queue.ts'
 import type { MemoryPools } from './memory/memory-pool.ts'
@@ -45,6 +45,7 @@ export interface ListenerDeps {
   readonly pendingLogins: PendingLogins
   readonly loginQueue: LoginQueue
   readonly pools: MemoryPools
+  readonly shares: FairShares
   requestOf(frame: Buffer, peer: Peer): PipelinedRequest
   readonly nodes: NodeAdmission
   /** Null if this listener rejects gRPC. */
@@ -63,7 +64,6 @@ export class Listener {
   readonly #deps: ListenerDeps
   readonly #server: PortServer
   readonly #pacer: ArrivalPacer
-  readonly #shares: FairShares
   readonly #handshakes: TlsHandshakes
   readonly #connections = new Map<Connection, Peer>()
   readonly #queuedSockets = new Set<ClientSocket>()
@@ -89,7 +89,6 @@ export class Listener {
     this.#options = options
     this.#deps = deps
     this.#pacer = new ArrivalPacer(deps.scheduler)
-    this.#shares = new FairShares(deps.scheduler)
     this.#handshakes = new TlsHandshakes(deps.security, deps)
     this.#server = deps.net.createServer((socket) => this.#accept(socket))
   }
@@ -193,6 +192,7 @@ export class Listener {
   }
 
   #accept(socket: ClientSocket): void {
+    this.#deps.shares.accepted()
     const address = remoteAddressOf(socket)
     const evict = (): void => {
       this.#refused(address, 'it sent no data, and file descriptors are exhausted: raise ulimit -n')
@@ -239,7 +239,7 @@ export class Listener {
       this.#queuedSockets.delete(socket)
       failed(null)
     }
-    loginQueue.enter(socket, arrival.address, { start, left })
+    loginQueue.enter(socket, arrival.address, { start, left }, this.#options.beyondLimit === 'everybody')
   }
 
   #open(socket: ClientSocket, arrival: Arrival, certificate: X509Certificate | null): void {
@@ -309,7 +309,7 @@ export class Listener {
       scheduler: this.#deps.scheduler,
       pools: this.#deps.pools,
       pacer: this.#pacer,
-      budget: this.#shares.budgetOf(peer),
+      budget: this.#deps.shares.budgetOf(peer),
       events: {
         clientDetected: (itsTurn) => {
           limits.spoke(evict)
@@ -372,6 +372,7 @@ export class Listener {
     if (refusal !== null) return refusal
     this.#connections.delete(connection)
     this.#grpcSockets.add(socket)
+    if (session.nodeId !== null) this.#deps.loginQueue.nodeAuthenticated(session.nodeId, host)
     this.#deps.acceptGrpc(socket, session.nodeId)
     return null
   }

@@ -5,6 +5,7 @@ import type { Scheduler } from '@kavka/kernel'
 import type { ClientSocket } from '../sockets/net.ts'
 import { Connection } from './connection.ts'
 import type { ConnectionOptions } from './connection-ports.ts'
+import type { FairShares } from './fair-shares.ts'
 import type { MemoryPools } from './memory/memory-pool.ts'
 import type { Peer } from './peer.ts'
 import type { PipelinedRequest } from './pipeline.ts'
@@ -12,6 +13,7 @@ import type { PipelinedRequest } from './pipeline.ts'
 export interface LocalConnectionDeps {
   readonly scheduler: Scheduler
   readonly pools: MemoryPools
+  readonly shares: FairShares
   requestOf(frame: Buffer, peer: Peer): PipelinedRequest
 }
 
@@ -24,6 +26,7 @@ export function connectLocally(peer: Peer, options: ConnectionOptions, deps: Loc
     peer,
     scheduler,
     pools: deps.pools,
+    budget: deps.shares.budgetOf(peer),
     events: {
       clientDetected: (begin) => {
         begin()

@@ -25,7 +25,7 @@ function testQueue() {
     }
     await scheduler.advance(CHECK_INTERVAL_MS / 2)
   }
-  return { scheduler, started, counts, arrive, authenticateAll }
+  return { scheduler, queue, started, counts, arrive, authenticateAll }
 }
 
 test('a burst of slow clients waits instead of being evicted, and another host does not wait behind it', async () => {
@@ -50,6 +50,17 @@ test('connections that do not authenticate are evicted only after eight interval
   await scheduler.advance(2)
   arrive(1)
   expect([started.length, counts.evicted]).toEqual([PENDING_LOGINS_MAX + 11, 11])
+})
+
+test.each(['address', 'listener'])('a node that is known by its %s does not wait behind many hosts', async (how) => {
+  const { queue, started, arrive, authenticateAll } = testQueue()
+  for (let host = 0; host < 3 * CONCURRENT_LOGINS; host++) arrive(1, `10.1.${host >> 8}.${host & 255}`)
+  if (how === 'address') queue.nodeAuthenticated(2, '10.0.0.2')
+  let clientsBefore = Infinity
+  const turn = { start: () => (clientsBefore = started.length), left: () => {} }
+  queue.enter(new PassThrough() as unknown as ClientSocket, '10.0.0.2', turn, how === 'listener')
+  await authenticateAll()
+  expect(clientsBefore).toBe(0)
 })
 
 test('a waiting connection keeps its first message, but may not send much', async () => {

@@ -36,6 +36,10 @@ export class LoginQueue {
   readonly #pendingLogins: PendingLogins
   /** Each function starts a connection, or returns false if that connection has closed. */
   readonly #queue = new FairQueue<() => boolean>()
+  /** Connections that probably come from other nodes. They get every second start, however many clients wait. */
+  readonly #nodeQueue = new FairQueue<() => boolean>()
+  readonly #nodeAddresses = new Map<number, string>()
+  #isNodeNext = true
   /** Infinite during a flood. Connections then start without waiting, and evict the flood's connections. */
   #concurrentMax = CONCURRENT_LOGINS
   #isStartScheduled = false
@@ -48,18 +52,34 @@ export class LoginQueue {
     deps.pendingLogins.onLeave = () => this.#scheduleStarts()
   }
 
-  enter(socket: ClientSocket, address: string, turn: LoginTurn): void {
-    const isEmpty = this.#queue.size === 0
+  /** `isInterBroker` is true on an inter-broker listener if clients have another listener. */
+  enter(socket: ClientSocket, address: string, turn: LoginTurn, isInterBroker = false): void {
+    const isEmpty = this.#size === 0
     if (isEmpty && this.#pendingLogins.size < CONCURRENT_LOGINS / 2) this.#concurrentMax = CONCURRENT_LOGINS
-    if ((isEmpty && this.#hasRoom) || this.#queue.size >= QUEUED_MAX || this.#isCrowdedOut(address))
-      return turn.start(false)
-    this.#queue.push(networkOf(address), park(socket, turn))
+    if ((isEmpty && this.#hasRoom) || this.#size >= QUEUED_MAX || this.#isCrowdedOut(address)) return turn.start(false)
+    const isNode = isInterBroker || [...this.#nodeAddresses.values()].includes(address)
+    const queue = isNode ? this.#nodeQueue : this.#queue
+    queue.push(networkOf(address), park(socket, turn))
     if (this.#timer === null) this.#checkLater()
   }
 
   /** Call when a client has authenticated. */
   succeeded(): void {
     this.#successes++
+  }
+
+  nodeAuthenticated(nodeId: number, address: string): void {
+    this.#nodeAddresses.set(nodeId, address)
+  }
+
+  get #size(): number {
+    return this.#queue.size + this.#nodeQueue.size
+  }
+
+  #startNext(): boolean {
+    const isNode = this.#queue.size === 0 || (this.#isNodeNext && this.#nodeQueue.size > 0)
+    this.#isNodeNext = !isNode
+    return (isNode ? this.#nodeQueue : this.#queue).shift()!()
   }
 
   get #hasRoom(): boolean {
@@ -72,14 +92,14 @@ export class LoginQueue {
   }
 
   #scheduleStarts(): void {
-    if (this.#isStartScheduled || this.#queue.size === 0 || !this.#hasRoom) return
+    if (this.#isStartScheduled || this.#size === 0 || !this.#hasRoom) return
     this.#isStartScheduled = true
     this.#scheduler.soon(() => {
       let starts = 0
-      while (starts < STARTS_PER_TICK && this.#queue.size > 0 && this.#hasRoom) if (this.#queue.shift()!()) starts++
+      while (starts < STARTS_PER_TICK && this.#size > 0 && this.#hasRoom) if (this.#startNext()) starts++
       this.#isStartScheduled = false
       this.#scheduleStarts()
-      if (this.#queue.size > 0) return
+      if (this.#size > 0) return
       this.#timer?.cancel()
       this.#timer = null
     })

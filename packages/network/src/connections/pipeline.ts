@@ -41,6 +41,8 @@ export interface PipelinedRequest {
   readonly sizeBytes: number
   /** Set if the response can be large. The request then reserves memory for it in this lane. */
   readonly replyLane?: Lane | undefined
+  /** Whether the request may be dropped if its client has stopped waiting for the response. */
+  isDroppable?(): boolean
   /** Starts the request. A returned promise never rejects. */
   run(memory: ReplyMemory): RequestOutcome | Promise<RequestOutcome>
   /** Called after the response, if any, was passed to the socket. */
@@ -65,6 +67,8 @@ export interface PipelineMemory {
 export interface WorkBudget {
   /** Returns true if a request may start now. Otherwise `later` is called once, when the budget has been renewed. */
   admit(overlap: Overlap, later: () => void): boolean
+  /** Call this when the client closes the connection. A client that has long waited for its budget has timed out. */
+  clientClosed(): 'timed-out' | 'done'
 }
 
 export interface PipelineOptions {
@@ -123,6 +127,7 @@ export class Pipeline {
     this.#budget = budget
   }
 
+  /** A connection that waits for its budget is still read, because only a read reveals that the client has closed it. */
   get hasRoom(): boolean {
     const { requestsMax, requestBytesMax } = this.#options
     return !this.#isStopped(false) && this.#slots.length < requestsMax && this.#requestBytes < requestBytesMax
@@ -138,13 +143,18 @@ export class Pipeline {
     return this.#peer === 'gone' ? !this.#slots.some(isWaiting) : this.#slots.length === 0
   }
 
+  /** A request that must run keeps the earlier ones too. A commit must not take effect without the records before it. */
+  get isDroppable(): boolean {
+    return this.#slots.every((slot) => slot.state === 'done' || slot.request.isDroppable?.() === true)
+  }
+
   get isHeld(): boolean {
     return this.#held
   }
 
   /** Whether the node itself will release the pipeline's memory of this kind, without any action of the peer. */
   isWorking(kind: MemoryKind): boolean {
-    if (this.#runningProduce > 0) return true
+    if (this.#runningProduce > 0 || (kind === 'request' && this.#deferred)) return true
     return kind === 'response' && this.#slots.every(({ queuedBytes }) => queuedBytes === 0)
   }
 
@@ -231,7 +241,7 @@ export class Pipeline {
   }
 
   #startEligible(ignoresPause = false): void {
-    if (this.#isStopped(ignoresPause)) return
+    if (this.#deferred || this.#isStopped(ignoresPause)) return
     for (let index = 0; index < this.#slots.length; index++) {
       const slot = this.#slots[index]!
       if (slot.outcome?.kind === 'close') return // nothing may start after a pending close
@@ -243,7 +253,7 @@ export class Pipeline {
       this.#deferred = this.#budget?.admit(slot.request.overlap, this.#onBudgetRenewed) === false
       if (this.#deferred) return
       this.#start(slot)
-      if (this.#isStopped(ignoresPause)) return
+      if (this.#deferred || this.#isStopped(ignoresPause)) return
       if (this.#slots[index] !== slot) index = -1 // it completed synchronously, which shifted the queue
     }
   }
@@ -255,7 +265,7 @@ export class Pipeline {
   }
 
   #isStopped(ignoresPause: boolean): boolean {
-    return this.#closed || this.#held || this.#deferred || (this.#paused && !ignoresPause)
+    return this.#closed || this.#held || (this.#paused && !ignoresPause)
   }
 
   #mayStart(overlap: Overlap): boolean {

@@ -33,6 +33,7 @@ export async function serveExchange(
     authorization: headers.authorization ?? null,
     certificate: secure.authorized === true ? (secure.getPeerX509Certificate?.() ?? null) : null,
     address: remoteAddressOf(socket),
+    connection: socket,
     signal,
     readBody: (bytesMax) => readBody(request, bytesMax, signal),
     streamBody: () => {

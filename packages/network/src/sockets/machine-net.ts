@@ -23,11 +23,12 @@ export const machineNet: Net = {
       createServer({ noDelay: true, keepAlive: true }, (socket) => accept(gathering(socket))),
       () => {},
     ),
-  createHttpServer: (answer, tls = null, purpose = 'node') => {
+  createHttpServer: (answer, tls = null, purpose = 'node', onAccept) => {
     const { bound, connections } = createHttpServer(
       { connectionsMax: purpose === 'node' ? httpConnectionsMax() : serviceConnectionsMax() },
       { answer, tls: tls && { secure: (socket, outcome) => tls.secure(gathering(socket), outcome) } },
     )
+    if (onAccept !== undefined) bound.on('connection', onAccept)
     return portServerOf(bound, () => connections.cut())
   },
   connect: ({ host, port }) => gathering(connect({ host, port, noDelay: true })),

@@ -11,6 +11,7 @@ export interface Net {
     answer: (request: HttpRequest) => Promise<HttpAnswer>,
     tls?: TlsTermination | null,
     purpose?: HttpPurpose,
+    onAccept?: () => void,
   ): PortServer
   connect(address: { readonly host: string; readonly port: number }): ClientSocket
   /** Absent on an in-process network. */
@@ -75,6 +76,8 @@ export interface HttpRequest {
   readonly certificate: X509Certificate | null
   /** The client's IP address. */
   readonly address: string
+  /** The same object for all requests of one connection. */
+  readonly connection: object
   /** Aborts when the response is complete or the client has disconnected. */
   readonly signal: AbortSignal
   /** `name` is in lower case. */

@@ -7,6 +7,7 @@ import { machineNet } from '../sockets/machine-net.ts'
 import type { ClientSocket } from '../sockets/net.ts'
 import { ConnectionLimits } from '../connections/connection-limits.ts'
 import type { BeyondLimit } from '../connections/connection-limits.ts'
+import { FairShares } from '../connections/fair-shares.ts'
 import { Listener } from '../connections/listener.ts'
 import type { ListenerDeps, ListenerOptions } from '../connections/listener.ts'
 import { LoginQueue } from '../connections/login-queue.ts'
@@ -73,7 +74,8 @@ export function testListener(options: TestListenerOptions): Listener {
   const connectionRate = new ConnectionRateLimit({ windowsMax: 11, windowMs: 1_000 }, { scheduler, ...unlimited })
   const deps = { net, scheduler, limits, connectionRate, refusals, security, pendingLogins, nodes }
   const pools = createMemoryPools({ requestBytes: -1, responseBytes: -1 }, { scheduler, logger: silentLogger })
-  return new Listener(settings, { ...deps, loginQueue: new LoginQueue(deps), pools, requestOf, acceptGrpc })
+  const shares = new FairShares(scheduler)
+  return new Listener(settings, { ...deps, loginQueue: new LoginQueue(deps), pools, shares, requestOf, acceptGrpc })
 }
 
 const anyNumber: SecretThrottle = { guess: async (_, { look }) => look() }

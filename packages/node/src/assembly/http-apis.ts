@@ -169,14 +169,21 @@ function ownPortOf(
   api: ServiceApi,
   { port, settingsPrefix }: HttpFeature,
   { layout }: NodeSettings,
-  { net, nodeSecurity, loggers }: Dependencies,
+  { net, nodeSecurity, loggers, shares }: Dependencies,
 ): ServicePort | null {
   if (port === null) return null
   const endpoint = nodeSecurity.of(HTTP_ENDPOINT)
   const requiresCertificate = (): boolean => endpoint.requiresCertificate === true
   return new ServicePort(
     { host: layout.http.host, port, setting: `${settingsPrefix}.port` },
-    { net, api, requiresCertificate, tls: endpoint.tls, logger: loggers.get('kavka.AdminHttp') },
+    {
+      net,
+      api,
+      onAccept: () => shares.accepted(),
+      requiresCertificate,
+      tls: endpoint.tls,
+      logger: loggers.get('kavka.AdminHttp'),
+    },
   )
 }
 

@@ -1,5 +1,5 @@
 import { HTTP_ENDPOINT, HttpLogins } from '@kavka/network'
-import type { NodeSecurity, FailedAttempts } from '@kavka/network'
+import type { NodeSecurity, FailedAttempts, FairShares } from '@kavka/network'
 import { AdminHttp } from '../http/admin-http.ts'
 import type { AdminHttpDeps } from '../http/admin-http.ts'
 import { MetricsRoute } from '../http/metrics-route.ts'
@@ -12,6 +12,7 @@ export interface HttpPortDependencies extends PartDependencies, Pick<World, 'net
   /** Produces the metrics of the node and its partitions. */
   readonly scrape: Scrape
   readonly nodeSecurity: NodeSecurity
+  readonly shares: FairShares
   readonly guesses: FailedAttempts
 }
 
@@ -33,6 +34,7 @@ export function createHttpPort({ config, layout, clusterId }: NodeSettings, deps
       net,
       tls: endpoint.tls,
       logins,
+      onAccept: () => deps.shares.accepted(),
       requiresCertificate: () => endpoint.requiresCertificate === true,
       logger,
       metrics: new MetricsRoute(scrape, scheduler),

@@ -22,6 +22,7 @@ import type {
   NodeSecurity,
   NodeTrust,
   FailedAttempts,
+  FairShares,
   MemoryPools,
   Peer,
 } from '@kavka/network'
@@ -63,6 +64,7 @@ export interface NodeListenersDependencies extends PartDependencies, Pick<World,
   readonly startupReport: DispatcherDeps['startupReport']
   readonly nodeSecurity: NodeSecurity
   readonly trust: NodeTrust
+  readonly shares: FairShares
   readonly guesses: FailedAttempts
   readonly audit: AuditTrail
   readonly image: () => MetadataImage
@@ -70,7 +72,7 @@ export interface NodeListenersDependencies extends PartDependencies, Pick<World,
 }
 
 export function createListeners(settings: NodeSettings, deps: NodeListenersDependencies): NodeListeners {
-  const { scheduler, loggers, net, transport } = deps
+  const { scheduler, loggers, net, transport, shares } = deps
   const logger = loggers.get('kafka.network.SocketServer')
   const limits = new ConnectionLimits(connectionLimits(settings, deps.dynamicConfig), {
     lookUp: (host) => net.lookUp(host),
@@ -96,6 +98,7 @@ export function createListeners(settings: NodeSettings, deps: NodeListenersDepen
       security: deps.nodeSecurity.of(layout.name),
       pendingLogins,
       loginQueue,
+      shares,
       pools,
       requestOf: (frame, peer) => dispatcher.requestOf(frame, peer),
       nodes: {
@@ -115,6 +118,7 @@ export function createListeners(settings: NodeSettings, deps: NodeListenersDepen
       connectLocally(localPeerOf(caller, localCount++), connectionOptions(settings), {
         scheduler,
         pools,
+        shares,
         requestOf: (frame, peer) => dispatcher.requestOf(frame, peer),
       }),
     settingsChanged: () => limits.reconfigure(connectionLimits(settings, deps.dynamicConfig)),

@@ -3,7 +3,7 @@ import type { BrokerConnector, HttpService, Peers, Route } from '@kavka/http'
 import type { ClientDeps } from '@kavka/client'
 import type { AuditTrail } from '@kavka/controller'
 import type { Metrics } from '@kavka/kernel'
-import type { FailedAttempts, HttpLogins, NodeSecurity } from '@kavka/network'
+import type { FailedAttempts, FairShares, HttpLogins, NodeSecurity } from '@kavka/network'
 import type { PeerServices } from '@kavka/broker'
 import type { AdminHttp } from '../http/admin-http.ts'
 import type { BrokerConnectorDeps } from '../http/broker-connector.ts'
@@ -21,6 +21,7 @@ export interface HttpApisDependencies
   readonly audit: AuditTrail
   readonly metrics: Metrics
   readonly nodeSecurity: NodeSecurity
+  readonly shares: FairShares
   readonly guesses: FailedAttempts
   readonly logins: HttpLogins
   readonly extraRoutes?: readonly Route[]

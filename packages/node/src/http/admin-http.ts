@@ -23,6 +23,7 @@ export interface AdminHttpDeps {
   readonly logins: Pick<HttpLogins, 'judge'>
   /** `ssl.client.auth=required`, which does not apply to the health checks. */
   readonly requiresCertificate: () => boolean
+  readonly onAccept?: () => void
   readonly logger: Logger
   readonly metrics: Pick<MetricsRoute, 'respond' | 'close'>
   readiness(): Readiness | Promise<Readiness>
@@ -58,6 +59,8 @@ export class AdminHttp {
     this.#server = deps.net.createHttpServer(
       (request) => this.#answer(request).catch((error: unknown) => this.#broken(error)),
       deps.tls,
+      'node',
+      deps.onAccept,
     )
   }
 

@@ -14,6 +14,7 @@ export interface ServicePortDeps {
   readonly net: Pick<Net, 'createHttpServer'>
   readonly tls: TlsTermination | null
   readonly requiresCertificate: () => boolean
+  readonly onAccept: () => void
   readonly logger: Logger
   readonly api: Pick<ServiceApi, 'answer'>
 }
@@ -26,7 +27,7 @@ export class ServicePort {
   constructor(options: ServicePortOptions, deps: ServicePortDeps) {
     this.#options = options
     this.#deps = deps
-    this.#server = deps.net.createHttpServer((request) => this.#answer(request), deps.tls, 'service')
+    this.#server = deps.net.createHttpServer((request) => this.#answer(request), deps.tls, 'service', deps.onAccept)
   }
 
   /** Valid after `listen`. */

@@ -1,5 +1,6 @@
 /** `POST /topics/T` and `POST /topics/T/partitions/P`. */
 import type { HttpAnswer, ServiceContext, ServiceRoute } from '@kavka/http'
+import { inSlices } from '@kavka/kernel'
 import type { RecordPart } from '@kavka/schemas'
 import * as z from 'zod'
 import { encode, encodeHeaders, headersSchema } from '../formats/encode.ts'
@@ -62,13 +63,16 @@ async function produce(context: ServiceContext, deps: ProxyDeps, pool: ProducerP
   pool.reserve(context)
   const { text, value } = parseBody(await context.readBody())
   const body = checked(bodySchema, value, 'body')
-  const fields = body.records.map((record, index) => checked(recordSchema, record, `records.${index}`))
+  const fields = await inSlices(
+    deps.scheduler,
+    mapped(body.records, (record, index) => checked(recordSchema, record, `records.${index}`)),
+  )
   const producer = pool.lend(context)
   const topic = await findTopic(producer.client, context.params['topic']!, true)
   const encodingOf = (part: RecordPart): Promise<Encoding> =>
     encodingFor({ format, part, body, isUsed: fields.some((record) => record[part] != null) }, context, deps)
   const [keys, values] = [await encodingOf('key'), await encodingOf('value')]
-  const records = partsOf(membersOf(text).get('records')!).map((json, index) => {
+  const steps = mapped(partsOf(membersOf(text).get('records')!), (json, index) => {
     const members = membersOf(json)
     const { timestamp, headers } = fields[index]!
     const partition = context.params['partition'] ?? fields[index]!.partition
@@ -81,8 +85,21 @@ async function produce(context: ServiceContext, deps: ProxyDeps, pool: ProducerP
       ...(timestamp == null ? {} : { timestamp }),
     }
   })
+  const records = await inSlices(deps.scheduler, steps)
   const idOf = (encoding: Encoding): number | null => (typeof encoding === 'string' ? null : encoding.id)
   return answerOf(await producer.send(records), { key_schema_id: idOf(keys), value_schema_id: idOf(values) })
+}
+
+function* mapped<Item, Value>(
+  items: readonly Item[],
+  map: (item: Item, index: number) => Value,
+): Generator<void, Value[]> {
+  const values: Value[] = []
+  for (const item of items) {
+    values.push(map(item, values.length))
+    yield
+  }
+  return values
 }
 
 interface PartFormat {
