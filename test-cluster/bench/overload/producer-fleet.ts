@@ -8,7 +8,7 @@ import type { ClusterWatch } from './cluster-watch.ts'
 
 export const TOPIC = 'overload'
 export const BROKERS = 3
-/** A request has one record for each partition of its leader, so that it costs a broker much more than the generator. */
+/** A request has one record for each partition of its leader, so it is cheap to send and costly to serve. */
 export const PARTITIONS_PER_BROKER = 10
 export const RECORD_BYTES = 100
 /**

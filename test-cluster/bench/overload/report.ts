@@ -44,7 +44,7 @@ export function methodOf({ rounds, cores, seconds }: Record<'rounds' | 'cores' |
     `Each of three nodes has a quota of ${cores} cores, after a warm-up without it.`,
     `Idempotent producers use acks=all and three replicas, and a request has a ${RECORD_BYTES}-byte record for each of ${PARTITIONS_PER_BROKER} partitions.`,
     `More load means more paced producers: each offers ${REQUESTS_PER_CLIENT_SECOND} requests/s, buffers five, and reconnects and retries after ${TIMEOUT_MS / 1000} s.`,
-    'The capacity of a side is its throughput when paced producers offer the rate of the first row.',
+    'The capacity of a side is its throughput when it first falls behind the paced producers.',
     `Each level lasts ${seconds} s, and 5× lasts ${3 * seconds} s. Only acknowledged requests count.`,
     `Latency is normal when p99 is within twice its earlier value or ${NORMAL_MS_MIN} ms.`,
   ].join(' ')

@@ -83,8 +83,8 @@ export async function measureRound(trial: Trial): Promise<Figures> {
 }
 
 /**
- * A few producers in a closed loop give an upper bound, because their requests arrive in bursts that share system calls.
- * The capacity is the part of that rate that the cluster acknowledges for the benchmark's many slow producers.
+ * A few producers in a closed loop give only an estimate. Their bursts share system calls, and latency can limit them.
+ * Paced producers offer that rate, and then more until the cluster falls behind.
  */
 async function findCapacity(trial: Trial): Promise<{ closedLoopPerSecond: number; capacity: number }> {
   const { fleet, seconds } = trial
@@ -93,12 +93,14 @@ async function findCapacity(trial: Trial): Promise<{ closedLoopPerSecond: number
   const { perSecond: closedLoopPerSecond } = await fleet.saturate(CAPACITY_CLIENTS, 3)
   if (closedLoopPerSecond === 0) throw new Error('The cluster acknowledged no request. Raise --cores')
   trial.setLimited(false)
-  await fleet.growTo(closedLoopPerSecond / REQUESTS_PER_CLIENT_SECOND)
-  trial.setLimited(true)
-  await fleet.offer(closedLoopPerSecond, 1)
-  const { perSecond: capacity } = await fleet.offer(closedLoopPerSecond, seconds)
-  trial.setLimited(false)
-  return { closedLoopPerSecond, capacity }
+  for (let offered = closedLoopPerSecond, capacity = 0; ; offered *= 1.5) {
+    await fleet.growTo(offered / REQUESTS_PER_CLIENT_SECOND)
+    trial.setLimited(true)
+    await fleet.offer(offered, 1)
+    capacity = Math.max(capacity, (await fleet.offer(offered, seconds)).perSecond)
+    trial.setLimited(false)
+    if (capacity < 0.9 * offered) return { closedLoopPerSecond, capacity }
+  }
 }
 
 /** Returns the seconds until the first of several steps in a row with normal latency and throughput. */

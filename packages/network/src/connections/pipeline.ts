@@ -127,7 +127,7 @@ export class Pipeline {
     this.#budget = budget
   }
 
-  /** A connection that waits for its budget is still read, because only a read reveals that the client has closed it. */
+  /** A connection that waits for its budget is still read, because only a read reveals a close. */
   get hasRoom(): boolean {
     const { requestsMax, requestBytesMax } = this.#options
     return !this.#isStopped(false) && this.#slots.length < requestsMax && this.#requestBytes < requestBytesMax
