@@ -143,7 +143,7 @@ export class Pipeline {
     return this.#peer === 'gone' ? !this.#slots.some(isWaiting) : this.#slots.length === 0
   }
 
-  /** A request that must run keeps the earlier ones too. A commit must not take effect without the records before it. */
+  /** All or none, because a commit must not take effect without the records before it. */
   get isDroppable(): boolean {
     return this.#slots.every((slot) => slot.state === 'done' || slot.request.isDroppable?.() === true)
   }
