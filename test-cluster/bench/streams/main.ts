@@ -1,6 +1,7 @@
 // `npm run bench -- streams [--records N] [--keys N] [--rounds N] [count|window|join…]`: compares kavka/streams with
 // Kafka Streams 4.4, exactly once and otherwise with their defaults, against one node. Each measurement is a new
 // process. Its warm CPU time is that of all threads during the second half of the records. Linux only.
+// `--baseline DIR` compares with another built checkout instead of Kafka Streams.
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -17,7 +18,7 @@ import type { Workload } from './topics.ts'
 const WORKLOADS: readonly Workload[] = ['count', 'window', 'join']
 const TIMEOUT_MS = 1_800_000
 
-type Library = 'Kafka Streams' | 'kavka/streams'
+type Library = 'Kafka Streams' | 'baseline' | 'kavka/streams'
 
 interface Sample {
   readonly library: Library
@@ -35,6 +36,7 @@ const { values, positionals } = parseArgs({
     records: { type: 'string', default: '2000000' },
     keys: { type: 'string', default: '10000' },
     rounds: { type: 'string', default: '3' },
+    baseline: { type: 'string' },
   },
 })
 const [records, keyCount, rounds] = [Number(values.records), Number(values.keys), Number(values.rounds)]
@@ -46,18 +48,21 @@ assert(Number.isInteger(rounds) && rounds > 0, '--rounds must be a positive inte
 const workloads = WORKLOADS.filter((name) => positionals.length === 0 || positionals.includes(name))
 assert(workloads.length >= positionals.length, `The workloads are ${WORKLOADS.join(', ')}`)
 
-const classpath = newerStreamsClasspath()
+const peer: Library = values.baseline === undefined ? 'Kafka Streams' : 'baseline'
+const classpath = peer === 'baseline' ? '' : newerStreamsClasspath()
 const home = mkdtempSync(join(tmpdir(), 'kavka-bench-streams-'))
 const COMMANDS: Readonly<Record<Library, readonly [string, ...string[]]>> = {
   'Kafka Streams': ['java', loggingFlag, '-cp', home + delimiter + classpath, 'Workload'],
+  baseline: [process.execPath, join(values.baseline ?? '', 'test-cluster/bench/streams/workload.mjs')],
   'kavka/streams': [process.execPath, join(import.meta.dirname, 'workload.mjs')],
 }
 const samples: Sample[] = []
 try {
   // Java's source launcher would add the compiler to the measured memory.
-  execFileSync('javac', ['-proc:none', '-cp', classpath, '-d', home, join(import.meta.dirname, 'Workload.java')])
-  await measureAll(['Kafka Streams', 'kavka/streams'], keyCount)
-  await measureAll(['kavka/streams'], 10 * keyCount)
+  if (peer !== 'baseline')
+    execFileSync('javac', ['-proc:none', '-cp', classpath, '-d', home, join(import.meta.dirname, 'Workload.java')])
+  await measureAll([peer, 'kavka/streams'], keyCount)
+  if (peer !== 'baseline') await measureAll(['kavka/streams'], 10 * keyCount)
 } finally {
   rmSync(home, { recursive: true, force: true })
 }
@@ -101,12 +106,12 @@ function printTable(figure: 'warmCpu' | 'peakRss'): void {
       const own = samples.filter((it) => it.library === library && it.workload === workload && it.keys === keys)
       return Number(summarize(own.map((sample) => sample[figure]))!.median.toPrecision(3))
     }
-    const [java, own] = [median('Kafka Streams', keyCount), median('kavka/streams', keyCount)]
+    const [other, own] = [median(peer, keyCount), median('kavka/streams', keyCount)]
     const row = {
-      'Kafka Streams': java,
+      [peer]: other,
       'kavka/streams': own,
-      ratio: Number((own / java).toFixed(2)),
-      'with ten times the keys': median('kavka/streams', 10 * keyCount),
+      ratio: Number((own / other).toFixed(2)),
+      ...(peer !== 'baseline' && { 'with ten times the keys': median('kavka/streams', 10 * keyCount) }),
     }
     return [workload, row] as const
   })
