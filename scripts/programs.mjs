@@ -55,6 +55,7 @@ export const programs = {
       'scenarios/silent-host/main.ts',
       'disconnects hosts and checks failover times and false alarms (needs root)',
     ],
+    ['streams-backlog', 'scenarios/streams/backlog.ts', 'checks that kavka/streams is exact on a week of orders'],
     ['streams', 'scenarios/streams/main.ts', 'checks that kavka/streams stays exact while instances and brokers fail'],
     ['upgrade', 'scenarios/upgrade/main.ts', 'upgrades from the latest release under load, and rolls back'],
   ],

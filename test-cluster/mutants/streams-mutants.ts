@@ -28,4 +28,28 @@ export const streamsMutants: readonly Mutant[] = [
     test,
     title: 'may have removed tombstones',
   },
+  {
+    name: 'a task follows its fastest upstream task',
+    file: 'packages/streams/src/runtime/time/watermark-poller.ts',
+    find: 'Math.min(...watermarksOf(source))',
+    replace: 'Math.max(...watermarksOf(source))',
+    test: 'test-cluster/simulation/streams/watermarks.test.ts',
+    title: 'windows wait for a slow partition',
+  },
+  {
+    name: 'a restore expires windows that the watermark has not closed',
+    file: 'packages/streams/src/state/task-state.ts',
+    find: 'watermarkOf(record)',
+    replace: 'undefined',
+    test: 'test-cluster/simulation/streams/watermarks.test.ts',
+    title: 'restored in the middle of a backlog',
+  },
+  {
+    name: 'a failed record keeps its store writes',
+    file: 'packages/streams/src/task/tentative-effects.ts',
+    find: 'this.#undo.rollBackTo(writes)',
+    replace: 'void writes',
+    test: 'packages/streams/src/task/errors.test.ts',
+    title: 'has no effect on a count',
+  },
 ]

@@ -32,7 +32,8 @@ test.each([
   withApplication({ a: 1, b: 1 }, async (app) => {
     const first = await app.launch(define)
     for (const day of [1, 5]) await app.put('a', 'k', '', { timestamp: day * DAY_MS })
-    await app.sleep(2_000)
+    // The windows of the join stay open until its other input is idle.
+    await app.sleep(6_000)
     await app.put('a', 'other', '', { timestamp: 5 * DAY_MS })
     // The first retention check of a broker is delayed.
     await app.sleep(35_000)

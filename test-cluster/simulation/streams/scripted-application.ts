@@ -10,7 +10,7 @@ import { playScenario, TieredCluster } from '../tiering/tiered-cluster.ts'
 import { QUICK_START } from './scripted-shop.ts'
 
 export const TEXT = { key: Serdes.string, value: Serdes.string }
-export type Define = (builder: StreamsBuilder) => unknown
+export type Define = (builder: StreamsBuilder, host: Client) => unknown
 
 /** `topics` has the partition counts. The topic `out` has one partition. */
 export function withApplication(
@@ -24,9 +24,9 @@ export function withApplication(
   })
 }
 
-class ScriptedApplication extends TieredCluster {
-  readonly #producer = new Producer({ 'bootstrap.servers': this.cluster.bootstrapServers }, clientDepsOf(this.client))
-  readonly admin = this.#producer.client
+export class ScriptedApplication extends TieredCluster {
+  readonly producer = new Producer({ 'bootstrap.servers': this.cluster.bootstrapServers }, clientDepsOf(this.client))
+  readonly admin = this.producer.client
   /** The log entries of all instances, as JSON. */
   log = ''
   readonly instanceHosts: Client[] = []
@@ -36,17 +36,20 @@ class ScriptedApplication extends TieredCluster {
     throwFirstError(await createTopics(this.admin, topics))
   }
 
-  async launch(
-    define: Define,
-    disk: Disk = new MemoryDisk(),
-    config: Partial<StreamsConfig> = {},
-  ): Promise<Application> {
+  async launch(define: Define, disk?: Disk, config?: Partial<StreamsConfig>): Promise<Application> {
+    const application = this.create(define, disk, config)
+    await application.start()
+    return application
+  }
+
+  /** Does not start the instance. */
+  create(define: Define, disk: Disk = new MemoryDisk(), config: Partial<StreamsConfig> = {}): Application {
     const number = this.instanceHosts.length + 1
     const host = new Client(`app-${number}`, this.client.address + number, this.cluster)
     this.instanceHosts.push(host)
     const builder = new StreamsBuilder()
-    define(builder)
-    const application = new Application(
+    define(builder, host)
+    return new Application(
       builder.build(),
       {
         applicationId: 'app',
@@ -62,8 +65,6 @@ class ScriptedApplication extends TieredCluster {
         openDisk: () => Promise.resolve(disk),
       },
     )
-    await application.start()
-    return application
   }
 
   async put(
@@ -72,7 +73,7 @@ class ScriptedApplication extends TieredCluster {
     value: string | null,
     more: { timestamp?: number; partition?: number } = {},
   ): Promise<void> {
-    await this.#producer.send({
+    await this.producer.send({
       topic,
       key: Buffer.from(key),
       value: value === null ? null : Buffer.from(value),

@@ -6,7 +6,7 @@ import { TaskState } from '../state/task-state.ts'
 import type { TaskPorts } from '../task/task-ports.ts'
 import { Task } from '../task/task.ts'
 import type { CompiledTopology, Subtopology } from '../topology/topology.ts'
-import type { ProducedRecord } from '../types/test-driver.ts'
+import type { ProducedRecord, TestDriverOptions } from '../types/test-driver.ts'
 import { DrivenGlobalTables } from './driven-global-tables.ts'
 
 interface DrivenTask {
@@ -28,7 +28,7 @@ export class DrivenTasks {
   /** Produced records become input only between two steps, as if they had passed through a broker. */
   #undelivered: ProducedRecord[] = []
 
-  constructor(topology: CompiledTopology, now: () => number, deadLetterTopic: string | undefined) {
+  constructor(topology: CompiledTopology, now: () => number, { deadLetterTopic, lateRecordTopic }: TestDriverOptions) {
     this.globalTables = new DrivenGlobalTables(topology)
     const ports: TaskPorts = {
       prepare: (record) => record,
@@ -49,7 +49,15 @@ export class DrivenTasks {
         new MemoryDisk(),
         new ReadCache(CACHE_BYTES),
       )
-      const task = new Task({ subtopology, partition: 0, state, ports, deadLetterTopic, committed: new Map() })
+      const task = new Task({
+        subtopology,
+        partition: 0,
+        state,
+        ports,
+        deadLetterTopic,
+        lateRecordTopic,
+        committed: new Map(),
+      })
       return { subtopology, state, task }
     })
   }

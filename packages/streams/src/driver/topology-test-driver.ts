@@ -26,10 +26,10 @@ export class TopologyTestDriver {
 
   /** If a serde needs the schema registry, use `TopologyTestDriver.create`. */
   constructor(topology: Topology, options: TestDriverOptions = {}) {
-    optionsOf('TopologyTestDriver', options, ['applicationId', 'wallClockTime', 'deadLetterTopic'])
+    optionsOf('TopologyTestDriver', options, ['applicationId', 'wallClockTime', 'deadLetterTopic', 'lateRecordTopic'])
     this.#topology = compile(topology, options.applicationId ?? 'test')
     this.#nowMs = integerOf('TopologyTestDriver', 'wallClockTime', options.wallClockTime ?? 0, 0)
-    this.#tasks = new DrivenTasks(this.#topology, () => this.#nowMs, options.deadLetterTopic)
+    this.#tasks = new DrivenTasks(this.#topology, () => this.#nowMs, options)
   }
 
   /** Prepares the topology's serdes, then creates the driver. */

@@ -27,6 +27,30 @@ export function countsOf(joins: Map<string, JoinCounts>, join: string): JoinCoun
   return counts
 }
 
+/** How an operator uses event time. It is the `timing` property of the function that creates the operator. */
+export type Timing =
+  | { readonly kind: 'processor' }
+  /** A result can be `delayMs` older than the operator's time. */
+  | { readonly kind: 'windowed'; readonly store: string; readonly delayMs: number }
+
+export function withTiming<Create extends object>(timing: Timing, create: Create): Create {
+  return Object.assign(create, { timing })
+}
+
+/** The time of a windowed operator. Both methods do a bounded step, and return false if more steps are needed. */
+export interface WatermarkFollower {
+  readonly store: string
+  readonly current: number
+  follow(watermark: number, readersWatermark: number): boolean
+  /** Returns to following the operator's newest record. */
+  unfollow(): boolean
+}
+
+export interface Watermarks {
+  /** Returns undefined if the operator needs no watermark. */
+  register(store: string, time: WatermarkFollower): { readonly isLimitedToNewest: boolean } | undefined
+}
+
 /** The task, as its operators see it. */
 export interface OperatorContext {
   readonly applicationId: string
@@ -35,6 +59,8 @@ export interface OperatorContext {
   readonly streamTime: number
   /** Java's processor metadata. It is committed with the offsets, and restored before operators are created. */
   readonly metadata: Map<string, number>
+  /** Missing in the test driver, which keeps time as Java's driver does. */
+  readonly watermarks?: Watermarks | undefined
   dropped(reason: DropReason): void
   /** A result succeeds or fails by itself. Otherwise, a bad one would fail every record that closes its window. */
   emitResult(result: WindowResult, forward: () => void): void

@@ -1,7 +1,7 @@
 import { StreamsError } from '../types/errors.ts'
 import type { KeyValueStore, Processor, ProcessorContext } from '../types/processor.ts'
 import type { Header } from '../types/record.ts'
-import type { Forward } from './operator.ts'
+import { type Forward, withTiming } from './operator.ts'
 import type { TaskOperator, TaskServices } from './task-services.ts'
 import { type StoreDeclaration, TypedStore } from './typed-store.ts'
 import { userResult } from './user-result.ts'
@@ -11,7 +11,7 @@ export function userProcessor(
   processor: Processor<unknown, unknown, unknown, unknown>,
   declarations: readonly StoreDeclaration[],
 ): TaskOperator {
-  return (task, forward) => {
+  return withTiming<TaskOperator>({ kind: 'processor' }, (task, forward) => {
     // The current record's timestamp can differ from that of the input record, which the task holds.
     const current = { timestamp: -1 }
     const handle = processor(processorContext(task, declarations, forward, current))
@@ -24,7 +24,7 @@ export function userProcessor(
         current.timestamp = -1
       }
     }
-  }
+  })
 }
 
 function processorContext(
@@ -66,6 +66,7 @@ function processorContext(
       if (!Number.isSafeInteger(timestamp) || timestamp < 0) {
         throw new RangeError(`forward(): timestamp must be whole milliseconds >= 0, not ${timestamp}`)
       }
+      if (current.timestamp < 0) task.timerOutputTime = Math.max(task.timerOutputTime, Math.min(timestamp, inherited))
       const { headers } = task
       if (options?.headers !== undefined) task.headers = checkedHeaders(options.headers)
       forward(key ?? null, value ?? null, timestamp)

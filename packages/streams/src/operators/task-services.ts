@@ -28,6 +28,8 @@ export interface TaskServices extends OperatorContext, Origin {
   /** False between the task's steps, when a commit can be in progress. */
   readonly isProcessing: boolean
   headers: readonly Header[]
+  /** The highest timestamp that a timer has forwarded, or -1. */
+  timerOutputTime: number
   now(): number
   globalStore(name: string): KeyValueView
   checkOutputTopic(topic: string): void

@@ -11,6 +11,7 @@ import type { Random, Scheduler } from '@kavka/kernel'
 import type { Disk } from '../state/disk.ts'
 import { openLevelDisk } from '../state/level-disk.ts'
 import { StateDirectory } from '../state/state-directory.ts'
+import { timePlanOf } from '../time/time-plan.ts'
 import { compile } from '../topology/compile.ts'
 import type { CompiledTopology } from '../topology/topology.ts'
 import type { CloseOptions, StreamsConfig, StreamsState, TaskMetadata } from '../types/application.ts'
@@ -234,6 +235,7 @@ export class Application implements MetricsSource {
     const admin = new KafkaClient(properties, deps)
     const environment: Environment = {
       topology: this.#topology,
+      timePlan: timePlanOf(this.#topology),
       settings: this.#settings,
       logger: this.logger,
       counters: this.counters,

@@ -18,6 +18,7 @@ import { Purger, tasksWithNewInputs } from './tasks/housekeeping.ts'
 import { checkForLostOffsets } from './tasks/lost-offsets.ts'
 import { TaskSet } from './tasks/task-set.ts'
 import { Writer } from './tasks/writer.ts'
+import { WatermarkPoller } from './time/watermark-poller.ts'
 
 const RECOVERY_BACKOFF_MS = 50
 const RECOVERY_BACKOFF_MS_MAX = 5_000
@@ -65,6 +66,7 @@ export class ProcessingLoop {
     await this.tasks.load()
     await this.#openWriter()
     this.membership.start()
+    new WatermarkPoller(this.#environment, this.#controls.ending).start(() => this.tasks.running)
     this.#scheduleHousekeeping()
     while (!this.#controls.ending.aborted) {
       try {

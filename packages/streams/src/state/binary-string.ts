@@ -22,7 +22,17 @@ export function int32(value: number): string {
 
 /** Big-endian, so values that are not negative sort in numeric order. */
 export function int64(value: number): string {
-  return int32(Math.floor(value / TWO_TO_32)) + int32(value)
+  const high = Math.floor(value / TWO_TO_32)
+  return String.fromCharCode(
+    high >>> 24,
+    (high >>> 16) & 255,
+    (high >>> 8) & 255,
+    high & 255,
+    value >>> 24,
+    (value >>> 16) & 255,
+    (value >>> 8) & 255,
+    value & 255,
+  )
 }
 
 export function readInt32(binary: string, at: number): number {

@@ -1,6 +1,8 @@
-import { bytesOf } from './binary-string.ts'
+import type { Header } from '../types/record.ts'
+import { binaryOf, bytesOf, int64, readInt64 } from './binary-string.ts'
 import { StateError } from './disk.ts'
 import { heapBytesOf } from './read-cache.ts'
+import type { Segments } from './segments.ts'
 import type { UndoLog } from './undo-log.ts'
 
 /** A record of a store's changelog topic, in Java's format. */
@@ -8,10 +10,20 @@ export interface ChangelogRecord {
   readonly key: Buffer
   readonly value: Buffer | null
   readonly timestamp: number
+  readonly headers?: readonly Header[]
+}
+
+/** Tells a restoration which windows were still open. Java ignores it. */
+const WATERMARK_HEADER = 'kavka.watermark'
+
+export function watermarkOf({ headers }: Pick<ChangelogRecord, 'headers'>): number | undefined {
+  const value = headers?.find(({ key }) => key === WATERMARK_HEADER)?.value
+  return value ? readInt64(binaryOf(value), 0) : undefined
 }
 
 /** What a task needs of each kind of store. Keys and values are binary strings. */
 export interface LoggedStore {
+  readonly segments?: Segments
   /** Applies a changelog record. Applying it again changes nothing. */
   restore(key: string, value: string | null, timestamp: number): void
 }
@@ -57,10 +69,12 @@ export class Changelog {
     this.#writes.set(key, previous)
   }
 
-  take(): ChangelogRecord[] {
+  take(watermark: number | undefined): ChangelogRecord[] {
+    const headers = watermark === undefined ? undefined : [{ key: WATERMARK_HEADER, value: bytesOf(int64(watermark)) }]
     const records: ChangelogRecord[] = []
     for (const [key, { value, timestamp }] of this.#writes) {
-      records.push({ key: bytesOf(key), value: value === null ? null : this.#encode(value), timestamp })
+      const record = { key: bytesOf(key), value: value === null ? null : this.#encode(value), timestamp }
+      records.push(headers === undefined ? record : { key: record.key, value: record.value, timestamp, headers })
     }
     this.clear()
     return records

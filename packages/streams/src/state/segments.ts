@@ -1,13 +1,30 @@
-import { int64, readInt64 } from './binary-string.ts'
+import { int64, INT64_BYTES, readInt64 } from './binary-string.ts'
 import type { CellReader, Cells } from './cells.ts'
 import type { KeyRange } from './disk.ts'
+import { SortedMap, SortedMapView } from './sorted-map.ts'
 
+/** The store's time, followed by its watermark if it has one. */
 const STORE_TIME = 't'
+/** A map of the starts of the segments after the watermark's. They can be years apart. */
+const AHEAD = 'a'
 const SEGMENT = 's'
 const SEGMENT_MS_MIN = 60_000
 
 function segmentMsOf(retentionMs: number): number {
   return Math.max(Math.ceil(retentionMs / 2), SEGMENT_MS_MIN)
+}
+
+interface Times {
+  readonly cell: string | null
+  readonly storeTime: number
+  readonly watermark: number | undefined
+  readonly expiryTime: number
+}
+
+function timesOf(cell: string | null): Times {
+  const storeTime = cell === null ? -1 : readInt64(cell, 0)
+  const watermark = cell !== null && cell.length > INT64_BYTES ? readInt64(cell, INT64_BYTES) : undefined
+  return { cell, storeTime, watermark, expiryTime: Math.min(storeTime, watermark ?? Infinity) }
 }
 
 /** The keys that begin with a time between the bounds, which are both included. */
@@ -21,6 +38,8 @@ export class Segments {
   readonly #cells: CellReader
   readonly #retentionMs: number
   readonly #segmentMs: number
+  /** The last cell that was read or written. Each record needs it several times. */
+  #decoded = timesOf(null)
 
   constructor(cells: CellReader, retentionMs: number) {
     this.#cells = cells
@@ -30,13 +49,24 @@ export class Segments {
 
   /** The highest time that was written, or -1. */
   get storeTime(): number {
-    const cell = this.#cells.get(STORE_TIME)
-    return cell === null ? -1 : readInt64(cell, 0)
+    return this.#times.storeTime
+  }
+
+  /** If set, writes after this time expire nothing. */
+  get watermark(): number | undefined {
+    return this.#times.watermark
+  }
+
+  /** The time from which the retention is measured. It never decreases. */
+  get expiryTime(): number {
+    return this.#times.expiryTime
   }
 
   /** The lowest time that a read by key returns. As in Java, it does not depend on when a segment is deleted. */
   get retainedFrom(): number {
-    return this.storeTime - this.#retentionMs + 1
+    const { expiryTime, watermark } = this.#times
+    // Java omits the oldest millisecond, which a record at the watermark can still need.
+    return expiryTime - this.#retentionMs + (watermark === undefined ? 1 : 0)
   }
 
   prefixOf(time: number): string {
@@ -45,24 +75,66 @@ export class Segments {
 
   /** The live segments that overlap the bounds, oldest first. */
   prefixes(from: number, to: number): string[] {
-    const storeTime = this.storeTime
-    const first = Math.max(from, storeTime - this.#retentionMs, 0)
-    const last = Math.min(to, storeTime)
+    const { expiryTime, storeTime } = this.#times
+    const first = Math.max(from, expiryTime - this.#retentionMs, 0)
+    const last = Math.min(to, expiryTime)
     const prefixes: string[] = []
-    for (let time = first - (first % this.#segmentMs); time <= last; time += this.#segmentMs) {
+    for (let time = this.#startOf(first); time <= last; time += this.#segmentMs) {
       prefixes.push(this.prefixOf(time))
+    }
+    if (expiryTime < this.#startOf(Math.min(to, storeTime))) {
+      for (const start of this.#startsAhead(this.#startOf(first), to)) prefixes.push(this.prefixOf(start))
     }
     return prefixes
   }
 
+  /** The start of the next segment that was written ahead of the watermark, or Infinity. */
+  nextStartAfter(time: number): number {
+    return this.#startsAhead(time + 1, Infinity).next().value ?? Infinity
+  }
+
+  /** Undefined removes the watermark. */
+  setWatermark(cells: Cells, time: number | undefined): void {
+    const { storeTime, watermark: previous } = this.#times
+    const watermark = time === undefined ? undefined : Math.max(time, previous ?? storeTime)
+    if (watermark === previous) return
+    this.#write(cells, storeTime, watermark)
+    for (const start of this.#startsAhead(0, watermark ?? Infinity)) new SortedMap(cells, AHEAD).set(int64(start), null)
+  }
+
   /** Advances the store's time. Returns the segment for a write, or nothing if that time has expired. */
   admit(cells: Cells, time: number): string | undefined {
-    const storeTime = this.storeTime
-    if (time > storeTime) cells.set(STORE_TIME, int64(time))
-    return time < storeTime - this.#retentionMs ? undefined : this.prefixOf(time)
+    const { storeTime, watermark, expiryTime } = this.#times
+    if (time > storeTime) this.#write(cells, time, watermark)
+    if (watermark !== undefined && this.#startOf(time) > watermark) {
+      const ahead = new SortedMap(cells, AHEAD)
+      const start = int64(this.#startOf(time))
+      if (ahead.get(start) === undefined) ahead.set(start, '')
+    }
+    return time < expiryTime - this.#retentionMs ? undefined : this.prefixOf(time)
   }
 
   expired(): KeyRange {
-    return { from: SEGMENT, to: this.prefixOf(Math.max(this.storeTime - this.#retentionMs, 0)) }
+    return { from: SEGMENT, to: this.prefixOf(Math.max(this.expiryTime - this.#retentionMs, 0)) }
+  }
+
+  get #times(): Times {
+    const cell = this.#cells.get(STORE_TIME)
+    if (cell !== this.#decoded.cell) this.#decoded = timesOf(cell)
+    return this.#decoded
+  }
+
+  #write(cells: Cells, storeTime: number, watermark: number | undefined): void {
+    const cell = watermark === undefined ? int64(storeTime) : int64(storeTime) + int64(watermark)
+    this.#decoded = { cell, storeTime, watermark, expiryTime: Math.min(storeTime, watermark ?? Infinity) }
+    cells.set(STORE_TIME, cell)
+  }
+
+  #startOf(time: number): number {
+    return Math.floor(time / this.#segmentMs) * this.#segmentMs
+  }
+
+  *#startsAhead(from: number, to: number): Generator<number, undefined> {
+    for (const [start] of new SortedMapView(this.#cells, AHEAD).range(timeRange(from, to))) yield readInt64(start, 0)
   }
 }

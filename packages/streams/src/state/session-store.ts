@@ -18,6 +18,8 @@ export interface SessionEntry {
 /** In a segment: a map of ends and starts for each key, and one of ends, starts and keys. */
 const SESSIONS = 'v'
 const TIME_INDEX = 'i'
+/** The duration of the longest session that was written ahead of the watermark. */
+const LONGEST = 'l'
 const BOUNDS_BYTES = 2 * INT64_BYTES
 
 function sessionsOf(segment: string, key: string): string {
@@ -41,7 +43,9 @@ export class SessionView {
   find(key: Buffer, earliestEnd: number, latestStart: number): SessionEntry[] {
     const from = Math.max(earliestEnd, this.segments.retainedFrom)
     const found: SessionEntry[] = []
-    for (const segment of this.segments.prefixes(from, Infinity)) {
+    // The store can be a whole backlog ahead of its watermark, and a search must not visit all of those segments.
+    const latestEnd = Math.max(this.segments.expiryTime, latestStart + this.longestMs)
+    for (const segment of this.segments.prefixes(from, latestEnd)) {
       const sessions = new SortedMapView(this.#cells, sessionsOf(segment, binaryOf(key)))
       for (const [bounds, value] of sessions.range(timeRange(from, Infinity))) {
         // The sessions of a key do not overlap, so they are also ordered by start.
@@ -54,6 +58,11 @@ export class SessionView {
 
   async *fetch(key: Buffer, earliestEnd = 0, latestStart = Infinity): AsyncGenerator<SessionEntry, void> {
     yield* this.find(key, earliestEnd, latestStart)
+  }
+
+  protected get longestMs(): number {
+    const cell = this.#cells.get(LONGEST)
+    return cell === null ? 0 : readInt64(cell, 0)
   }
 }
 
@@ -94,8 +103,11 @@ export class SessionStore extends SessionView implements LoggedStore {
     if (changelogKey.length < BOUNDS_BYTES) throw foreignRecordError(this.#spec.name, 'session')
     const key = changelogKey.slice(0, -BOUNDS_BYTES)
     const bounds = changelogKey.slice(-BOUNDS_BYTES)
-    const segment = this.segments.admit(this.#cells, readInt64(bounds, 0))
+    const end = readInt64(bounds, 0)
+    const segment = this.segments.admit(this.#cells, end)
     if (segment === undefined) return
+    const durationMs = end - readInt64(bounds, INT64_BYTES)
+    if (end > this.segments.expiryTime && durationMs > this.longestMs) this.#cells.set(LONGEST, int64(durationMs))
     new SortedMap(this.#cells, sessionsOf(segment, key)).set(bounds, value)
     if (this.#spec.indexedByTime) {
       new SortedMap(this.#cells, segment + TIME_INDEX).set(bounds + key, value === null ? null : '')

@@ -2,7 +2,7 @@ import { assert, assertPresent } from '@kavka/kernel'
 
 import { binaryOf } from './binary-string.ts'
 import { Cells } from './cells.ts'
-import { Changelog, foreignRecordError } from './changelog.ts'
+import { Changelog, foreignRecordError, watermarkOf } from './changelog.ts'
 import type { ChangelogRecord, LoggedStore } from './changelog.ts'
 import { cellPrefixOf, checkpointWrite, deleteStore, layoutOf } from './checkpoints.ts'
 import type { Checkpoint } from './checkpoints.ts'
@@ -12,7 +12,7 @@ import { KeyValueStore, KeyValueView } from './key-value-store.ts'
 import type { ReadCache } from './read-cache.ts'
 import { Segments } from './segments.ts'
 import { SessionStore, SessionView } from './session-store.ts'
-import type { StoreSpec } from './store-spec.ts'
+import type { SegmentedStoreSpec, StoreSpec } from './store-spec.ts'
 import { UndoLog } from './undo-log.ts'
 import { encodeUnmatchedList, UnmatchedStore } from './unmatched-store.ts'
 import { WindowStore, WindowView } from './window-store.ts'
@@ -95,6 +95,17 @@ export class TaskState {
     return spec.kind === 'keyValue' ? new KeyValueView(cells.committed) : undefined
   }
 
+  /** A purge must not rely on a write that can still be undone. */
+  committedSegments({ name, retentionMs }: SegmentedStoreSpec): Segments {
+    return new Segments(this.#open(name).cells.committed, retentionMs)
+  }
+
+  /** Measures a store's retention from this time instead of its newest entry. Undefined removes the watermark. */
+  setWatermark(name: string, time: number | undefined): void {
+    const { store, cells } = this.#open(name)
+    store.segments?.setWatermark(cells, time)
+  }
+
   /** An estimate of the heap that uncommitted writes use. The caller bounds it by committing early. */
   get uncommittedBytes(): number {
     let bytes = 0
@@ -106,9 +117,9 @@ export class TaskState {
   takeChangelog(): Map<string, ChangelogRecord[]> {
     assert(this.undo.position === 0, 'writes that can still be undone are not committed')
     const taken = new Map<string, ChangelogRecord[]>()
-    for (const [name, { cells, changelog }] of this.#stores) {
+    for (const [name, { cells, changelog, store }] of this.#stores) {
       cells.stage()
-      if (changelog.bytes > 0) taken.set(name, changelog.take())
+      if (changelog.bytes > 0) taken.set(name, changelog.take(store.segments?.watermark))
     }
     return taken
   }
@@ -117,8 +128,10 @@ export class TaskState {
   restore(name: string, records: Iterable<RestoredRecord>): void {
     const { spec, store, cells, changelog } = this.#open(name)
     assert(changelog.bytes === 0, 'a store with uncommitted writes is not restored')
-    for (const { key, value, timestamp } of records) {
+    for (const record of records) {
+      const { key, value, timestamp } = record
       if (key === null) throw foreignRecordError(name, spec.kind)
+      store.segments?.setWatermark(cells, watermarkOf(record))
       store.restore(binaryOf(key), value === null ? null : binaryOf(value), timestamp)
     }
     cells.stage()
@@ -178,7 +191,7 @@ export class TaskState {
 
   #deleteExpiredSegments(open: OpenStore): void {
     if (!('retentionMs' in open.spec)) return
-    const { from, to } = new Segments(open.cells.committed, open.spec.retentionMs).expired()
+    const { from, to } = this.committedSegments(open.spec).expired()
     if (to === open.expiredTo) return
     const range = open.cells.diskRange({ from: open.expiredTo || from, to })
     open.expiredTo = to

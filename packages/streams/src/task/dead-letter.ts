@@ -16,7 +16,12 @@ export function deadLetterRecord(
   return { ...divertedRecord(topic, failed, cause), timestamp: failed.timestamp < 0 ? nowMs : failed.timestamp }
 }
 
-function divertedRecord(topic: string, from: InputRecord | WindowResult, cause: readonly Header[]): OutputRecord {
+/** A record for the dead-letter or late-record topic. Its headers name its origin. */
+export function divertedRecord(
+  topic: string,
+  from: InputRecord | WindowResult,
+  cause: readonly Header[] = [],
+): OutputRecord {
   const headers =
     'store' in from
       ? [...cause, header('store', from.store)]

@@ -1,13 +1,14 @@
 import { AssertionError } from '@kavka/kernel'
-import type { JoinCounts, WindowResult } from '../operators/operator.ts'
+import type { JoinCounts, WatermarkFollower, Watermarks, WindowResult } from '../operators/operator.ts'
 import type { AsyncStage, Origin, TaskServices } from '../operators/task-services.ts'
 import type { KeyValueView } from '../state/key-value-store.ts'
 import type { TaskState } from '../state/task-state.ts'
 import { RevertibleMap } from '../state/undo-log.ts'
+import type { TimePlan } from '../time/time-plan.ts'
 import type { Subtopology } from '../topology/topology.ts'
 import type { Timer, TimerClock } from '../types/processor.ts'
 import type { DropReason, Header } from '../types/record.ts'
-import { deadLetterRecord } from './dead-letter.ts'
+import { deadLetterRecord, divertedRecord } from './dead-letter.ts'
 import { errorOf, type Failure, isFatal, withRejectedDeadLetter } from './failure.ts'
 import { PendingWork } from './pending-work.ts'
 import type { InputRecord, TaskPorts } from './task-ports.ts'
@@ -20,6 +21,9 @@ export interface TaskOptions {
   readonly state: TaskState
   readonly ports: TaskPorts
   readonly deadLetterTopic?: string | undefined
+  readonly lateRecordTopic?: string | undefined
+  /** Without it, the task has no watermarks. `topics` are the inputs that have the task's partition. */
+  readonly time?: { readonly plan: TimePlan; readonly topics: readonly string[] }
   /** How far an extracted event time may be in the future. Default: no limit. */
   readonly timestampAheadMsMax?: number
   /** The metadata of the committed offset of each input topic that has one. */
@@ -38,6 +42,9 @@ export class TaskContext implements TaskServices {
   readonly closing = new AbortController()
   readonly streamTimers: Timers
   readonly wallTimers: Timers
+  readonly watermarks: Watermarks | undefined
+  /** Parents come first. */
+  readonly operatorTimes: WatermarkFollower[] = []
   readonly effects: TentativeEffects
   /** The buffered records that have failed. Each is rejected when the records before it are complete. */
   readonly failedRecords = new Map<InputRecord, Failure>()
@@ -48,6 +55,7 @@ export class TaskContext implements TaskServices {
   timestamp = -1
   headers = NO_HEADERS
   streamTime = -1
+  timerOutputTime = -1
   isStepping = false
   isClosed = false
   /** The error with which the task has stopped. */
@@ -69,6 +77,13 @@ export class TaskContext implements TaskServices {
     this.streamTimers = new Timers(undo)
     this.wallTimers = new Timers(undo)
     this.effects = new TentativeEffects(undo, this.work, options.ports)
+    const { time } = options
+    this.watermarks = time && {
+      register: (store, follower) => {
+        this.operatorTimes.unshift(follower)
+        return time.plan.operators.get(store)
+      },
+    }
   }
 
   get isProcessing(): boolean {
@@ -103,6 +118,15 @@ export class TaskContext implements TaskServices {
 
   dropped(reason: DropReason): void {
     this.#ports.dropped(reason)
+    const { lateRecordTopic } = this.#options
+    const late = this.result ?? (this.record as InputRecord | null)
+    if (reason !== 'late' || lateRecordTopic === undefined || late === null) return
+    // A record can be late for several windows and operators.
+    if (this.effects.hasSent(lateRecordTopic, this)) return
+    this.effects.send(
+      { ...divertedRecord(lateRecordTopic, late), timestamp: late.timestamp < 0 ? this.timestamp : late.timestamp },
+      this,
+    )
   }
 
   send(topic: string, key: Buffer | null, value: Buffer | null, timestamp: number, partitionKey?: Buffer): void {

@@ -1,12 +1,15 @@
 import { assertPresent } from '@kavka/kernel'
 import type { Forward } from '../operators/operator.ts'
+import { InputWatermark, watermarkEntryOf } from '../time/input-watermark.ts'
 import type { SubtopologySource } from '../topology/topology.ts'
+import type { CommitMetadata } from './commit-metadata.ts'
 import type { TaskContext } from './task-context.ts'
 import type { InputRecord } from './task-ports.ts'
 
 /** The buffered records of one input partition. Only the first is decoded, because its time decides the order. */
 export class TaskInput {
   readonly source: SubtopologySource
+  readonly watermark: InputWatermark
   readonly #context: TaskContext
   readonly #forwardFirst: () => void
   #records: readonly InputRecord[] = []
@@ -22,11 +25,12 @@ export class TaskInput {
   timestamp = -1
   partitionTime: number
 
-  constructor(source: SubtopologySource, context: TaskContext, forward: Forward, partitionTime: number) {
+  constructor(source: SubtopologySource, context: TaskContext, forward: Forward, committed: CommitMetadata) {
     this.source = source
     this.#context = context
     this.#forwardFirst = () => forward(this.#key, this.#value, this.timestamp)
-    this.partitionTime = partitionTime
+    this.partitionTime = committed.partitionTime
+    this.watermark = new InputWatermark(committed.entries.get(watermarkEntryOf(source.topic)) ?? -1)
   }
 
   get size(): number {
@@ -36,6 +40,11 @@ export class TaskInput {
   /** The offset to commit, or -1. */
   get offset(): number {
     return this.size > 0 ? this.#consumedEnd : Math.max(this.#consumedEnd, this.#position)
+  }
+
+  /** Unlike `offset`, it also passes the markers before the first buffered record. */
+  get nextOffset(): number {
+    return this.#records[this.#index]?.offset ?? this.offset
   }
 
   add(records: readonly InputRecord[]): void {

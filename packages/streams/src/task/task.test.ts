@@ -1,9 +1,11 @@
 import { StreamsBuilder } from '../dsl/streams-builder.ts'
+import { JoinWindows, SessionWindows, TimeWindows } from '../dsl/windows.ts'
 import { Serdes } from '../serdes/serdes.ts'
 import { KeyValueView } from '../state/key-value-store.ts'
 import { MemoryDisk } from '../state/memory-disk.ts'
 import { ReadCache } from '../state/read-cache.ts'
 import { TaskState } from '../state/task-state.ts'
+import { timePlanOf } from '../time/time-plan.ts'
 import { compile } from '../topology/compile.ts'
 import type { Subtopology } from '../topology/topology.ts'
 import type { KStream } from '../types/dsl.ts'
@@ -16,7 +18,9 @@ const text = { key: Serdes.string, value: Serdes.string }
 function open(define: (builder: StreamsBuilder) => void, committed = new Map<string, string>()) {
   const builder = new StreamsBuilder()
   define(builder)
-  const subtopology = compile(builder.build(), 'app').subtopologies[0] as Subtopology
+  const topology = compile(builder.build(), 'app')
+  const subtopology = topology.subtopologies.at(-1) as Subtopology
+  const time = { plan: timePlanOf(topology), topics: subtopology.sources.map(({ topic }) => topic) }
   const state = new TaskState('0_3', subtopology.stores, new MemoryDisk(), new ReadCache(1024))
   const sent: OutputRecord[] = []
   const world = { lagging: new Set<string>(), nowMs: 0 }
@@ -31,7 +35,7 @@ function open(define: (builder: StreamsBuilder) => void, committed = new Map<str
     deadLettered: () => {},
     now: () => world.nowMs,
   }
-  const task = new Task({ subtopology, partition: 3, state, ports, committed })
+  const task = new Task({ subtopology, partition: 3, state, ports, committed, time })
   let offset = 0
   const add = (topic: string, ...times: number[]) => {
     const common = { topic, partition: 3, leaderEpoch: 4, key: Buffer.from('k'), headers: [] }
@@ -43,7 +47,7 @@ function open(define: (builder: StreamsBuilder) => void, committed = new Map<str
     }))
     task.add(topic, records)
   }
-  return { task, state, add, world, values: () => sent.map(({ value }) => String(value)).join(' ') }
+  return { task, state, sent, add, world, values: () => sent.map(({ value }) => String(value)).join(' ') }
 }
 
 /** An asynchronous callback whose calls the test completes. */
@@ -213,6 +217,79 @@ describe('a record that stops the task', () => {
     await task.drain()
     expect(task.takeOffsets()).toMatchObject([{ offset: 2, metadata: 'AgAAAAAAAAAC' }])
     expect([values(), String(state.takeChangelog().get('all')?.[0]?.value)]).toEqual(['a1 a1a2', 'a1a2'])
+  })
+})
+
+describe('event time', () => {
+  const DAY = 86_400_000
+  const topic = 'app-r-repartition'
+  const close = { emit: 'close' } as const
+
+  it.each<[string, (stream: KStream<string | null, string | null>) => void]>([
+    [
+      'time windows',
+      (stream) => stream.groupByKey().windowedBy(TimeWindows.of(10), close).count({ store: 's' }).toStream().to('out'),
+    ],
+    [
+      'sessions',
+      (stream) =>
+        stream.groupByKey().windowedBy(SessionWindows.of(10), close).count({ store: 's' }).toStream().to('out'),
+    ],
+    [
+      'a left join',
+      (stream) =>
+        stream
+          .leftJoin(
+            stream.filter(() => false),
+            String,
+            JoinWindows.of(10),
+            { name: 'j' },
+          )
+          .to('out', text),
+    ],
+  ])('a watermark that passes a backlog closes %s in steps, and is committed after the last', (_, define) => {
+    const { task, add, sent } = open((builder) => define(builder.stream('a', text).repartition({ name: 'r' })))
+    add(topic, 20_000 * DAY, 0, 300 * DAY, DAY)
+    task.addWatermark(topic, { offset: 4, time: 20_001 * DAY })
+    expect([task.process(3), task.process(1), sent]).toEqual([3, 1, []])
+    const steps = Array.from({ length: 5 }, () => {
+      task.process(1)
+      const { entries } = decodeCommitMetadata(task.takeOffsets()[0]!.metadata)
+      return `${sent.length} ${entries.has(`${topic}:watermark`)}`
+    })
+    expect(steps).toEqual(['0 false', '1 false', '2 false', '3 false', '4 true'])
+  })
+
+  it('a join waits for an input whose lag is not yet known', () => {
+    const { task, add, values } = open((builder) =>
+      builder
+        .stream('a', text)
+        .join(builder.stream('b', text), (left, right) => left + right, JoinWindows.of(1), { name: 'j' })
+        .to('out', text),
+    )
+    add('a', 10, 40)
+    task.process(10)
+    add('b', 10)
+    while (task.process(10) > 0 || task.time?.isBehind) continue
+    expect(values()).toBe('a10b10')
+  })
+
+  it('a left record that is out of order waits for its match during the grace period', () => {
+    const { task, add, values } = open((builder) =>
+      builder
+        .stream('a', text)
+        .leftJoin(builder.stream('b', text), (left, right) => `${left}${right}`, JoinWindows.of(1, { grace: 50 }), {
+          name: 'j',
+        })
+        .to('out', text),
+    )
+    add('a', 40)
+    add('b', 45)
+    task.process(10)
+    add('a', 10)
+    add('b', 10)
+    while (task.process(10) > 0 || task.time?.isBehind) continue
+    expect(values()).toBe('a10b10')
   })
 })
 

@@ -1,10 +1,12 @@
 import { assert, assertPresent } from '@kavka/kernel'
+import { type Watermark, watermarkEntryOf } from '../time/input-watermark.ts'
 import { TopologyError } from '../types/errors.ts'
-import { decodeCommitMetadata, encodeCommitMetadata } from './commit-metadata.ts'
+import { type CommitMetadata, decodeCommitMetadata, encodeCommitMetadata } from './commit-metadata.ts'
 import { connectOperators } from './connect-operators.ts'
 import { NO_HEADERS, TaskContext, type TaskOptions } from './task-context.ts'
 import { TaskInput } from './task-input.ts'
 import type { InputRecord, TaskOffset, TaskPorts } from './task-ports.ts'
+import { TaskTime } from './task-time.ts'
 import type { Timers } from './timers.ts'
 
 /** After this many records, the asynchronous maps must drain. That bounds the work that a failure undoes. */
@@ -12,6 +14,7 @@ const TENTATIVE_RECORDS_MAX = 4096
 
 /** One partition of a subtopology. Create it after its state is restored, and replace it after an aborted commit. */
 export class Task {
+  readonly time: TaskTime | undefined
   readonly #context: TaskContext
   readonly #ports: TaskPorts
   readonly #inputs: readonly TaskInput[]
@@ -23,22 +26,33 @@ export class Task {
   #isTimerWaiting = false
 
   constructor(options: TaskOptions) {
-    const { subtopology, committed, deadLetterTopic } = options
+    const { subtopology, committed, deadLetterTopic, lateRecordTopic, time } = options
     if (subtopology.sources.some(({ topic }) => topic === deadLetterTopic)) {
       throw new TopologyError(`Dead-letter topic ${deadLetterTopic} is also an input, so failed records would loop`)
+    }
+    if (subtopology.sources.some(({ topic }) => topic === lateRecordTopic)) {
+      throw new TopologyError(`Late-record topic ${lateRecordTopic} is also an input, so late records would loop`)
     }
     const context = new TaskContext(options)
     this.#context = context
     this.#ports = options.ports
-    const partitionTimes = subtopology.sources.map(({ topic }) => this.#restoreMetadata(committed.get(topic) ?? ''))
-    context.streamTime = Math.max(-1, ...partitionTimes)
+    const restored = subtopology.sources.map(({ topic }) => this.#restoreMetadata(committed.get(topic) ?? ''))
+    context.streamTime = Math.max(-1, ...restored.map(({ partitionTime }) => partitionTime))
     context.isStepping = true
     const forwards = connectOperators(subtopology.nodes, context)
     context.isStepping = false
     this.#inputs = subtopology.sources.map((source, index) => {
       const forward = assertPresent(forwards.get(source.node), 'every source is connected')
-      return new TaskInput(source, context, forward, partitionTimes[index] ?? -1)
+      return new TaskInput(source, context, forward, restored[index]!)
     })
+    this.time =
+      time &&
+      new TaskTime(
+        time.plan,
+        context,
+        options.ports,
+        time.topics.map((topic) => this.#input(topic)),
+      )
   }
 
   /** Resolves when `process` can continue, and never rejects. Null if no asynchronous work is pending. */
@@ -58,7 +72,8 @@ export class Task {
   }
 
   get needsCommit(): boolean {
-    return this.#hasWorked || this.#inputs.some((input) => input.offset !== (this.#takenOffsets.get(input) ?? -1))
+    if (this.#hasWorked || this.time?.hasAdvanced) return true
+    return this.#inputs.some((input) => input.offset !== (this.#takenOffsets.get(input) ?? -1))
   }
 
   /** The task keeps the array. */
@@ -69,6 +84,10 @@ export class Task {
   /** Reports the consumer's position after `add`, so that the commit can pass transaction markers. */
   advance(topic: string, position: number): void {
     this.#input(topic).advance(position)
+  }
+
+  addWatermark(topic: string, watermark: Watermark): void {
+    this.#input(topic).watermark.add(watermark)
   }
 
   buffered(topic: string): number {
@@ -82,10 +101,11 @@ export class Task {
     context.isStepping = true
     try {
       this.#forwardReady()
+      if (!this.#advanceTime()) return 0
       let count = 0
       // Input and wall-clock timers take turns, so that neither starves the other.
       if (this.#isTimerWaiting && !this.#fireWallTimers()) return count
-      while (this.#fire(context.streamTimers, this.#streamTime) && count < recordsMax && this.#step()) count++
+      while (this.#fire(context.streamTimers, this.#timerTime) && count < recordsMax && this.#step()) count++
       this.#fireWallTimers()
       return count
     } finally {
@@ -113,12 +133,15 @@ export class Task {
     assert(this.#context.work.isIdle, 'a commit waits for pending work')
     assert(this.#context.failure === null || this.hasStoppedCleanly, 'partial work is not committed')
     this.#hasWorked = false
+    if (this.time) this.time.hasAdvanced = false
     return this.#inputs
       .filter((input) => input.offset >= 0)
       .map((input) => {
-        const { source, offset, leaderEpoch, partitionTime } = input
+        const { source, offset, leaderEpoch, partitionTime, watermark } = input
         this.#takenOffsets.set(input, offset)
-        const metadata = encodeCommitMetadata({ partitionTime, entries: this.#context.metadata })
+        const entries = new Map(this.#context.metadata)
+        if (watermark.reached >= 0) entries.set(watermarkEntryOf(source.topic), watermark.reached)
+        const metadata = encodeCommitMetadata({ partitionTime, entries })
         return { topic: source.topic, offset, leaderEpoch, metadata }
       })
   }
@@ -136,16 +159,30 @@ export class Task {
     return time
   }
 
+  get #timerTime(): number {
+    return Math.min(this.#streamTime, this.time?.timerLimit ?? Infinity)
+  }
+
+  /** Returns false if windows must be closed before the task takes more input. */
+  #advanceTime(): boolean {
+    // A watermark must not overtake the records in an asynchronous map. Every commit drains the maps.
+    if (this.#context.work.isIdle) this.time?.advance(this.#streamTime)
+    return this.time?.isBehind !== true
+  }
+
   #input(topic: string): TaskInput {
     const input = this.#inputs.find(({ source }) => source.topic === topic)
     return assertPresent(input, 'the topic is an input of the task')
   }
 
-  #restoreMetadata(text: string): number {
+  #restoreMetadata(text: string): CommitMetadata {
     const { partitionTime, entries } = decodeCommitMetadata(text)
     const { metadata } = this.#context
-    for (const [name, value] of entries) metadata.set(name, Math.max(value, metadata.get(name) ?? value))
-    return partitionTime
+    for (const [name, value] of entries) {
+      // A watermark belongs to one input, so the others do not repeat it.
+      if (!name.endsWith(watermarkEntryOf(''))) metadata.set(name, Math.max(value, metadata.get(name) ?? value))
+    }
+    return { partitionTime, entries }
   }
 
   #throwFailure(): void {
@@ -195,6 +232,7 @@ export class Task {
     if (!work.acceptsInput) return false
     let oldest: TaskInput | null = null
     for (const input of this.#inputs) {
+      if (this.time?.waitsForTable(input)) continue
       if (input.size === 0) {
         // The records that this input has on the broker can be older than those of the others.
         if (this.#inputs.length > 1 && this.#ports.hasLag(input.source.topic)) return false

@@ -46,6 +46,10 @@ export class TentativeEffects {
     else this.#release(held)
   }
 
+  hasSent(topic: string, { record, result }: Cause): boolean {
+    return this.#outputs.some((held) => held.record === record && held.result === result && held.output.topic === topic)
+  }
+
   keep({ writes }: Savepoint, { record }: Cause): void {
     if (this.#work.hasCalls && this.#undo.position > writes) this.#writers.add(record)
   }

@@ -6,6 +6,7 @@ export interface TestDriverOptions {
   /** The initial wall-clock time in milliseconds. Default: 0. */
   readonly wallClockTime?: number
   readonly deadLetterTopic?: string
+  readonly lateRecordTopic?: string
 }
 
 export interface TestInputTopic<K, V> {

@@ -1,6 +1,7 @@
 import { SessionStore } from '../../state/session-store.ts'
 import type { SessionWindows } from '../../types/windows.ts'
 import type { Forward, Operator, OperatorContext } from '../operator.ts'
+import { withTiming } from '../operator.ts'
 import { OperatorTime } from './operator-time.ts'
 import { StoreSerdes } from '../store-serdes.ts'
 import type { WindowedAggregateOptions } from './windowed-aggregate.ts'
@@ -12,10 +13,13 @@ export interface SessionAggregateOptions extends WindowedAggregateOptions<Sessio
 
 /** Aggregates in session windows. A result has its session's end as its timestamp. */
 export function sessionAggregate(options: SessionAggregateOptions): Operator {
-  return (context, forward) => {
+  const { store, windows, emit } = options
+  // A merge emits tombstones with the timestamps of the old sessions.
+  const delayMs = windows.gap + (emit === 'close' ? windows.grace : 0)
+  return withTiming<Operator>({ kind: 'windowed', store, delayMs }, (context, forward) => {
     const aggregate = new SessionAggregate(options, context, forward)
     return (key, value, timestamp) => aggregate.process(key, value, timestamp)
-  }
+  })
 }
 
 class SessionAggregate {
@@ -33,7 +37,14 @@ class SessionAggregate {
     this.#store = context.state.store(options.store, SessionStore)
     this.#serdes = new StoreSerdes(context.applicationId, options)
     const emittedAt = (context.metadata.get(options.store) ?? -Infinity) + options.windows.gap + options.windows.grace
-    this.#time = new OperatorTime(context, options.store, Math.max(this.#store.segments.storeTime, emittedAt))
+    this.#time = new OperatorTime(context, {
+      store: options.store,
+      segments: new Map([[options.store, this.#store.segments]]),
+      emittedAt,
+      close: (time) => {
+        if (options.emit === 'close') this.#emitClosed(time - options.windows.gap - options.windows.grace)
+      },
+    })
   }
 
   process(key: unknown, input: unknown, timestamp: number): void {

@@ -4,6 +4,7 @@ import { UnmatchedStore } from '../../state/unmatched-store.ts'
 import type { Serde } from '../../types/serde.ts'
 import type { JoinWindows } from '../../types/windows.ts'
 import type { Forward, JoinCounts, JoinOperator, OperatorContext } from '../operator.ts'
+import { withTiming } from '../operator.ts'
 import { OperatorTime } from './operator-time.ts'
 import { StoreSerdes } from '../store-serdes.ts'
 
@@ -46,13 +47,16 @@ export function joinStoreSpecs({ name, windows, isLeft, isOuter }: StreamJoinOpt
 
 /** Joins two streams in a window, and forwards `[left, right]` as the value. The joiner is the next operator. */
 export function streamJoin(options: StreamJoinOptions): JoinOperator {
-  return (context, forward) => {
+  const { before, after, grace } = options.windows
+  const delayMs = options.isLeft ? Math.max(after, options.isOuter ? before : 0) + grace : 0
+  const store = joinStoreSpecs(options).left.name
+  return withTiming<JoinOperator>({ kind: 'windowed', store, delayMs }, (context, forward) => {
     const join = new StreamJoin(options, context, forward)
     return {
       left: (key, value, timestamp) => join.process(true, key, value, timestamp),
       right: (key, value, timestamp) => join.process(false, key, value, timestamp),
     }
-  }
+  })
 }
 
 function unmatchedPair(isLeftSide: boolean, value: unknown): unknown[] {
@@ -91,8 +95,14 @@ class StreamJoin {
     }
     this.#counts = context.joinCounts(options.name)
     this.#unmatched = unmatched && context.state.store(unmatched.name, UnmatchedStore)
-    const timeReached = Math.max(this.#left.store.segments.storeTime, this.#right.store.segments.storeTime)
-    this.#time = new OperatorTime(context, left.name, timeReached)
+    this.#time = new OperatorTime(context, {
+      store: left.name,
+      segments: new Map([
+        [left.name, this.#left.store.segments],
+        [right.name, this.#right.store.segments],
+      ]),
+      close: (time) => this.#emitUnmatched(time),
+    })
   }
 
   process(isLeftSide: boolean, key: unknown, value: unknown, timestamp: number): void {
@@ -108,13 +118,14 @@ class StreamJoin {
       side.store.add(keyBytes, null, timestamp)
       return this.#context.dropped('null-value')
     }
-    if (timestamp === time) this.#emitUnmatched(side, time)
+    if (timestamp === time && !this.#time.followsWatermark) this.#scanIfDue(side, time)
     const isMatched = this.#emitMatches(isLeftSide, key, keyBytes, value, timestamp)
     if (isMatched) this.#counts.matches++
     else this.#counts.misses++
     if (side.emitsUnmatched && !isMatched && this.#unmatched) {
-      // As in Java, a record that arrives after its window has ended does not wait for the grace period.
-      if (timestamp + side.after < time) this.#forward(key, unmatchedPair(isLeftSide, value), timestamp)
+      // Java does not wait for the grace period if the window has ended, although a match can still arrive.
+      const grace = this.#context.watermarks === undefined ? 0 : this.#grace
+      if (timestamp + side.after + grace < time) this.#forward(key, unmatchedPair(isLeftSide, value), timestamp)
       else {
         this.#unmatched.add(keyBytes, bytes, timestamp, isLeftSide)
         const { metadata } = this.#context
@@ -144,16 +155,27 @@ class StreamJoin {
    * timestamp is the newest that the previous scan saw, or that of an older record added since. Results can therefore
    * be delayed by one more window. The same rule is used here, so that both give the same results.
    */
-  #emitUnmatched(trigger: Side, time: number): void {
+  #scanIfDue(trigger: Side, time: number): void {
     const { metadata } = this.#context
     const awaited = metadata.get(this.#awaitedEntry) ?? -Infinity
     if (!this.#unmatched || awaited + trigger.after + this.#grace >= time) return
     const isOuter = this.#right.emitsUnmatched
-    const leftFrom = time - this.#left.after - this.#grace
-    const rightFrom = isOuter ? time - this.#right.after - this.#grace : leftFrom
+    const [leftFrom, rightFrom] = this.#openFrom(time)
     const newest = isOuter ? this.#unmatched.timestampAfterOpen(leftFrom, rightFrom) : this.#unmatched.newestTimestamp
     if (newest === undefined) metadata.delete(this.#awaitedEntry)
     else metadata.set(this.#awaitedEntry, newest)
+    this.#emitUnmatched(time)
+  }
+
+  /** The oldest timestamp of each side whose window is open. */
+  #openFrom(time: number): [left: number, right: number] {
+    const left = time - this.#left.after - this.#grace
+    return [left, this.#right.emitsUnmatched ? time - this.#right.after - this.#grace : left]
+  }
+
+  #emitUnmatched(time: number): void {
+    if (!this.#unmatched) return
+    const [leftFrom, rightFrom] = this.#openFrom(time)
     for (const { key, value, timestamp, isLeft } of this.#unmatched.takeBefore(leftFrom, time, rightFrom)) {
       const { serdes } = isLeft ? this.#left : this.#right
       this.#context.emitResult({ store: this.#unmatched.name, key, value, timestamp }, () =>

@@ -2,6 +2,7 @@ import { WindowStore } from '../../state/window-store.ts'
 import { TopologyError } from '../../types/errors.ts'
 import type { TimeWindows } from '../../types/windows.ts'
 import type { Forward, Operator, OperatorContext } from '../operator.ts'
+import { withTiming } from '../operator.ts'
 import { OperatorTime } from './operator-time.ts'
 import { StoreSerdes } from '../store-serdes.ts'
 import type { WindowedAggregateOptions } from './windowed-aggregate.ts'
@@ -18,10 +19,12 @@ interface Update {
 
 /** Aggregates in tumbling or hopping windows. */
 export function timeWindowAggregate(options: Options): Operator {
-  return (context, forward) => {
+  const { store, windows, emit } = options
+  const delayMs = emit === 'close' ? windows.size + windows.grace : 0
+  return withTiming<Operator>({ kind: 'windowed', store, delayMs }, (context, forward) => {
     const aggregate = new TimeWindowAggregate(options, context, forward)
     return (key, value, timestamp) => aggregate.process(key, value, timestamp)
-  }
+  })
 }
 
 class TimeWindowAggregate {
@@ -40,7 +43,14 @@ class TimeWindowAggregate {
     this.#serdes = new StoreSerdes(context.applicationId, options)
     this.#checkWindowSize()
     const emittedAt = (context.metadata.get(options.store) ?? -Infinity) + options.windows.grace
-    this.#time = new OperatorTime(context, options.store, Math.max(this.#store.segments.storeTime, emittedAt))
+    this.#time = new OperatorTime(context, {
+      store: options.store,
+      segments: new Map([[options.store, this.#store.segments]]),
+      emittedAt,
+      close: (time) => {
+        if (options.emit === 'close') this.#emitClosed(time - options.windows.grace)
+      },
+    })
   }
 
   process(key: unknown, value: unknown, timestamp: number): void {

@@ -3,6 +3,7 @@ import type { ClientDeps, ClientProperties, KafkaClient } from '@kavka/client'
 import type { Logger } from '@kavka/client-api'
 import type { Random, Scheduler } from '@kavka/kernel'
 import type { TaskState } from '../../state/task-state.ts'
+import type { TimePlan } from '../../time/time-plan.ts'
 import type { CompiledTopology } from '../../topology/topology.ts'
 import type { StreamsEvents } from '../../types/application.ts'
 import type { Counters } from './metrics.ts'
@@ -12,6 +13,7 @@ import type { Settings } from './settings.ts'
 
 export interface Environment {
   readonly topology: CompiledTopology
+  readonly timePlan: TimePlan
   readonly settings: Settings
   readonly logger: Logger
   readonly scheduler: Scheduler

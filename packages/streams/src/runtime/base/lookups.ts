@@ -2,6 +2,7 @@
 import {
   alterConfigs,
   BrokerError,
+  describeStreamsGroup,
   describeTopicSetting,
   fetchCommitted,
   isRetriable,
@@ -53,7 +54,7 @@ export class Lookups {
     }
     for (const subtopology of topology.subtopologies) this.checkCopartitioning(subtopology)
     const sinks = topology.subtopologies.flatMap(({ sinkTopics }) => sinkTopics)
-    const names = [...new Set([...sinks, settings.deadLetterTopic ?? []].flat())]
+    const names = [...new Set([...sinks, settings.deadLetterTopic ?? [], settings.lateRecordTopic ?? []].flat())]
     const missing = await this.absent(names)
     if (missing.length > 0)
       throw new TopologyError(`Output topics are missing: ${missing.join(', ')}. Create them before the start`)
@@ -85,10 +86,31 @@ export class Lookups {
   }
 
   /** Does not wait for open transactions. */
-  async hasOffsets(): Promise<boolean> {
+  lastCommitted(partitions: readonly TopicPartition[] | null): Promise<readonly CommittedOffset[]> {
     const { admin, settings } = this.#environment
     const options = { ...ATTEMPT, requireStable: false }
-    return (await this.#retry(() => fetchCommitted(admin, settings.applicationId, null, options))).length > 0
+    return this.#retry(() => fetchCommitted(admin, settings.applicationId, partitions, options))
+  }
+
+  async hasOffsets(): Promise<boolean> {
+    return (await this.lastCommitted(null)).length > 0
+  }
+
+  async members(): Promise<readonly { readonly memberId: string; readonly processId: string }[]> {
+    const { admin, settings } = this.#environment
+    try {
+      return (await this.#retry(() => describeStreamsGroup(admin, settings.applicationId, ATTEMPT))).members
+    } catch (error) {
+      // The next heartbeat finds that the member is fenced, and joins again.
+      if (error instanceof BrokerError && error.code === ErrorCode.GROUP_ID_NOT_FOUND) return []
+      throw error
+    }
+  }
+
+  /** The high watermarks. */
+  ends(partitions: readonly TopicPartition[]): Promise<readonly number[]> {
+    const options = { ...ATTEMPT, isolationLevel: 'read_uncommitted' } as const
+    return this.#retry(() => offsetsAt(this.#environment.admin, partitions, OffsetTime.LATEST, options))
   }
 
   /** Omits topics that do not exist. */

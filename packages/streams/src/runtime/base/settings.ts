@@ -22,6 +22,8 @@ const OPTIONS: readonly (keyof StreamsConfig)[] = [
   'transactionTimeout',
   'autoOffsetReset',
   'deadLetterTopic',
+  'lateRecordTopic',
+  'partitionIdleTimeout',
   'replicationFactor',
   'applicationServer',
   'compression',
@@ -39,7 +41,7 @@ export type Settings = ReturnType<typeof settingsOf>
 
 export function settingsOf(config: StreamsConfig) {
   checkNames(config)
-  const { stateDir = join(tmpdir(), 'kavka-streams'), deadLetterTopic, registry, signal } = config
+  const { stateDir = join(tmpdir(), 'kavka-streams'), deadLetterTopic, lateRecordTopic, registry, signal } = config
   if (typeof stateDir !== 'string' || stateDir === '') throw invalid('stateDir', 'a path', stateDir)
   if (registry !== undefined && typeof registry?.registerMetric !== 'function')
     throw invalid('registry', 'a Registry of prom-client', registry)
@@ -57,6 +59,8 @@ export function settingsOf(config: StreamsConfig) {
     transactionTimeoutMs: integer('transactionTimeout', 10_000, 1),
     autoOffsetReset: oneOf(config, 'autoOffsetReset', ['earliest', 'latest'] as const),
     deadLetterTopic: deadLetterTopic === undefined ? undefined : topicName('deadLetterTopic', deadLetterTopic),
+    lateRecordTopic: lateRecordTopic === undefined ? undefined : topicName('lateRecordTopic', lateRecordTopic),
+    partitionIdleMs: integer('partitionIdleTimeout', 3_000),
     replicationFactor: config.replicationFactor === -1 ? -1 : integer('replicationFactor', -1, 1),
     endpoint: endpointOf(config.applicationServer),
     compression: oneOf(config, 'compression', COMPRESSION_CODECS),

@@ -8,12 +8,8 @@ import type { TopicPartition } from '@kavka/protocol'
 import { changelogTopicOf } from '../../operators/store-serdes.ts'
 import { INT64_BYTES } from '../../state/binary-string.ts'
 import type { ChangelogRecord } from '../../state/changelog.ts'
-import { JoinStore } from '../../state/join-store.ts'
-import type { Segments } from '../../state/segments.ts'
-import { SessionStore } from '../../state/session-store.ts'
 import { ADDITIONAL_RETENTION_MS } from '../../state/store-spec.ts'
 import type { StoreSpec } from '../../state/store-spec.ts'
-import { WindowStore } from '../../state/window-store.ts'
 import { decodeCommitMetadata } from '../../task/commit-metadata.ts'
 import { StreamsError } from '../../types/errors.ts'
 import type { Environment } from '../base/environment.ts'
@@ -23,7 +19,6 @@ import type { ChangelogRange } from '../changelogs/lost-state.ts'
 import { neededOffsetsIn, withNeededOffsets } from '../changelogs/needed-offsets.ts'
 import type { HeldTask } from './held-task.ts'
 
-const SEGMENTED_STORES = { window: WindowStore, session: SessionStore, join: JoinStore }
 const TIMEOUT = { timeoutMs: 30_000 }
 
 export class ChangelogGuard {
@@ -86,13 +81,12 @@ export class ChangelogGuard {
     return offsets.map((offset) => withNeededOffsets(offset, this.#needed))
   }
 
-  /** Moves the needed offsets past expired windows. They are committed with the writes that expired those windows. */
+  /** Moves the needed offsets past expired windows. */
   async advance(): Promise<void> {
     const { subtopology, state } = this.#task
     const expired = subtopology.stores.flatMap((spec) => {
       if (!('retentionMs' in spec) || !this.#needed.has(spec.name)) return []
-      const { segments } = state.store<{ segments: Segments }>(spec.name, SEGMENTED_STORES[spec.kind])
-      const time = segments.retainedFrom - ADDITIONAL_RETENTION_MS
+      const time = state.committedSegments(spec).retainedFrom - ADDITIONAL_RETENTION_MS
       return time > 0 ? { store: spec.name, time } : []
     })
     for (const { store, time } of expired) {

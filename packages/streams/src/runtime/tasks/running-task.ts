@@ -6,7 +6,9 @@ import { changelogTopicOf } from '../../operators/store-serdes.ts'
 import type { Checkpoint } from '../../state/checkpoints.ts'
 import { KeyValueView } from '../../state/key-value-store.ts'
 import type { TaskPorts } from '../../task/task-ports.ts'
+import type { TaskTime } from '../../task/task-time.ts'
 import { Task } from '../../task/task.ts'
+import type { Watermark } from '../../time/input-watermark.ts'
 import { StreamsError } from '../../types/errors.ts'
 import type { Environment } from '../base/environment.ts'
 import type { PartitionLag } from '../base/metrics.ts'
@@ -39,6 +41,7 @@ export interface TaskCommit {
 export class RunningTask {
   readonly held: HeldTask
   readonly guard: ChangelogGuard
+  readonly time: TaskTime
   /** The committed offset of every input, or else the offset at which it started. */
   offsets: readonly OffsetToCommit[]
   readonly #environment: Environment
@@ -51,7 +54,7 @@ export class RunningTask {
   #awaited: Promise<void> | null = null
 
   constructor(environment: Environment, held: HeldTask, start: StartingPoint, reader: PartitionReader, writer: Writer) {
-    const { autoOffsetReset, deadLetterTopic, timestampAheadMsMax } = environment.settings
+    const { autoOffsetReset, deadLetterTopic, lateRecordTopic, timestampAheadMsMax } = environment.settings
     this.held = held
     this.guard = start.guard
     this.#environment = environment
@@ -70,8 +73,11 @@ export class RunningTask {
       ports: this.#portsOf(writer),
       committed: new Map(start.committed.map(({ topic, metadata }) => [topic, metadata])),
       timestampAheadMsMax,
+      lateRecordTopic,
+      time: { plan: environment.timePlan, topics: start.cursors.map(({ topic }) => topic) },
       ...(deadLetterTopic !== undefined && { deadLetterTopic }),
     })
+    this.time = assertPresent(this.#task.time, 'a task with a time plan keeps time')
     for (const cursor of start.cursors) reader.add(cursor)
   }
 
@@ -102,18 +108,29 @@ export class RunningTask {
     let hasProgressed = this.#feed()
     for (let beforeMs = startedMs; beforeMs - startedMs < SLICE_MS;) {
       const count = this.#task.process(this.#stepRecords)
-      if (count === 0) break
+      const isClosingWindows = this.time.isBehind && this.#task.pending === null
+      if (count === 0 && !isClosingWindows) break
       counters.processed += count
       hasProgressed = true
       // Reading the clock for every record would be too slow, so the steps grow while the operators are fast.
       const afterMs = scheduler.monotonicMs()
-      this.#stepRecords = afterMs - beforeMs > SLICE_MS ? 1 : Math.min(2 * count, STEP_RECORDS_MAX)
+      this.#stepRecords = afterMs - beforeMs > SLICE_MS ? 1 : Math.min(2 * count || 1, STEP_RECORDS_MAX)
       beforeMs = afterMs
     }
     const { pending } = this.#task
     if (pending !== this.#awaited) void pending?.then(wake)
     this.#awaited = pending
     return hasProgressed
+  }
+
+  addWatermark(topic: string, watermark: Watermark): void {
+    this.#reportPosition(topic)
+    this.#task.addWatermark(topic, watermark)
+  }
+
+  endTableBacklog(topic: string, offset: number): void {
+    this.#reportPosition(topic)
+    this.time.tableBacklogs.set(topic, offset)
   }
 
   async drain(): Promise<void> {
@@ -151,6 +168,11 @@ export class RunningTask {
     this.#task.close()
   }
 
+  /** An input that has received nothing since the start does not know its offset yet. */
+  #reportPosition(topic: string): void {
+    for (const cursor of this.#cursors) if (cursor.topic === topic) this.#task.advance(topic, cursor.offset)
+  }
+
   #feed(): boolean {
     let hasFed = false
     for (const cursor of this.#cursors) {
@@ -167,13 +189,17 @@ export class RunningTask {
   }
 
   #reportLateRecord(): void {
-    const { counters, logger, scheduler } = this.#environment
+    const { counters, logger, scheduler, settings } = this.#environment
     const nowMs = scheduler.monotonicMs()
     if (nowMs - this.#reportedLateMs < LATE_LOG_INTERVAL_MS) return
     this.#reportedLateMs = nowMs
+    const { lateRecordTopic } = settings
+    const advice = lateRecordTopic
+      ? `Late records go to topic ${lateRecordTopic}`
+      : 'Raise the grace period, or set lateRecordTopic to keep such records'
     logger.warn(
       `Task ${this.held.id} dropped a late record for an expired window (${counters.dropped.late} so far on this ` +
-        'instance). Raise the grace period. After a repartition, it must also cover the lag between input partitions',
+        `instance). ${advice}`,
     )
   }
 

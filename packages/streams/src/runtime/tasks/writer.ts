@@ -126,9 +126,8 @@ export class Writer {
     // Without a transaction, a restored store must not know of a record whose output was lost.
     if (!isExactlyOnce) await this.#flush()
     for (const { topic, partition, records, written } of changelogs) {
-      const toWrite = records.map(({ key, value, timestamp }) => ({ key, value, timestamp, headers: NO_HEADERS }))
       const done = ([result]: PartitionResult[]): void => written(result!.baseOffset + records.length)
-      this.#produce({ topic, records: toWrite, partitionOf: () => partition }, done)
+      this.#produce({ topic, records, partitionOf: () => partition }, done)
     }
     // Once the offsets are accepted, the next owner of a task must find every record of the transaction.
     await this.#flush()
