@@ -39,28 +39,46 @@ export interface MetricsSources {
   readonly fetchers: FollowerFetchers
 }
 
-/** One pass over the partitions. */
+/** Only the gauges that the caller reads visit the partitions. */
 export function readMetrics(sources: MetricsSources): ReplicationMetricsView {
-  const tally = { partitionCount: 0, leaderCount: 0, offlineReplicaCount: 0, reassigningCount: 0 }
-  const isr = { underReplicatedCount: 0, underMinIsrCount: 0, atMinIsrCount: 0, lagRecordsMax: 0 }
-  const tombstoneBlockers = new Map<number, number>()
-  for (const partition of sources.partitions()) {
-    tally.partitionCount++
-    if (partition.role === 'offline') tally.offlineReplicaCount++
-    const state = partition.leaderState
-    if (state === null) continue
-    tally.leaderCount++
-    for (const id of partition.tombstoneBlockers) tombstoneBlockers.set(id, (tombstoneBlockers.get(id) ?? 0) + 1)
-    if (partition.isReassigning) tally.reassigningCount++
-    if (partition.isUnderReplicated) isr.underReplicatedCount++
-    if (state.isUnderMinIsr) isr.underMinIsrCount++
-    if (state.isAtMinIsr) isr.atMinIsrCount++
-    isr.lagRecordsMax = Math.max(isr.lagRecordsMax, state.lagRecordsMax)
+  const count = (matches: (partition: Partition) => boolean): number => {
+    let found = 0
+    for (const partition of sources.partitions()) if (matches(partition)) found++
+    return found
   }
   return {
-    ...tally,
-    ...isr,
-    tombstoneBlockers,
+    get partitionCount() {
+      return count(() => true)
+    },
+    get leaderCount() {
+      return count((one) => one.leaderState !== null)
+    },
+    get offlineReplicaCount() {
+      return count((one) => one.role === 'offline')
+    },
+    get reassigningCount() {
+      return count((one) => one.leaderState !== null && one.isReassigning)
+    },
+    get underReplicatedCount() {
+      return count((one) => one.leaderState !== null && one.isUnderReplicated)
+    },
+    get underMinIsrCount() {
+      return count((one) => one.leaderState?.isUnderMinIsr === true)
+    },
+    get atMinIsrCount() {
+      return count((one) => one.leaderState?.isAtMinIsr === true)
+    },
+    get lagRecordsMax() {
+      let max = 0
+      for (const { leaderState } of sources.partitions()) max = Math.max(max, leaderState?.lagRecordsMax ?? 0)
+      return max
+    },
+    get tombstoneBlockers() {
+      const counts = new Map<number, number>()
+      for (const one of sources.partitions())
+        if (one.leaderState !== null) for (const id of one.tombstoneBlockers) counts.set(id, (counts.get(id) ?? 0) + 1)
+      return counts
+    },
     counters: sources.counters,
     producePurgatorySize: sources.produce.purgatory.size,
     fetchPurgatorySize: sources.fetch.purgatory.size,

@@ -71,6 +71,13 @@ test('a few groups are measured in full for each request, and never in the backg
   expect(cluster.requests.flat().filter((query) => query[4] === 'brief')).toEqual([])
 })
 
+test('a new group among a few has its lag in the next report', async () => {
+  const { cluster, monitor, lags } = setUp(3)
+  await monitor.measured()
+  cluster.ids.add('new')
+  expect(await lags()).toEqual([100])
+})
+
 test('all of 110,000 offsets are measured, in small requests and at a rate that scrapes do not change', async () => {
   const { scheduler, cluster, monitor, lags } = setUp(1_100)
   expect(await lags()).toEqual([100, null])

@@ -17,7 +17,7 @@ import { settledWithin } from './settled-within.ts'
 interface Known {
   /** For a principal that may describe everything. */
   readonly report: GroupReport
-  /** It is large, so it is kept only for a group that some principal has seen in part. */
+  /** It is large, so it is kept only for a group that a request had to measure separately. */
   readonly evidence: MeasuredGroup | null
 }
 
@@ -76,7 +76,10 @@ export class LagMonitor {
       if (!isWanted(view.groupId)) continue
       views.push(view)
       const known = this.#known.get(view.groupId)
-      if (known?.evidence === null && visibility(known.report, viewer) === 'part') withoutEvidence.add(view.groupId)
+      // A new group does not wait for the next shared measurement.
+      const isNew = known === undefined && this.#timer === null
+      if (isNew || (known?.evidence === null && visibility(known.report, viewer) === 'part'))
+        withoutEvidence.add(view.groupId)
     }
     await this.#gatherEvidence(withoutEvidence)
     const reports: GroupReport[] = []
@@ -87,7 +90,7 @@ export class LagMonitor {
     return reports
   }
 
-  /** Always measures anew. */
+  /** Never returns a cached measurement. */
   async one(groupId: string): Promise<MeasuredGroup | null> {
     if (this.#timer === null) this.#measurer.forgetOldGroups()
     return (await this.#measurer.measure([groupId], 'request')).groups[0] ?? null
