@@ -43,6 +43,7 @@ import { TierHistoryChecks } from './tiering/tier-history-checks.ts'
 import type { StepName } from './transactions/steps.ts'
 import { TransactionChecks } from './transactions/transaction-checks.ts'
 import { changingAddresses } from './world/addresses.ts'
+import { BrokerPorts } from './world/broker-ports.ts'
 import { Sockets } from './world/sockets.ts'
 import type { World } from './world/world.ts'
 
@@ -60,6 +61,7 @@ export class Cluster implements ClusterView {
   /** All clusters have the same host names, so the port tells them apart. */
   readonly clientPort: number
   readonly network: Network
+  readonly brokerPorts: BrokerPorts
   readonly switchboard: Switchboard
   readonly sockets: Sockets
   readonly swarm: SwarmOptions
@@ -117,8 +119,10 @@ export class Cluster implements ClusterView {
     this.clientPort = clientPort
     this.clusterId = generation === 0 ? CLUSTER_ID : `g${generation}${CLUSTER_ID.slice(2)}`
     this.network = new Network(swarm.network, world)
+    this.brokerPorts = new BrokerPorts(this.network)
     this.switchboard = new Switchboard({
       wires: this.network,
+      brokerPorts: this.brokerPorts,
       nodeAt: (host) => Number(host.slice('node-'.length)) as NodeId,
       ...(swarm.operator !== null && { ipOf: (id) => `10.0.${id}.1` }),
       ...(swarm.changesAddresses && { ipOf: changingAddresses(world, (id) => this.machine(id).incarnations) }),

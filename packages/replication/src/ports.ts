@@ -49,7 +49,12 @@ export interface FollowerStreamEvents {
   closed(reason: string): void
 }
 
+/** The transport pings the leader this often, so that a working stream is never silent for longer. */
+export const STREAM_PING_INTERVAL_MS = 1_000
+
 export interface FollowerStream {
+  /** Starts at 0, and grows with everything that arrives from the leader, including the responses to pings. */
+  readonly receivedCount: number
   send(frame: FollowerFrame): void
   close(): void
 }

@@ -117,6 +117,7 @@ export class ReplicaManagerShell implements ReplicaManager {
     hasStream: (id) => this.#streams.has(id),
     isDemoted: (id) => this.#brokers.isDemoted(id),
   })
+  readonly leaderStalls = { sample: (stepMs: number) => this.#fetchers.sampleStalls(stepMs) }
   readonly #options: ReplicaManagerOptions
   readonly #brokers: BrokerDirectory
   readonly #hosted = new HostedPartitions()

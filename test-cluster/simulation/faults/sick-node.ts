@@ -1,11 +1,11 @@
-/** One node stays alive and sends heartbeats, but its disk hangs or is slow, or its link to a peer breaks one way. */
+/** One node sends heartbeats, but its disk hangs or is slow, its port is closed, or one of its links breaks one way. */
 import { sleep } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
 import type { Cluster } from '../cluster.ts'
 import type { PlannedFault } from './fault-plan.ts'
 import { isHealthy } from './silent-host.ts'
 
-const SICKNESSES = ['hung-disk', 'slow-disk', 'broken-link'] as const
+const SICKNESSES = ['hung-disk', 'slow-disk', 'broken-link', 'closed-port'] as const
 export type Sickness = (typeof SICKNESSES)[number]
 
 /** L5: the time within which a record is committed although one node is sick. */
@@ -19,6 +19,7 @@ export function makeSick(cluster: Cluster, sickness: Sickness, id: NodeId, peer:
   const set = (isSick: boolean): void => {
     if (sickness === 'slow-disk') machine.slowMsMax = isSick ? SLOW_DISK_MS_MAX : 0
     else if (sickness === 'hung-disk') for (const disk of [machine.diskClock, machine.storeClock]) disk.setHung(isSick)
+    else if (sickness === 'closed-port') cluster.brokerPorts.closed[isSick ? 'add' : 'delete'](id)
     else if (isSick) cluster.network.block(id, peer, 'cut')
     else cluster.network.unblock(id, peer)
   }

@@ -99,7 +99,7 @@ export const controllerKeys = {
   brokerSessionTimeoutMs: int('broker.session.timeout.ms', {
     default: 9000,
     min: 1,
-    doc: 'A broker that sends no heartbeat for this long is fenced. A crashed broker is detected immediately, because its port refuses connections. A silent host is usually detected earlier (kavka.silent.host.detection). Use the same value on brokers and controllers: a broker computes its lease from its own value.',
+    doc: 'A broker that sends no heartbeat for this long is fenced. A crashed broker is detected immediately, because its port refuses connections. A silent host or a frozen process is usually detected earlier (kavka.silent.host.detection). Use the same value on brokers and controllers: a broker computes its lease from its own value.',
   }),
   kavkaBrokerDemotionEnable: boolean('kavka.broker.demotion.enable', {
     default: true,
@@ -107,7 +107,7 @@ export const controllerKeys = {
   }),
   kavkaSilentHostDetection: oneOf('kavka.silent.host.detection', ['auto', 'on', 'off'], {
     default: 'auto',
-    doc: 'Whether a broker is fenced before broker.session.timeout.ms if a majority of at least three controllers receive nothing from it and its host answers no probe. auto means on, unless broker.session.timeout.ms or controller.quorum.fetch.timeout.ms is above its default. A node with off is never fenced early and reports no other node.',
+    doc: 'Whether a broker is fenced before broker.session.timeout.ms if a majority of at least three controllers receive nothing from it: for 1.5 s if its host answers no probe, and otherwise for 3.5 s. auto means on, unless broker.session.timeout.ms or controller.quorum.fetch.timeout.ms is above its default. A node with off is never fenced early and reports no other node.',
   }),
   kavkaClockSkewMaxMs: int('kavka.clock.skew.max.ms', {
     default: 60000,

@@ -33,6 +33,7 @@ export function watchVitals(
       clockOffsetMs: () => metadata.clock.offsetMs,
       refusedConnections: () => limits.turnedAway,
       followerStalls: (stepMs) => broker.replicas.followerStalls.sample(stepMs),
+      leaderStalls: (stepMs) => broker.replicas.leaderStalls.sample(stepMs),
       hasOtherBrokers: () => metadata.loader.image.brokers.size > 1,
       rejectClients: (reason) => {
         for (const listener of listeners) if (listener.role === 'broker') listener.rejectClients(reason)

@@ -25,6 +25,7 @@ function monitored() {
       clockOffsetMs: () => 0,
       refusedConnections: () => 0,
       followerStalls: () => [],
+      leaderStalls: () => [],
       hasOtherBrokers: () => true,
       rejectClients: (reason) => void rejections.push(reason),
     },

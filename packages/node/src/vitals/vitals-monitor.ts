@@ -24,6 +24,7 @@ export interface VitalsMonitorDependencies {
   clockOffsetMs(): number
   refusedConnections(): number
   followerStalls(stepMs: number): Vitals['followers']
+  leaderStalls(stepMs: number): Vitals['leaders']
   hasOtherBrokers(): boolean
   /** Closes the client connections and refuses new ones, until it is called with null. */
   rejectClients(reason: string | null): void
@@ -83,9 +84,10 @@ export class VitalsMonitor {
       refusedConnections: deps.refusedConnections(),
       clockOffsetMs: Math.round(deps.clockOffsetMs()),
       followers: deps.followerStalls(VITALS_INTERVAL_MS),
+      leaders: deps.leaderStalls(VITALS_INTERVAL_MS),
     }
-    const isStalled =
-      Math.max(vitals.diskStallMs, ...vitals.followers.map(({ stallMs }) => stallMs)) >= SUSPECT_STALL_MS
+    const streams = [...vitals.followers, ...vitals.leaders]
+    const isStalled = Math.max(vitals.diskStallMs, ...streams.map(({ stallMs }) => stallMs)) >= SUSPECT_STALL_MS
     deps.membership.measured(vitals, isStalled || this.#wasStalled || loop.isSaturated !== wasSaturated)
     this.#wasStalled = isStalled
     deps.overload.measured(vitals, loop.utilizationPercent)

@@ -869,6 +869,7 @@ export interface BrokerHeartbeatRequestBrokerVitals {
   readonly clockOffsetMs: number
   readonly followers: readonly BrokerHeartbeatRequestFollowerStall[]
   readonly work: BrokerHeartbeatRequestBrokerWork | null
+  readonly leaders: readonly BrokerHeartbeatRequestLeaderStall[]
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -883,6 +884,12 @@ export interface BrokerHeartbeatRequestBrokerWork {
   readonly syncsPerSecond: number
   readonly connectionsMax: number
   readonly isSaturated: boolean
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface BrokerHeartbeatRequestLeaderStall {
+  readonly brokerId: number
+  readonly stallMs: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1202,6 +1209,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
       const clockOffsetMs: number = r.int64()
       const followers: readonly BrokerHeartbeatRequestFollowerStall[] = readBrokerHeartbeatRequestFollowerStallList(r, v, r.compactArrayCount(9))
       let work: BrokerHeartbeatRequestBrokerWork | null = null
+      let leaders: readonly BrokerHeartbeatRequestLeaderStall[] = []
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1209,6 +1217,9 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         switch (tag) {
           case 0:
             work = (r.unsignedVarint() === 0 ? null : readBrokerHeartbeatRequestBrokerWork(r, v))
+            break
+          case 1:
+            leaders = readBrokerHeartbeatRequestLeaderStallList(r, v, r.compactArrayCount(9))
             break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
@@ -1226,6 +1237,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           clockOffsetMs,
           followers,
           work,
+          leaders,
           unknownTags,
         }
       }
@@ -1239,6 +1251,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         clockOffsetMs,
         followers,
         work,
+        leaders,
       }
     }
 
@@ -1261,9 +1274,11 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
       w.unsignedVarint(followers.length + 1)
       writeBrokerHeartbeatRequestFollowerStallList(w, followers, v)
       const work = x.work ?? null
+      const leaders = x.leaders ?? []
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (work !== null) tags++
+      if (leaders.length !== 0) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1274,6 +1289,13 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           w.unsignedVarint(1)
           writeBrokerHeartbeatRequestBrokerWork(w, work, v)
         }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 1)
+      if (leaders.length !== 0) {
+        const start = w.beginTag(1)
+        w.unsignedVarint(leaders.length + 1)
+        writeBrokerHeartbeatRequestLeaderStallList(w, leaders, v)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
@@ -1329,6 +1351,34 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
       const isSaturated = x.isSaturated ?? false
       w.bool(isSaturated)
       w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readBrokerHeartbeatRequestLeaderStall(r: Reader, _v: number): BrokerHeartbeatRequestLeaderStall {
+      const brokerId: number = r.int32()
+      const stallMs: number = r.int32()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { brokerId, stallMs, unknownTags }
+      }
+      return { brokerId, stallMs }
+    }
+
+    function readBrokerHeartbeatRequestLeaderStallList(r: Reader, v: number, count: number): BrokerHeartbeatRequestLeaderStall[] {
+      const list: BrokerHeartbeatRequestLeaderStall[] = []
+      for (let i = 0; i < count; i++) list.push(readBrokerHeartbeatRequestLeaderStall(r, v))
+      return list
+    }
+
+    function writeBrokerHeartbeatRequestLeaderStall(w: Writer, x: Encodable<BrokerHeartbeatRequestLeaderStall>, _v: number): void {
+      const brokerId = x.brokerId ?? 0
+      w.int32(brokerId)
+      const stallMs = x.stallMs ?? 0
+      w.int32(stallMs)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeBrokerHeartbeatRequestLeaderStallList(w: Writer, list: readonly Encodable<BrokerHeartbeatRequestLeaderStall>[], v: number): void {
+      for (const item of list) writeBrokerHeartbeatRequestLeaderStall(w, item, v)
     }
 
     return { read: readBrokerHeartbeatRequest, write: writeBrokerHeartbeatRequest, defaults: defaultBrokerHeartbeatRequest }

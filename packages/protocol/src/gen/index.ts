@@ -203,6 +203,7 @@ export type {
   BrokerHeartbeatRequestBrokerVitals,
   BrokerHeartbeatRequestFollowerStall,
   BrokerHeartbeatRequestBrokerWork,
+  BrokerHeartbeatRequestLeaderStall,
   BrokerHeartbeatResponse,
   BrokerRegistrationRequest,
   BrokerRegistrationRequestListener,

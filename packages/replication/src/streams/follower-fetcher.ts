@@ -4,6 +4,7 @@ import type { Logger, Random, Scheduler, TimerHandle } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import { FifoQueue } from '../core/fifo-queue.ts'
+import { LeaderSilence } from '../core/leader-silence.ts'
 import { PartitionTable } from '../core/partition-table.ts'
 import { RetryBackoff } from '../core/retry-backoff.ts'
 import { OncePerTick } from '../once-per-tick.ts'
@@ -80,6 +81,7 @@ export class FollowerFetcher {
   #announceTimer: TimerHandle | null = null
   #announcedAgainMs = -Infinity
   readonly #truncations: TruncationQueue<Followed, LeaderPartitionFrame>
+  readonly #silence = new LeaderSilence()
   readonly #flush: OncePerTick
   readonly #streamBackoff: RetryBackoff
   readonly #announceBackoff: RetryBackoff
@@ -102,6 +104,15 @@ export class FollowerFetcher {
     let count = 0
     for (const followed of this.#partitions.values()) if (followed.announce === 'after-back-off') count++
     return count
+  }
+
+  /** See `LeaderSilence`. Null without partitions, or if the stall affects no replica that could replace the leader. */
+  sampleStallMs(stepMs: number): number | null {
+    if (this.#partitions.size === 0) return null
+    const stallMs = this.#silence.sample(this.#connection.kind === 'open' ? this.#connection.stream : null, stepMs)
+    if (stallMs === 0) return 0
+    for (const { hosted } of this.#partitions.values()) if (hosted.isr.includes(this.#options.localId)) return stallMs
+    return null
   }
 
   /** Starts replicating a partition, or restarts after a leader epoch change. */
@@ -159,6 +170,7 @@ export class FollowerFetcher {
       this.#connection.stream.close()
       this.#disconnected()
     }
+    this.#silence.reset()
     this.#streamBackoff.reset()
     this.retryNow()
   }
@@ -182,6 +194,7 @@ export class FollowerFetcher {
   }
 
   #close(): void {
+    this.#silence.reset()
     if (this.#connection.kind === 'open') this.#connection.stream.close()
     if (this.#connection.kind === 'waiting') this.#connection.timer.cancel()
     this.#announceTimer?.cancel()

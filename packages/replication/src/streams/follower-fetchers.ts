@@ -21,6 +21,13 @@ export class FollowerFetchers {
     return count
   }
 
+  sampleStalls(stepMs: number): { readonly brokerId: NodeId; readonly stallMs: number }[] {
+    return [...this.#fetchers].flatMap(([brokerId, fetcher]) => {
+      const stallMs = fetcher.sampleStallMs(stepMs)
+      return stallMs === null ? [] : { brokerId, stallMs }
+    })
+  }
+
   follow(partition: Partition, leaderId: NodeId): void {
     const fetcher = this.#fetcherOf(leaderId)
     if (this.#followed.get(partition) !== fetcher) this.unfollow(partition)

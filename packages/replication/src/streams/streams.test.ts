@@ -363,7 +363,7 @@ describe('the follower side', () => {
           openStream: (_leader, _hello, events) => {
             const sent: FollowerFrame[] = []
             opened.push({ events, sent, atMs: scheduler.monotonicMs() })
-            return { send: (frame) => sent.push(frame), close: () => {} }
+            return { receivedCount: 0, send: (frame) => sent.push(frame), close: () => {} }
           },
         },
       },

@@ -134,6 +134,10 @@ export class CallSocket {
     return this.#remoteAddress
   }
 
+  get bytesRead(): number {
+    return this.#socket?.bytesRead ?? 0
+  }
+
   /** Sends a ping. The socket's watcher sees the acknowledgment as received bytes. */
   ping(): void {
     if (this.#isOpen) this.#stream.ping()

@@ -7,8 +7,9 @@ import type { Socket } from 'node:net'
 import type { ChannelCredentials } from '@grpc/grpc-js'
 import { every } from '@kavka/kernel'
 import type { Scheduler, TimerHandle } from '@kavka/kernel'
+import { STREAM_PING_INTERVAL_MS } from '@kavka/replication'
 import { ConnectionWatch } from '../connection-watch.ts'
-import { PING_INTERVAL_MS, targetOf } from '../grpc-client.ts'
+import { targetOf } from '../grpc-client.ts'
 import type { DialDeps } from '../grpc-client.ts'
 import { HANDSHAKE_MS_MAX } from '../reachability.ts'
 import type { NodeAddress } from '../node-address.ts'
@@ -27,7 +28,7 @@ export function connectCall(
 ): () => void {
   const credentials = credentialsOf(address)
   const watch = new ConnectionWatch({}, { scheduler, lost: (reason) => call.fail(reason) })
-  const pings = every(scheduler, PING_INTERVAL_MS, () => call.ping())
+  const pings = every(scheduler, STREAM_PING_INTERVAL_MS, () => call.ping())
   const attached = (socket: Socket): void => {
     call.attach(socket)
     watch.connected(socket)

@@ -87,6 +87,10 @@ class GrpcFollowerStream implements FollowerStream {
     return this.#call.remoteAddress
   }
 
+  get receivedCount(): number {
+    return this.#call.bytesRead
+  }
+
   send(frame: FollowerFrame): void {
     if (!this.#call.isOpen) return
     this.#call.send(encodeFollowerFrame(frame, MESSAGE_HEAD_BYTES), [], 0)

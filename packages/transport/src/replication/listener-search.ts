@@ -48,6 +48,10 @@ export class ListenerSearch implements FollowerStream {
     this.#stream = this.#open(first)
   }
 
+  get receivedCount(): number {
+    return this.#stream.receivedCount
+  }
+
   send(frame: FollowerFrame): void {
     if (this.#phase !== 'found') this.#unheard.push(frame)
     this.#stream.send(frame)

@@ -205,6 +205,15 @@ test('the leader closes with a reason', async () => {
   follower.stream.close()
 })
 
+test('an idle stream counts the responses to its pings', async () => {
+  const { follower } = await connect()
+  await quiet(50)
+  const before = follower.stream.receivedCount
+  await until(() => follower.stream.receivedCount > before)
+  expect([follower.frames, follower.closed]).toEqual([[], []])
+  follower.stream.close()
+})
+
 test('stopping the leader closes the stream, and reconnecting is refused immediately', async () => {
   const { port } = await startLeader()
   const time = new StandingTime()

@@ -19,6 +19,7 @@ const HEALTHY: Vitals = {
   refusedConnections: 0,
   clockOffsetMs: 0,
   followers: [],
+  leaders: [],
   work: WORK,
 }
 const HUNG = { diskStallMs: 3_000, ...work({ diskBytesPerSecond: 1e4, syncsPerSecond: 0 }) }
@@ -34,6 +35,10 @@ function work(changes: Partial<typeof WORK>): Partial<Vitals> {
 
 function stalls(byFollower: Readonly<Record<number, number>>): Partial<Vitals> {
   return { followers: Object.entries(byFollower).map(([id, stallMs]) => ({ brokerId: Number(id), stallMs })) }
+}
+
+function misses(byLeader: Readonly<Record<number, number>>): Partial<Vitals> {
+  return { leaders: stalls(byLeader).followers! }
 }
 
 function watched(count = 3, hasBrokenLink = false) {
@@ -77,6 +82,19 @@ test.each<[string, Reports, string]>([
   ['a hung disk beside brokers of 0.5.0', { 1: { work: null }, 2: HUNG, 3: { work: null } }, '2 disk-hung demoted'],
   ['an unreachable leader', { 2: stalls({ 1: 3_000, 3: 1_500 }) }, '2 replication demoted'],
   ['a leader that lost its only follower', { 2: stalls({ 3: 3_000 }) }, '2 replication demoted'],
+  [
+    'an idle leader that no follower reaches',
+    { 1: misses({ 2: 3_000 }), 3: misses({ 2: 1_500 }) },
+    '2 replication demoted',
+  ],
+  ['an idle leader that one follower reaches', { 1: misses({ 2: 3_000 }), 3: misses({ 2: 0 }) }, ''],
+  [
+    'a leader that has not found the new controller yet',
+    { 1: misses({ 2: 3_000 }), 2: 'silent' },
+    '2 replication demoted',
+  ],
+  ['a leader that is too busy to respond', { 1: misses({ 2: 3_000 }), 2: AT_QUOTA }, ''],
+  ['a follower that reaches no leader', { 2: misses({ 1: 3_000, 3: 3_000 }) }, '2 replication demoted'],
   ['one stalled follower', { 3: stalls({ 1: 0, 2: 3_000 }) }, '2 replication demoted'],
   ['a paused follower', { 3: stalls({ 2: 3_000 }), 2: 'silent' }, '2 replication demoted'],
   ['a short stall', { 2: { diskStallMs: 1_750 }, 1: stalls({ 3: 1_750 }) }, ''],
@@ -88,6 +106,12 @@ test.each<[string, Reports, string]>([
   ['two different faults', { 1: { clockOffsetMs: 1e6 }, 2: HUNG }, '1 clock, 2 disk-hung demoted'],
 ])('the rule judges %s', (_, reports, expected) => {
   expect(watched().after(4_000, reports)).toBe(expected)
+})
+
+test('an idle leader whose heartbeats have stopped too is left to fencing', () => {
+  const { after } = watched()
+  after(3_000, { 2: 'silent' })
+  expect(after(1_000, { 1: misses({ 2: 2_500 }), 2: 'silent' })).toBe('')
 })
 
 test('neither of two brokers is a minority', () => {

@@ -8,6 +8,7 @@ interface Stall {
   readonly leader: ObservedBroker
   readonly follower: ObservedBroker
   readonly stallMs: number
+  readonly reporter: 'leader' | 'follower'
 }
 
 interface Suspect {
@@ -23,6 +24,7 @@ export function* replicationFindings(
   stallMsMin: number,
 ): Iterable<[NodeId, Finding]> {
   let remaining = [...reportedStalls(brokers)].filter(({ leader, follower }) => !isBusy(leader) && !isBusy(follower))
+  remaining.push(...stallsOfUnreachableLeaders(brokers))
   while (remaining.some(({ stallMs }) => stallMs >= stallMsMin)) {
     const { broker, peers, stalls } = mostIsolated(brokers.flatMap((one) => suspectOf(one, remaining) ?? []))
     const value = Math.max(...stalls.map(({ stallMs }) => stallMs))
@@ -37,9 +39,26 @@ function* reportedStalls(brokers: readonly ObservedBroker[]): Iterable<Stall> {
   for (const leader of brokers) {
     for (const { brokerId, stallMs } of leader.vitals?.followers ?? []) {
       const follower = stallMs < SUSPECT_STALL_MS ? undefined : brokers.find(({ id }) => id === brokerId)
-      if (follower !== undefined) yield { leader, follower, stallMs }
+      if (follower !== undefined) yield { leader, follower, stallMs, reporter: 'leader' }
     }
   }
+}
+
+/**
+ * A leader behind a closed port receives no records, so it notices no stall. Its followers report it instead. If one of
+ * them still reaches it, clients can too, and their first write reveals any broken link.
+ */
+function stallsOfUnreachableLeaders(brokers: readonly ObservedBroker[]): Stall[] {
+  const reports = brokers.flatMap((follower) => (follower.vitals?.leaders ?? []).map((one) => ({ ...one, follower })))
+  const reached = new Set(reports.filter(({ stallMs }) => stallMs < SUSPECT_STALL_MS).map(({ brokerId }) => brokerId))
+  return reports.flatMap(({ brokerId, follower, stallMs }): Stall[] => {
+    const leader = reached.has(brokerId) ? undefined : brokers.find(({ id }) => id === brokerId)
+    if (leader === undefined || isBusy(leader)) return []
+    // A leader whose heartbeats stopped with its streams cannot give up its lease, so only fencing helps. A controller
+    // that became active during the stall may just not have received one yet.
+    const mayBeRunning = leader.vitals !== null || leader.silentMs < stallMs
+    return mayBeRunning ? [{ leader, follower, stallMs, reporter: 'follower' }] : []
+  })
 }
 
 /** A stream that waits for a CPU or a disk says nothing about the link. `compareBrokers` judges that resource. */
@@ -69,8 +88,9 @@ function mostIsolated(suspects: readonly Suspect[]): Suspect {
 
 /** The port of such a leader may be closed. Otherwise it is known to work, and its follower is the likelier cause. */
 function reachesNoFollower({ broker, stalls }: Suspect): boolean {
-  const led = stalls.filter(({ leader }) => leader === broker).length
-  return led > 0 && led === broker.vitals?.followers.length
+  const led = stalls.filter(({ leader }) => leader === broker)
+  if (led.some(({ reporter }) => reporter === 'follower')) return true
+  return led.length > 0 && led.length === broker.vitals?.followers.length
 }
 
 function isFollower({ broker, stalls }: Suspect): boolean {

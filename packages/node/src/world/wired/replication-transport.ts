@@ -2,8 +2,10 @@
  * Replication streams over the simulated network. Frames are copied and delivered in order, and a stream ends when its
  * connection ends.
  */
+import { every } from '@kavka/kernel'
 import type { Scheduler } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
+import { STREAM_PING_INTERVAL_MS } from '@kavka/replication'
 import type {
   FollowerFrame,
   FollowerHello,
@@ -19,14 +21,14 @@ import type { WireConnection, Wires } from './wires.ts'
 export type AcceptFollower = (hello: FollowerHello, stream: LeaderStream) => LeaderStreamEvents
 
 export interface TransportDependencies {
-  readonly wires: Wires
+  readonly wires: Pick<Wires, 'connect'>
   /** Returns the follower handler of that broker, or null if it is not running. */
   readonly acceptOf: (id: NodeId) => AcceptFollower | null
   /** If this frame fills the stream's buffer, returns the time until the buffer drains. Otherwise returns null. */
   readonly congestionMs: () => number | null
   /** Called just before a leader frame is delivered. */
   readonly receiving: (frame: LeaderFrame) => void
-  readonly scheduler: Pick<Scheduler, 'after' | 'soon'>
+  readonly scheduler: Scheduler
 }
 
 export class WiredReplicationTransport implements ReplicationTransport {
@@ -44,7 +46,14 @@ export class WiredReplicationTransport implements ReplicationTransport {
   }
 
   openStream(leader: { readonly id: NodeId }, hello: FollowerHello, events: FollowerStreamEvents): FollowerStream {
-    const { wires, acceptOf } = this.#dependencies
+    const { wires, acceptOf, scheduler } = this.#dependencies
+    let receivedCount = 0
+    const pong = (): void => connection.toOpener(() => receivedCount++)
+    const pings = every(scheduler, STREAM_PING_INTERVAL_MS, () => connection.toTarget(pong))
+    const received = (frame: LeaderFrame): void => {
+      receivedCount++
+      events.frame(frame)
+    }
     let leaderEvents: LeaderStreamEvents | null = null
     const connection: WireConnection = wires.connect(this.#nodeId, leader.id, {
       accepted: () => {
@@ -52,22 +61,31 @@ export class WiredReplicationTransport implements ReplicationTransport {
         if (accept === null) return connection.close(leader.id)
         leaderEvents = accept(
           hello,
-          this.#leaderStream(leader.id, connection, events, () => leaderEvents),
+          this.#leaderStream(leader.id, connection, received, () => leaderEvents),
         )
       },
-      endedAtOpener: () => events.closed('the stream broke'),
+      endedAtOpener: () => {
+        pings.cancel()
+        events.closed('the stream broke')
+      },
       endedAtTarget: () => leaderEvents?.closed(),
     })
     return {
+      get receivedCount() {
+        return receivedCount
+      },
       send: (frame: FollowerFrame) => connection.toTarget(() => leaderEvents?.frame(frame)),
-      close: () => connection.close(this.#nodeId),
+      close: () => {
+        pings.cancel()
+        connection.close(this.#nodeId)
+      },
     }
   }
 
   #leaderStream(
     leaderId: NodeId,
     connection: WireConnection,
-    events: FollowerStreamEvents,
+    received: (frame: LeaderFrame) => void,
     mine: () => LeaderStreamEvents | null,
   ): LeaderStream {
     const { congestionMs, receiving, scheduler } = this.#dependencies
@@ -76,7 +94,7 @@ export class WiredReplicationTransport implements ReplicationTransport {
         const copy = copyOf(frame)
         connection.toOpener(() => {
           receiving(copy)
-          events.frame(copy)
+          received(copy)
           scheduler.soon(() => wipe(copy))
         })
         const fullMs = congestionMs()

@@ -39,6 +39,8 @@ const HOST_PROBE_TIMEOUT_MS = 500
 
 export interface SwitchboardDeps {
   readonly wires: Wires
+  /** Replaces `wires` for replication and its probes. */
+  readonly brokerPorts?: Pick<Wires, 'connect' | 'knock'>
   /** Returns the node that registered this address. */
   readonly nodeAt: (host: string, port: number) => NodeId
   /**
@@ -133,7 +135,7 @@ export class Switchboard {
           const acceptOf = (id: NodeId): AcceptFollower | null => this.#listening.get(id)?.acceptFollower ?? null
           replication = new WiredReplicationTransport(
             { nodeId },
-            { wires, congestionMs, receiving, acceptOf, scheduler },
+            { wires: this.#deps.brokerPorts ?? wires, congestionMs, receiving, acceptOf, scheduler },
           )
           return replication
         },
@@ -167,7 +169,8 @@ export class Switchboard {
   }
 
   async #probeReplication(from: NodeId, to: NodeId, scheduler: Scheduler): Promise<ReplicationProbeResult> {
-    const ip = (await this.#probe(from, to, scheduler)) === 'answered' ? this.#deps.ipOf!(to) : null
+    const ip =
+      (await this.#probe(from, to, scheduler, this.#deps.brokerPorts)) === 'answered' ? this.#deps.ipOf!(to) : null
     return ip === null ? { kind: 'unreachable', reason: 'no response' } : { kind: 'accepted', nodeId: to, ip }
   }
 
@@ -181,8 +184,9 @@ export class Switchboard {
     from: NodeId,
     to: NodeId,
     scheduler: Parameters<typeof sleep>[0],
+    port: Pick<Wires, 'knock'> = this.#wires,
   ): Promise<'refused' | 'answered' | 'unknown'> {
-    const isSilent = this.#wires.knock(from, to) === 'silent'
+    const isSilent = port.knock(from, to) === 'silent'
     await sleep(scheduler, isSilent ? SILENCE_MS : this.#wires.delayMs() * 2)
     if (isSilent) return 'unknown'
     return this.#wires.knock(from, to) === 'refused' || !this.isListening(to) ? 'refused' : 'answered'

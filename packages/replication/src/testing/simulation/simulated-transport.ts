@@ -106,6 +106,7 @@ class SimulatedStream implements FollowerStream {
   #leaderTold = false
   readonly #lastArrivalMs = { follower: 0, leader: 0 }
   #toLeaderEarly: FollowerFrame[] = []
+  receivedCount = 0
   onEnded: () => void = () => {}
 
   constructor(
@@ -163,7 +164,10 @@ class SimulatedStream implements FollowerStream {
 
   #sendToFollower(frame: LeaderFrame): boolean {
     if (!this.#isOpen) return true
-    this.#deliver('follower', () => this.#followerEvents.frame(frame))
+    this.#deliver('follower', () => {
+      this.receivedCount++
+      this.#followerEvents.frame(frame)
+    })
     const { random, scheduler } = this.#dependencies
     if (this.#faults.fullProbability === 0 || random.unit() >= this.#faults.fullProbability) return true
     scheduler.after(random.unit() * 5, () => {
