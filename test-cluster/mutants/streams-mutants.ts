@@ -5,6 +5,38 @@ const test = 'test-cluster/simulation/streams/failover.test.ts'
 
 export const streamsMutants: readonly Mutant[] = [
   {
+    name: 'retention deletes open windows from a changelog',
+    file: 'packages/streams/src/runtime/tasks/changelog-guard.ts',
+    find: "=== '-1'",
+    replace: "!== '-1'",
+    test: 'test-cluster/simulation/streams/changelog-retention.test.ts',
+    title: 'keeps an old open',
+  },
+  {
+    name: 'a task runs although its changelog has lost state',
+    file: 'packages/streams/src/runtime/tasks/changelog-guard.ts',
+    find: 'if (loss !== null)',
+    replace: "if (loss === '')",
+    test: 'test-cluster/simulation/streams/changelog-retention.test.ts',
+    title: 'only an instance with the local store',
+  },
+  {
+    name: 'a task commits to a recreated changelog',
+    file: 'packages/streams/src/runtime/tasks/changelog-guard.ts',
+    find: 'baseOffset >= 0 &&',
+    replace: 'baseOffset > 0 &&',
+    test: 'test-cluster/simulation/streams/changelog-retention.test.ts',
+    title: 'recreated under a running task',
+  },
+  {
+    name: 'an instance with a changed topology exits',
+    file: 'packages/streams/src/runtime/group/topology-wait.ts',
+    find: '>= EMPTY_REJECTIONS_MAX',
+    replace: '>= 0',
+    test: 'test-cluster/simulation/streams/changed-topology.test.ts',
+    title: 'a new instance starts',
+  },
+  {
     name: 'a task writes its state to the disk although its transaction has failed',
     file: 'packages/streams/src/runtime/processing-loop.ts',
     find: 'abortable(committing, halted)',

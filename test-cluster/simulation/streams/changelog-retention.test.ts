@@ -76,3 +76,14 @@ test('a deleted changelog stops the application, and a store with a new name sta
     await app.put('a', 'k', '')
     expect(await app.valuesOf('out', 2)).toEqual(['1', '1'])
   }))
+
+test('a changelog that is recreated under a running task stops that instance and the next one', () =>
+  withApplication({ a: 1 }, async (app) => {
+    const first = await app.launch(total)
+    await app.put('a', 'k', '')
+    await app.valuesOf('out', 1)
+    await deleteTopics(app.admin, ['app-s-changelog'])
+    await app.createTopics({ 'app-s-changelog': 1 })
+    await Promise.all([app.put('a', 'other', ''), expect(first.stopped).rejects.toThrow('it was recreated')])
+    await expect(app.launch(total)).rejects.toThrow('it was recreated')
+  }))

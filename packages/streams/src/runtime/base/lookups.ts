@@ -142,6 +142,21 @@ export class Lookups {
     })
   }
 
+  /** Whether a log that has never been compacted has no committed record. Waits for open transactions before `end`. */
+  hasOnlyAbortedRecords(partition: TopicPartition, end: number): Promise<boolean> {
+    const source = leaderSource(this.#environment.admin, partition, ATTEMPT)
+    return this.#retry(async () => {
+      for (let offset = 0; offset < end;) {
+        const { records, nextOffset } = await readRecords(source, offset, FIRST_RECORDS)
+        if (records.length > 0) return false
+        if (nextOffset <= offset) throw new BrokerError(ErrorCode.OFFSET_NOT_AVAILABLE)
+        offset = nextOffset
+      }
+      const { records } = await readRecords(source, 0, { ...FIRST_RECORDS, isolation: 'read_uncommitted' })
+      return records[0]?.offset === 0
+    })
+  }
+
   /** Returns null if the principal may not describe the topic's settings. */
   setting(topic: string, key: string): Promise<string | null> {
     const { admin } = this.#environment

@@ -25,8 +25,6 @@ export function lossOf({
   behindMs,
   expiresByTime,
 }: StateEvidence): string | null {
-  if (neededOffset !== undefined && endOffset === 0)
-    return 'it is empty although the task has written to it, so it was recreated or truncated'
   // Such a retention deletes only windows that ended more than a day ago.
   if (expiresByTime && behindMs !== null && behindMs < ADDITIONAL_RETENTION_MS) return null
   if (neededOffset !== undefined)

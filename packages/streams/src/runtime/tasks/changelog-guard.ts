@@ -19,6 +19,7 @@ import type { ChangelogRange } from '../changelogs/lost-state.ts'
 import { neededOffsetsIn, withNeededOffsets } from '../changelogs/needed-offsets.ts'
 import type { HeldTask } from './held-task.ts'
 
+const RECREATED = 'it lacks records that the task has committed, so it was recreated or truncated'
 const TIMEOUT = { timeoutMs: 30_000 }
 
 export class ChangelogGuard {
@@ -40,7 +41,7 @@ export class ChangelogGuard {
 
   /** Runs before a store is restored or discarded. Rejects if a part of its state is gone. */
   async verify(spec: StoreSpec, range: ChangelogRange): Promise<void> {
-    const { scheduler, settings } = this.#environment
+    const { scheduler } = this.#environment
     const { topic, partition } = this.#changelogOf(spec.name)
     const isWindowed = 'retentionMs' in spec
     const keepsRetention = isWindowed && !(await this.#disableRetention(topic))
@@ -50,19 +51,12 @@ export class ChangelogGuard {
     const streamTime = Math.max(...committed.map(({ metadata }) => decodeCommitMetadata(metadata).partitionTime))
     const behindMs = streamTime < 0 ? null : scheduler.wallMs() - streamTime
     const expiresByTime = keepsRetention || (isWindowed && neededOffset === undefined)
-    const evidence = { ...range, neededOffset, behindMs, expiresByTime }
-    // For the same reason, the end offset must be newer than the committed offsets.
-    const loss =
-      lossOf(evidence) &&
-      lossOf({ ...evidence, endOffset: await this.#lookups.end({ topic, partition }, 'read_uncommitted') })
-    if (loss !== null) {
-      throw new StreamsError(
-        `Cannot restore store ${spec.name} of task ${this.#task.id}, because changelog ${topic}-${partition} has lost ` +
-          `state: ${loss}. To recompute the results, stop all instances and run "kavka streams reset ` +
-          `${settings.applicationId}". To continue with empty state, give the store or join a new name`,
-      )
-    }
-    if (range.endOffset > 0)
+    const isUnwritten =
+      neededOffset !== undefined && range.logStartOffset === 0 && (await this.#isUnwritten({ topic, partition }))
+    const loss = isUnwritten ? RECREATED : lossOf({ ...range, neededOffset, behindMs, expiresByTime })
+    if (loss !== null) throw this.#lostState(spec.name, loss)
+    // A changelog can have only aborted records, so its end offset does not prove that the store has state.
+    if (neededOffset !== undefined || range.logStartOffset > 0)
       this.#needed.set(spec.name, Math.max(neededOffset ?? range.logStartOffset, range.firstOffset))
   }
 
@@ -74,6 +68,13 @@ export class ChangelogGuard {
       const end = Number(record.key.readBigInt64BE(record.key.length - 2 * INT64_BYTES))
       return record.timestamp < end ? { ...record, timestamp: end } : record
     })
+  }
+
+  /** Throws if a write began before the store's checkpoint. The transaction must not commit then. */
+  checkWritten(store: string, baseOffset: number): void {
+    // The broker may not know the offset of a duplicate batch.
+    if (baseOffset >= 0 && baseOffset < (this.#task.state.checkpoint(store)?.offset ?? 0))
+      throw this.#lostState(store, RECREATED)
   }
 
   /** Call it after `prepareWrite`. */
@@ -108,6 +109,21 @@ export class ChangelogGuard {
       ...this.#changelogOf(store),
       offset: Math.min(offset, needed.get(store) ?? 0),
     }))
+  }
+
+  /** Looks up the end offset again, because it must be newer than the committed offsets. */
+  async #isUnwritten(changelog: TopicPartition): Promise<boolean> {
+    const endOffset = await this.#lookups.end(changelog, 'read_uncommitted')
+    return endOffset === 0 || this.#lookups.hasOnlyAbortedRecords(changelog, endOffset)
+  }
+
+  #lostState(store: string, loss: string): StreamsError {
+    const { topic, partition } = this.#changelogOf(store)
+    return new StreamsError(
+      `Cannot restore store ${store} of task ${this.#task.id}, because changelog ${topic}-${partition} has lost ` +
+        `state: ${loss}. To recompute the results, stop all instances and run "kavka streams reset ` +
+        `${this.#environment.settings.applicationId}". To continue with empty state, give the store or join a new name`,
+    )
   }
 
   #changelogOf(store: string): TopicPartition {

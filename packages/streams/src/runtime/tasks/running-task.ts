@@ -150,8 +150,10 @@ export class RunningTask {
     const changelogs = Array.from(state.takeChangelog(), ([store, records]): ChangelogWrite => {
       const topic = changelogTopicOf(this.#environment.settings.applicationId, store)
       const last = assertPresent(state.checkpoint(store), 'a restored store has a checkpoint')
-      const written = (offset: number): void =>
-        void checkpoints.set(store, { ...last, offset: Math.max(offset, last.offset), reachedMs })
+      const written = (offset: number): void => {
+        this.guard.checkWritten(store, offset - records.length)
+        checkpoints.set(store, { ...last, offset: Math.max(offset, last.offset), reachedMs })
+      }
       return { topic, partition, records: this.guard.prepareWrite(store, records), written }
     })
     const offsets = this.guard.annotate(reached)

@@ -163,7 +163,7 @@ export class Writer {
       const message = `Failed to write to topic ${records.topic}: ${asError(cause).message}${sizeAdvice(cause, records)}`
       this.#failure ??= new StreamsError(message, { cause })
     }
-    this.#inFlight.push(this.#producer.sendAll([records], this.#options).then(done, failed))
+    this.#inFlight.push(this.#producer.sendAll([records], this.#options).then(done).catch(failed))
   }
 
   async #flush(): Promise<void> {
