@@ -5,6 +5,14 @@ const test = 'test-cluster/simulation/streams/failover.test.ts'
 
 export const streamsMutants: readonly Mutant[] = [
   {
+    name: 'a fenced instance stops because the next owner has purged its input',
+    file: 'packages/streams/src/runtime/tasks/out-of-range.ts',
+    find: 'new UncommittedWorkError',
+    replace: 'new StreamsError',
+    test: 'test-cluster/simulation/streams/purged-repartition.test.ts',
+    title: 'a fenced instance recovers',
+  },
+  {
     name: 'retention deletes open windows from a changelog',
     file: 'packages/streams/src/runtime/tasks/changelog-guard.ts',
     find: "=== '-1'",

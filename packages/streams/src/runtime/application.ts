@@ -249,6 +249,7 @@ export class Application implements MetricsSource {
         new Lookups(environment, environment.halted).absent(topics),
       ),
       partitioners: this.#createPartitionerCheck(admin),
+      outOfRangeOffsets: new Map(),
       initialPartitionCounts: new Map(),
       halted: this.#halted.signal,
       fail: (error) => this.#halt(error),

@@ -26,6 +26,8 @@ export interface Environment {
   readonly admin: KafkaClient
   /** The partition count of each source topic when the instance started. */
   readonly initialPartitionCounts: Map<string, number>
+  /** By partition name, the last offset of a repartition topic that was out of range. */
+  readonly outOfRangeOffsets: Map<string, number>
   /** The stores of the global tables. */
   readonly globalState: TaskState
   readonly routedTopics: RoutedTopics

@@ -9,11 +9,11 @@ import type { TaskPorts } from '../../task/task-ports.ts'
 import type { TaskTime } from '../../task/task-time.ts'
 import { Task } from '../../task/task.ts'
 import type { Watermark } from '../../time/input-watermark.ts'
-import { StreamsError } from '../../types/errors.ts'
 import type { Environment } from '../base/environment.ts'
 import type { PartitionLag } from '../base/metrics.ts'
 import type { ChangelogGuard } from './changelog-guard.ts'
 import type { HeldTask } from './held-task.ts'
+import { outOfRangeError } from './out-of-range.ts'
 import type { Cursor, PartitionReader } from './partition-reader.ts'
 import type { ChangelogWrite, Writer } from './writer.ts'
 
@@ -179,7 +179,7 @@ export class RunningTask {
     let hasFed = false
     for (const cursor of this.#cursors) {
       if (this.#task.buffered(cursor.topic) >= FEED_RECORDS) continue
-      if (this.#reader.isOutOfRange(cursor)) throw outOfRangeError(this.#environment.settings.applicationId, cursor)
+      if (this.#reader.isOutOfRange(cursor)) throw outOfRangeError(this.#environment, this.held, cursor)
       const records = this.#reader.take(cursor, FEED_RECORDS)
       if (records === null) continue
       this.#environment.partitioners.sample(cursor, records)
@@ -228,13 +228,4 @@ export class RunningTask {
       now: () => scheduler.wallMs(),
     }
   }
-}
-
-function outOfRangeError(applicationId: string, { topic, partition, offset }: Cursor): StreamsError {
-  return new StreamsError(
-    `Offset ${offset} of ${topic}-${partition} is out of range (OFFSET_OUT_OF_RANGE): records were deleted before ` +
-      `they were processed, or the topic was recreated. To continue without them, stop all instances and run ` +
-      `kafka-streams-groups --group ${applicationId} --reset-offsets --input-topic ${topic}:${partition} ` +
-      '--to-earliest --execute',
-  )
 }
