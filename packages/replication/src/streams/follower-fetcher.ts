@@ -63,6 +63,8 @@ type Connection =
   | { readonly kind: 'waiting'; readonly timer: TimerHandle }
 
 const POSITIONS_PER_FRAME_MAX = 4096
+/** An announcement costs both brokers much more than an acknowledgment, and a new stream has one per partition. */
+const ANNOUNCEMENTS_PER_TICK_MAX = 256
 /** A leader that sends frames of this size may have a backlog, for which it needs all its credits. */
 const BULK_FRAME_BYTES = 64 * 1024
 
@@ -366,19 +368,19 @@ export class FollowerFetcher {
     if (this.#partitions.size === 0 || this.#connection.kind === 'waiting') return
     const stream = this.#connection.kind === 'open' ? this.#connection.stream : this.#open()
     if (stream === null) return
-    while (this.#toSend.length > 0 || this.#credits > 0 || this.#removed.length > 0) {
-      const positions = this.#takePositions()
-      const removed = this.#removed
-      const creditFrames = this.#credits
-      this.#removed = []
-      this.#credits = 0
-      if (positions.length > 0 || removed.length > 0 || creditFrames > 0)
-        stream.send({ creditFrames, positions, removed })
-    }
+    const positions = this.#takePositions()
+    const removed = this.#removed
+    const creditFrames = this.#credits
+    this.#removed = []
+    this.#credits = 0
+    if (positions.length > 0 || removed.length > 0 || creditFrames > 0)
+      stream.send({ creditFrames, positions, removed })
+    if (this.#toSend.length > 0) this.#flush.request()
   }
 
   #takePositions(): FollowerPosition[] {
     const positions: FollowerPosition[] = []
+    let announcements = 0
     while (this.#toSend.length > 0 && positions.length < POSITIONS_PER_FRAME_MAX) {
       const followed = this.#toSend.shift()!
       if (!followed.isQueued) continue
@@ -389,6 +391,7 @@ export class FollowerFetcher {
       }
       const position = positionOf(followed)
       if (position !== null) positions.push(position)
+      if (position?.intent === 'restart' && ++announcements === ANNOUNCEMENTS_PER_TICK_MAX) break
     }
     return positions
   }
