@@ -72,30 +72,34 @@ const binary: Serde<Buffer> = {
   deserialize: (bytes) => Buffer.from(bytes),
 }
 
-const roundingJson: Serde<unknown> = {
-  serialize(value) {
-    const text: string | undefined = JSON.stringify(value)
-    if (text === undefined) throw wrongValue('json', 'a value that JSON can represent', value)
-    const lost = lostValueIn(value, text)
-    if (lost === null) return Buffer.from(text)
-    const where = lost.path.length === 0 ? '' : ` in property ${lost.path.join('.')}`
-    throw wrongValue('json', lost.expected + where, lost.value)
-  },
-  deserialize: (bytes) => parseJson(textOf('json', bytes)),
+function jsonBytes(value: unknown): Buffer {
+  const text: string | undefined = JSON.stringify(value)
+  if (text === undefined) throw wrongValue('json', 'a value that JSON can represent', value)
+  const lost = lostValueIn(value, text)
+  if (lost === null) return Buffer.from(text)
+  const where = lost.path.length === 0 ? '' : ` in property ${lost.path.join('.')}`
+  throw wrongValue('json', lost.expected + where, lost.value)
 }
 
-const json: Serde<unknown> = {
-  ...roundingJson,
-  deserialize(bytes) {
-    const text = textOf('json', bytes)
-    const value = parseJson(text)
-    const rounded = roundedIntegerIn(text)
-    if (rounded === null) return value
-    throw new RangeError(
-      `Serdes.json cannot represent ${rounded} as a number; write it as a string, or accept rounding with ` +
-        'Serdes.json({ roundLargeIntegers: true })',
-    )
-  },
+/** By default, rounding is only reported, because an application may never use the integer. */
+function json(roundsLargeIntegers: boolean | undefined): Serde<unknown> {
+  let isChecked = roundsLargeIntegers !== true
+  return {
+    serialize: jsonBytes,
+    deserialize(bytes, topic) {
+      const text = textOf('json', bytes)
+      const value = parseJson(text)
+      const rounded = isChecked ? roundedIntegerIn(text) : null
+      if (rounded === null) return value
+      const problem = `Serdes.json cannot represent ${rounded} of topic ${topic} as a number; write it as a string`
+      if (roundsLargeIntegers === false) throw new RangeError(problem)
+      isChecked = false
+      process.emitWarning(
+        `${problem}. Such integers are rounded. Set roundLargeIntegers to false to fail their records, or to true to accept the rounding`,
+      )
+      return value
+    },
+  }
 }
 
 function parseJson(text: string): unknown {
@@ -119,7 +123,7 @@ export const Serdes = {
   bytes: binary,
   /** `T` is not checked at run time. Keys are equal only if their properties are in the same order. */
   json: <T = unknown>(options?: { readonly roundLargeIntegers?: boolean }): Serde<T> =>
-    (options?.roundLargeIntegers ? roundingJson : json) as Serde<T>,
+    json(options?.roundLargeIntegers) as Serde<T>,
 } as const
 
 function wrongValue(serde: string, expected: string, value: unknown): TypeError {
