@@ -274,6 +274,19 @@ describe('event time', () => {
     expect(values()).toBe('a10b10')
   })
 
+  it('a join waits for the asynchronous branch of its only input', async () => {
+    const { task, add, values } = open((builder) => {
+      const stream = builder.stream('a', text)
+      stream
+        .mapValuesAsync(async (value) => value)
+        .join(stream, (left, right) => left + right, JoinWindows.of(1), { name: 'j', ...text })
+        .to('out', text)
+    })
+    add('a', 10, 40)
+    while (task.process(10) > 0 || task.pending !== null) await task.pending
+    expect(values()).toBe('a10a10 a40a40')
+  })
+
   it('a left record that is out of order waits for its match during the grace period', () => {
     const { task, add, values } = open((builder) =>
       builder

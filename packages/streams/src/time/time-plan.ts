@@ -36,9 +36,8 @@ export interface TimePlan {
 export function timePlanOf(topology: CompiledTopology): TimePlan {
   const flow = new DataFlow(topology)
   const disordered = disorderedOf(flow)
-  // One of several inputs can be fetched later than the others, or wait for a table.
   const hasSeveralInputs = (node: GraphNode): boolean =>
-    timingOf(node)?.kind === 'windowed' && [node, ...readersOf(flow, node)].some((one) => flow.delaysOf(one).size > 1)
+    timingOf(node)?.kind === 'windowed' && [node, ...readersOf(flow, node)].some((one) => hasRacingInputs(flow, one))
   const followers = flow.nodes.filter((node) => disordered.includes(node) || hasSeveralInputs(node))
   const operators = new Map<string, OperatorPlan>()
   const timerTopics = new Set<string>()
@@ -79,6 +78,13 @@ function isProcessor(node: GraphNode): boolean {
 function readersOf(flow: DataFlow, node: GraphNode): GraphNode[] {
   if (isProcessor(node)) return []
   return flow.nodes.filter((other) => other !== node && other.stores?.some((store) => node.stores?.includes(store)))
+}
+
+/** One input can be fetched later than another, wait for a table, or wait in an asynchronous map. */
+function hasRacingInputs(flow: DataFlow, node: GraphNode): boolean {
+  if (flow.delaysOf(node).size > 1) return true
+  const ancestors = flow.ancestorsOf([node])
+  return ancestors.some(({ isAsync }) => isAsync) && ancestors.some(({ parents }) => parents.length > 1)
 }
 
 function disorderedOf(flow: DataFlow): GraphNode[] {

@@ -22,7 +22,7 @@ export interface StreamsConfig extends KafkaConfig {
   deadLetterTopic?: string | undefined
   /** Receives the records that arrive after their window has closed. Without it, they are only counted and logged. */
   lateRecordTopic?: string | undefined
-  /** A fully read input partition holds back the watermark for this long after its last write. Default: 3,000 ms. */
+  /** A fully read input partition holds back the watermark for this long after its last write. Default: 1,000 ms. */
   partitionIdleTimeout?: number | undefined
   /** The replication factor of internal topics. Default: that of the broker. */
   replicationFactor?: number | undefined

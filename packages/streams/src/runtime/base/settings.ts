@@ -60,7 +60,7 @@ export function settingsOf(config: StreamsConfig) {
     autoOffsetReset: oneOf(config, 'autoOffsetReset', ['earliest', 'latest'] as const),
     deadLetterTopic: deadLetterTopic === undefined ? undefined : topicName('deadLetterTopic', deadLetterTopic),
     lateRecordTopic: lateRecordTopic === undefined ? undefined : topicName('lateRecordTopic', lateRecordTopic),
-    partitionIdleMs: integer('partitionIdleTimeout', 3_000),
+    partitionIdleMs: integer('partitionIdleTimeout', 1_000),
     replicationFactor: config.replicationFactor === -1 ? -1 : integer('replicationFactor', -1, 1),
     endpoint: endpointOf(config.applicationServer),
     compression: oneOf(config, 'compression', COMPRESSION_CODECS),
