@@ -35,6 +35,8 @@ export function startUpkeep(
   }
   const continueCheckpoints = onStores((store) => store.continueCheckpoints())
   const reviewReserves = onStores(async (store) => store.reserve.review(store.logs.size))
+  // Creating a reserve blocks the event loop for a sync, so it must happen before the node serves requests.
+  reviewReserves()
   return [
     every(scheduler, options.retentionCheckIntervalMs, applyRetention),
     every(

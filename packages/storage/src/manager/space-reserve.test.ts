@@ -10,6 +10,7 @@ async function filled(options: Parameters<typeof JournalFixture.start>[0], ageMs
   await fixture.scheduler.advance(ageMs)
   await fixture.writeAll('kept')
   fixture.kill()
+  if (ageMs === 0) fixture.fs.removeFile(`${LOG_DIR}/space-reserve`)
   fixture.fs.writeFile(FILLER, Buffer.alloc(fixture.fs.space(LOG_DIR).usableBytes))
   return fixture
 }
@@ -41,9 +42,8 @@ test('a full directory takes no records until space is freed, also after another
   expect(fixture.fs.sizeBytes(`${LOG_DIR}/space-reserve`)).toBe(64 * 1024)
 })
 
-test('the reserve survives a power failure', async () => {
+test('the reserve exists when the start completes, and survives a power failure', async () => {
   const fixture = await JournalFixture.start({ capacityBytes: CAPACITY_BYTES })
-  await fixture.scheduler.advance(1_000)
   fixture.crash()
   expect(fixture.fs.sizeBytes(`${LOG_DIR}/space-reserve`)).toBe(64 * 1024)
 })
