@@ -73,17 +73,17 @@ test('Serdes.json names the property that it would lose, and accepts real nulls'
   expect(Serdes.json().serialize(value, 't').toString()).toBe(JSON.stringify(value))
 })
 
-test('Serdes.json reports a rounded integer once, and reads every number that it wrote', () => {
+test('Serdes.json reports a rounded integer once per topic, and reads every number that it wrote', () => {
   for (const text of ['9007199254740993', '{"id":-1234567890123456789}']) {
     const warn = jest.spyOn(process, 'emitWarning').mockClear().mockReturnValue()
     expect(() => Serdes.json({ roundLargeIntegers: false }).deserialize(Buffer.from(text), 't')).toThrow(
       'cannot represent',
     )
-    const usual = Serdes.json()
-    for (const serde of [usual, usual, Serdes.json({ roundLargeIntegers: true })])
-      expect(serde.deserialize(Buffer.from(text), 't')).toEqual(JSON.parse(text))
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('of topic t as a number')]])
+    for (const serde of [Serdes.json(), Serdes.json(), Serdes.json({ roundLargeIntegers: true })])
+      expect(serde.deserialize(Buffer.from(text), text)).toEqual(JSON.parse(text))
+    expect(warn.mock.calls).toEqual([[expect.stringContaining(`of topic ${text} as a number`)]])
   }
+  expect(Serdes.json()).toBe(Serdes.json())
   const value = [2 ** 63, 1e30, 0.1 + 0.2, 'id 1234567890123456789']
   expect(Serdes.json({ roundLargeIntegers: false }).deserialize(Serdes.json().serialize(value, 't'), 't')).toEqual(
     value,

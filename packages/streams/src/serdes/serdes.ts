@@ -83,17 +83,17 @@ function jsonBytes(value: unknown): Buffer {
 
 /** By default, rounding is only reported, because an application may never use the integer. */
 function json(roundsLargeIntegers: boolean | undefined): Serde<unknown> {
-  let isChecked = roundsLargeIntegers !== true
+  const reportedTopics = new Set<string>()
   return {
     serialize: jsonBytes,
     deserialize(bytes, topic) {
       const text = textOf('json', bytes)
       const value = parseJson(text)
-      const rounded = isChecked ? roundedIntegerIn(text) : null
+      const rounded = roundsLargeIntegers === true || reportedTopics.has(topic) ? null : roundedIntegerIn(text)
       if (rounded === null) return value
       const problem = `Serdes.json cannot represent ${rounded} of topic ${topic} as a number; write it as a string`
       if (roundsLargeIntegers === false) throw new RangeError(problem)
-      isChecked = false
+      reportedTopics.add(topic)
       process.emitWarning(
         `${problem}. Such integers are rounded. Set roundLargeIntegers to false to fail their records, or to true to accept the rounding`,
       )
@@ -101,6 +101,9 @@ function json(roundsLargeIntegers: boolean | undefined): Serde<unknown> {
     },
   }
 }
+
+/** A merged stream inherits a serde only if both sides have the same object. */
+const JSON_SERDES = new Map([undefined, false, true].map((rounds) => [rounds, json(rounds)]))
 
 function parseJson(text: string): unknown {
   try {
@@ -123,7 +126,7 @@ export const Serdes = {
   bytes: binary,
   /** `T` is not checked at run time. Keys are equal only if their properties are in the same order. */
   json: <T = unknown>(options?: { readonly roundLargeIntegers?: boolean }): Serde<T> =>
-    json(options?.roundLargeIntegers) as Serde<T>,
+    (JSON_SERDES.get(options?.roundLargeIntegers) ?? JSON_SERDES.get(undefined)) as Serde<T>,
 } as const
 
 function wrongValue(serde: string, expected: string, value: unknown): TypeError {
