@@ -1,8 +1,10 @@
 /** Event time after a repartition. Partition 1 of the input is slow, so partition 0 runs hours ahead of it. */
+import { Producer } from '@kavka/client'
 import { JoinWindows, StreamsBuilder, TimeWindows } from '@kavka/streams'
 import { compile, topologyField } from '@kavka/streams/testing'
-import { HOUR, latestValues, NUMBERS } from '../../streams/event-topics.ts'
+import { EventTopics, HOUR, latestValues, NUMBERS } from '../../streams/event-topics.ts'
 import type { Event } from '../../streams/event-topics.ts'
+import { clientDepsOf } from '../clients/client-deps.ts'
 import type { Numbers } from './random-topology.ts'
 import type { Define } from './scripted-application.ts'
 import { withSimulatedApplication } from './simulated-application.ts'
@@ -179,4 +181,48 @@ test('with a Java member in the group, the newest record closes windows', () =>
     })
     await expectResults(CLOSED_HOURS, 7_000)
     expect(world.log).toContain('Watermarks are disabled')
+  }))
+
+test('a wall-clock timer after a repartition closes windows only after the upstream backlog', () =>
+  withBacklog(async ({ world, hourlyCounts, expectResults }) => {
+    world.spawn((...parts) =>
+      hourlyCounts(
+        input(...parts)
+          .repartition({ name: 'keyed', ...NUMBERS })
+          .process<string, number>((context) => {
+            context.schedule(500, 'wall-clock', () => context.forward('tick', 0))
+            return ({ key, value }) => context.forward(key, value)
+          }),
+      ),
+    )
+    await expectResults({ ...CLOSED_HOURS, 5: 2 }, 15_000)
+  }))
+
+test('a partition with an open transaction is not idle', () =>
+  withBacklog(async ({ world, events, hourlyCounts, expectResults }) => {
+    const properties = { 'bootstrap.servers': world.cluster.bootstrapServers, 'transactional.id': 'import' }
+    const producer = new Producer(properties, clientDepsOf(world.client))
+    const write = (hours: number[]) => new EventTopics(producer).write('in', events('slow', hours), { partition: 2 })
+    await producer.initTransactions()
+    producer.beginTransaction()
+    await write([0])
+    world.spawn((...parts) => hourlyCounts(input(...parts)))
+    await world.sleep(6_000)
+    await write([1, 2, 3, 4])
+    await producer.commitTransaction()
+    await expectResults({ 0: 3, 1: 3, 2: 3, 3: 3, 4: 3 }, 10_000)
+  }))
+
+test('the idle partitions of a topic that is being written do not follow a newer topic', () =>
+  withBacklog(async ({ world, events, hourlyCounts, expectResults }) => {
+    world.spawn((builder) =>
+      hourlyCounts(builder.stream('in', NUMBERS).merge(builder.stream('other', NUMBERS)) as Numbers),
+    )
+    for (const hour of HOURS) {
+      for (let count = 0; count < 8; count++) {
+        await world.topics.write('other', events('delayed', [hour]), { partition: hour % 3 })
+        await world.sleep(250)
+      }
+    }
+    await expectResults({ 0: 10, 1: 10, 2: 10, 3: 10, 4: 10 }, 5_000)
   }))

@@ -32,6 +32,18 @@ export class TaskTime {
     for (const topic of topics) if (plan.tableTopics.has(topic)) this.tableBacklogs.set(topic, Infinity)
   }
 
+  get timerOutputTime(): number {
+    return this.#context.timerOutputTime
+  }
+
+  /** The repartition topics whose watermarks must still advance to `timerOutputTime`. */
+  get topicsBehindTimers(): string[] {
+    return this.#inputs
+      .filter(({ source, watermark }) => source.isInternal && watermark.target < this.timerOutputTime)
+      .map(({ source }) => source.topic)
+      .filter((topic) => this.#plan.timerTopics.has(topic))
+  }
+
   waitsForTable({ source }: TaskInput): boolean {
     return this.tableBacklogs.size > 0 && this.isEnabled && this.#plan.waitingTopics.has(source.topic)
   }
@@ -53,7 +65,8 @@ export class TaskTime {
     if (nextOffset >= (this.tableBacklogs.get(topic) ?? Infinity)) this.tableBacklogs.delete(topic)
     if (!this.#plan.topics.has(topic)) return
     watermark.passOffset(nextOffset)
-    if (!isInternal) watermark.raise(partitionTime)
+    if (isInternal) return
+    watermark.raise(partitionTime)
     // Applications forward records from a wall-clock timer to close windows while there is no input.
     if (this.#plan.timerTopics.has(topic) && size === 0 && !this.#ports.hasLag(topic))
       watermark.raise(this.#context.timerOutputTime)

@@ -1,4 +1,5 @@
 import type { Segments } from '../../state/segments.ts'
+import { storeTagOf } from '../../state/store-tag.ts'
 import type { OperatorContext, WatermarkFollower } from '../operator.ts'
 
 interface Windows {
@@ -34,7 +35,7 @@ export class OperatorTime implements WatermarkFollower {
     this.#segments = [...windows.segments.values()]
     // No store can have these names, because a topic name has no colon.
     this.#entry = `${store}:time`
-    this.#newestEntry = plan?.isLimitedToNewest ? `${store}:newest` : undefined
+    this.#newestEntry = plan?.isLimitedToNewest ? `${storeTagOf(store)}:n` : undefined
     this.followsWatermark = plan !== undefined || this.#segments.some(({ watermark }) => watermark !== undefined)
     if (plan !== undefined) this.#setStoreWatermark(-1)
     const timeReached = Math.max(emittedAt, ...this.#segments.map(({ expiryTime }) => expiryTime))

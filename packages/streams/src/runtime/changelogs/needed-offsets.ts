@@ -3,21 +3,15 @@
  * offset that a restore needs. Earlier records can be purged, and a changelog without that offset has lost state.
  */
 import type { OffsetToCommit } from '@kavka/client'
+import { storeTagOf } from '../../state/store-tag.ts'
 import { decodeCommitMetadata, encodeCommitMetadata } from '../../task/commit-metadata.ts'
 
-const SUFFIX = ':log'
+const SUFFIX = ':l'
 
-/** By store. */
-export function neededOffsetsIn(offsets: readonly OffsetToCommit[]): Map<string, number> {
-  const needed = new Map<string, number>()
-  for (const { metadata = '' } of offsets) {
-    for (const [name, offset] of decodeCommitMetadata(metadata).entries) {
-      if (!name.endsWith(SUFFIX)) continue
-      const store = name.slice(0, -SUFFIX.length)
-      needed.set(store, Math.max(offset, needed.get(store) ?? 0))
-    }
-  }
-  return needed
+export function neededOffsetOf(store: string, offsets: readonly OffsetToCommit[]): number | undefined {
+  const entry = storeTagOf(store) + SUFFIX
+  const needed = offsets.flatMap(({ metadata = '' }) => decodeCommitMetadata(metadata).entries.get(entry) ?? [])
+  return needed.length === 0 ? undefined : Math.max(...needed)
 }
 
 /** Also removes the entries of stores that the topology no longer has. */
@@ -25,6 +19,6 @@ export function withNeededOffsets(offset: OffsetToCommit, needed: ReadonlyMap<st
   const metadata = decodeCommitMetadata(offset.metadata ?? '')
   const entries = new Map([...metadata.entries].filter(([name]) => !name.endsWith(SUFFIX)))
   if (needed.size === 0 && entries.size === metadata.entries.size) return offset
-  for (const [store, first] of needed) entries.set(store + SUFFIX, first)
+  for (const [store, first] of needed) entries.set(storeTagOf(store) + SUFFIX, first)
   return { ...offset, metadata: encodeCommitMetadata({ ...metadata, entries }) }
 }

@@ -16,7 +16,7 @@ import type { Environment } from '../base/environment.ts'
 import type { Lookups } from '../base/lookups.ts'
 import { lossOf } from '../changelogs/lost-state.ts'
 import type { ChangelogRange } from '../changelogs/lost-state.ts'
-import { neededOffsetsIn, withNeededOffsets } from '../changelogs/needed-offsets.ts'
+import { neededOffsetOf, withNeededOffsets } from '../changelogs/needed-offsets.ts'
 import type { HeldTask } from './held-task.ts'
 
 const RECREATED = 'it lacks records that the task has committed, so it was recreated or truncated'
@@ -47,7 +47,7 @@ export class ChangelogGuard {
     const keepsRetention = isWindowed && !(await this.#disableRetention(topic))
     // If the task has moved on, these offsets cover every purge that `range` shows.
     const committed = await this.#lookups.committed(this.#inputs)
-    const neededOffset = neededOffsetsIn(committed).get(spec.name)
+    const neededOffset = neededOffsetOf(spec.name, committed)
     const streamTime = Math.max(...committed.map(({ metadata }) => decodeCommitMetadata(metadata).partitionTime))
     const behindMs = streamTime < 0 ? null : scheduler.wallMs() - streamTime
     const expiresByTime = keepsRetention || (isWindowed && neededOffset === undefined)
@@ -104,10 +104,9 @@ export class ChangelogGuard {
 
   /** The offsets before which the changelogs of windows can be deleted. */
   purgeable(committed: readonly OffsetToCommit[]): OffsetToCommit[] {
-    const needed = neededOffsetsIn(committed)
     return Array.from(this.#expiredTo, ([store, offset]) => ({
       ...this.#changelogOf(store),
-      offset: Math.min(offset, needed.get(store) ?? 0),
+      offset: Math.min(offset, neededOffsetOf(store, committed) ?? 0),
     }))
   }
 

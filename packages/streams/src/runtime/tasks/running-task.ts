@@ -123,6 +123,11 @@ export class RunningTask {
     return hasProgressed
   }
 
+  hasProcessed(topic: string, endOffset: number): boolean {
+    const isRead = this.#cursors.some((cursor) => cursor.topic === topic && cursor.offset >= endOffset)
+    return isRead && this.#task.buffered(topic) === 0
+  }
+
   addWatermark(topic: string, watermark: Watermark): void {
     this.#reportPosition(topic)
     this.#task.addWatermark(topic, watermark)

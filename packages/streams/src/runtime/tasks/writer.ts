@@ -134,10 +134,10 @@ export class Writer {
     const member = committer()
     if (isExactlyOnce) {
       this.#begin()
-      await this.#producer.sendOffsetsToTransaction(offsets, member)
+      await this.#producer.sendOffsetsToTransaction(offsets, member).catch(explainRejectedOffsets)
       await this.#producer.commitTransaction()
       this.#isInTransaction = false
-    } else await commitOffsets(this.#producer.client, member.groupId, offsets, member)
+    } else await commitOffsets(this.#producer.client, member.groupId, offsets, member).catch(explainRejectedOffsets)
     this.uncommittedBytes = 0
     this.#dispatchedBytes = 0
   }
@@ -180,6 +180,15 @@ function sizeAdvice(cause: unknown, { records }: TopicRecords): string {
   const { key } = records.reduce((largest, one) => (recordBytes(one) > recordBytes(largest) ? one : largest))
   const shown = JSON.stringify(key && Buffer.from(key.subarray(0, SHOWN_KEY_BYTES)).toString())
   return ` The largest record has key ${shown}. Make its value smaller, or raise the topic's max.message.bytes`
+}
+
+function explainRejectedOffsets(cause: unknown): never {
+  if (!(cause instanceof BrokerError) || cause.code !== ErrorCode.OFFSET_METADATA_TOO_LARGE) throw cause
+  throw new StreamsError(
+    `Failed to commit offsets: ${cause.message}. The metadata has entries for each store of a task. ` +
+      'Raise the broker setting offset.metadata.max.bytes',
+    { cause },
+  )
 }
 
 function copyOf(bytes: Buffer | null): Buffer | null {

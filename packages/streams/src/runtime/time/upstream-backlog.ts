@@ -6,8 +6,8 @@ interface PartitionEnd extends TopicPartition {
   readonly end: number
 }
 
-/** Follows the input that existed when a task started on its way to the repartition topic of a table. */
-export class TableBacklog {
+/** Follows the input that exists at the first call on its way to a repartition topic. */
+export class UpstreamBacklog {
   readonly #plan: TimePlan
   readonly #lookups: Lookups
   /** By topic. The ends are read once, so that new input does not prolong the wait. */
