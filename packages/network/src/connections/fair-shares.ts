@@ -38,6 +38,7 @@ interface Slice {
   /** Non-null while the connection is in the queue. */
   waiter: Waiter | null
   readonly isAsync: boolean
+  isClosed: boolean
   tick: number
   startedMs: number
   requests: number
@@ -147,9 +148,17 @@ export class FairShares {
       },
     }
     this.#ticks.wait(slice.waiter)
+    if (slice.isClosed && slice.usedUpInARow < FLOOD_SLICES) this.#ticks.disconnected(slice.waiter)
   }
 
-  #closed({ waiter }: Slice): 'timed-out' | 'done' {
+  #closed(slice: Slice): 'timed-out' | 'done' {
+    const outcome = this.#noteTimeout(slice)
+    slice.isClosed = true
+    if (slice.waiter !== null) this.#ticks.disconnected(slice.waiter)
+    return outcome
+  }
+
+  #noteTimeout({ waiter }: Slice): 'timed-out' | 'done' {
     // After a stall of the node, a close that came right after the request is read late, but within a few ticks.
     if (waiter === null || this.#ticks.tick - waiter.tick < GIVE_UP_TICKS) return 'done'
     const waitedMs = this.#scheduler.monotonicMs() - waiter.sinceMs
@@ -160,7 +169,16 @@ export class FairShares {
 }
 
 function newSlice(isAsync: boolean): Slice {
-  return { isAsync, waiter: null, tick: -1, startedMs: 0, requests: 0, isUsedUp: false, usedUpInARow: 0 }
+  return {
+    isAsync,
+    isClosed: false,
+    waiter: null,
+    tick: -1,
+    startedMs: 0,
+    requests: 0,
+    isUsedUp: false,
+    usedUpInARow: 0,
+  }
 }
 
 function isNode({ session, isBroker }: Pick<Peer, 'session' | 'isBroker'>): boolean {

@@ -125,3 +125,24 @@ test('after a timeout, requests that can still succeed come first, and patient c
   scheduler.endTicks(1)
   expect(started.at(-1)).toBe('old')
 })
+
+// A late EndTxn would end the producer's next transaction, and a late OffsetCommit would overwrite a newer offset.
+test.each([
+  ['in the same queue', 'alone', ['alone keep'], 2_000],
+  ['behind a fetch', 'produce', ['fetch read', 'alone keep'], 2_000],
+  ['behind records, after a short timeout', 'produce', ['produce records', 'alone keep'], 0],
+  ['without acknowledgment', 'produce', ['produce keep'], 2_000],
+])('a request that waits %s runs before the requests of its reconnected client', (_, overlap, requests, waitMs) => {
+  const { scheduler, started, load, late, connect } = harness(200)
+  load(`${overlap} load`)
+  send(late, ...requests)
+  scheduler.endTicks(5)
+  scheduler.nowMs += waitMs
+  late.emit('end')
+  const reconnected = connect()
+  send(reconnected, 'alone versions')
+  while (!started.includes('versions')) scheduler.endTicks(1)
+  send(reconnected, requests.at(-1)!.replace('keep', 'next'))
+  scheduler.endTicks(30)
+  expect(started.filter((name) => name === 'keep' || name === 'next')).toEqual(['keep', 'next'])
+})

@@ -33,6 +33,7 @@ export class TickBudget {
   /** Invariant: while a queue has waiters, a tick is open. */
   readonly #priority = new TimeoutAwareQueue<Waiter>()
   readonly #ordinary = new TimeoutAwareQueue<Waiter>()
+  readonly #disconnected = new Set<Waiter>()
   #asyncWaiters = 0
   #tick = 0
   #isTickOpen = false
@@ -72,6 +73,14 @@ export class TickBudget {
     this.#queueOf(waiter).clientTimedOut(afterMs)
   }
 
+  /**
+   * Moves a waiter ahead of all connected clients, because its client may continue on a new connection. A late EndTxn
+   * would end the producer's next transaction, and a late OffsetCommit would overwrite a newer offset.
+   */
+  disconnected(waiter: Waiter): void {
+    if (this.#queueOf(waiter).delete(waiter)) this.#disconnected.add(waiter)
+  }
+
   accepted(): void {
     this.#hasAccepted = true
     this.#openTick()
@@ -96,7 +105,7 @@ export class TickBudget {
     if (this.#acceptsInARow < BACKLOG_ACCEPTS) this.#acceptingSinceMs = null
     else if (this.#acceptingSinceMs === null) this.#acceptingSinceMs = this.#scheduler.monotonicMs()
     else if (this.#scheduler.monotonicMs() - this.#acceptingSinceMs >= ACCEPT_MS_MAX) this.#acceptingSinceMs = null
-    if (this.#acceptsInARow + this.#priority.size + this.#ordinary.size === 0) return
+    if (this.#acceptsInARow + this.#disconnected.size + this.#priority.size + this.#ordinary.size === 0) return
     this.#openTick()
     this.#resumeWaiters()
   }
@@ -105,7 +114,7 @@ export class TickBudget {
     if (this.#acceptingSinceMs !== null) return
     for (let waiter = this.#next(); waiter !== null; waiter = waiter.isAsync ? null : this.#next()) {
       if (this.#ordinary.delete(waiter)) this.#hasResumedOrdinary = true
-      else this.#priority.delete(waiter)
+      else if (!this.#disconnected.delete(waiter)) this.#priority.delete(waiter)
       if (waiter.isAsync) this.#asyncWaiters--
       this.#isResuming = true
       waiter.resume()
@@ -113,10 +122,11 @@ export class TickBudget {
     }
   }
 
-  /** Each queue advances in every tick, however slow the requests of the other queue are. */
+  /** The ordinary queue advances in every tick, however slow the other requests are. */
   #next(): Waiter | null {
     const nowMs = this.#scheduler.monotonicMs()
-    const priority = this.#ifDue(this.#priority.peek(nowMs))
+    const [disconnected] = this.#disconnected
+    const priority = this.#ifDue(disconnected) ?? this.#ifDue(this.#priority.peek(nowMs))
     const ordinary = this.#ifDue(this.#ordinary.peek(nowMs))
     if (priority === null && ordinary === null) return null
     const usedMs = nowMs - (this.#startedMs ??= nowMs)
