@@ -140,12 +140,8 @@ export async function createMetadataSide(
     start: async (bound) => {
       endpoints = ownEndpointsOf(settings, bound)
       await quorum.start()
-      noteOwner(
-        deps.fs,
-        settings.layout.metadataDirectory,
-        { clusterId: settings.clusterId, nodeId: idOf(settings), directoryId: quorum.directoryId },
-        deps.logger,
-      )
+      const owner = { clusterId, nodeId: idOf(settings), directoryId: quorum.directoryId }
+      noteOwner(deps.fs, settings.layout.metadataDirectory, owner, deps.logger)
       peers.start()
       detector.start()
       membership.start(endpoints)
