@@ -79,7 +79,7 @@ test(
 )
 
 test(
-  'redrive sends each committed dead-letter record once, with its event time',
+  'redrive sends each committed dead-letter record once, with its event time, and skips late records',
   async () => {
     await world.createTopics(1, ['failed'])
     const timestamp = Date.now() - 60_000
@@ -93,7 +93,13 @@ test(
     await aborting.send((await world.read('failed'))[0]!)
     await aborting.abortTransaction()
     aborting.abort()
-    expect((await kavka('streams redrive failed')).stdout).toBe(`Sent 1 record to ${world.input}.\n`)
+    expect(await kavka('streams redrive failed')).toMatchObject({
+      stdout: `Sent 1 record to ${world.input}.\n`,
+      stderr: expect.stringContaining('both the original and the redriven record'),
+    })
+    const failed = (await world.read('failed'))[0]!
+    await producer.send({ ...failed, headers: failed.headers.filter(({ key }) => /topic|partition|offset/.test(key)) })
+    expect((await kavka('streams redrive failed')).stderr).toContain('Skipping late records')
     expect((await kavka('streams redrive failed')).stdout).toBe('No records to redrive.\n')
     expect((await world.read(world.input)).slice(2)).toMatchObject([{ timestamp, headers: [] }])
     await world.start()

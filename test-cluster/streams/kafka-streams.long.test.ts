@@ -119,7 +119,7 @@ check('restores only what the local state lacks, and discards state of a recreat
   expect(await run('efghijk')).toEqual([0, 0])
   // This checkpoint is within the range of the new topic.
   expect(await run('l', join(world.stateDir, 'other'))).toEqual([7, 7])
-  expect(world.logs).toContainEqual(expect.stringContaining('was recreated'))
+  expect(world.logs).toContainEqual(expect.stringContaining('has another topic ID'))
 })
 
 check('moves a task to a second instance without a recovery, and keeps standbys', 2, async (world) => {

@@ -58,13 +58,13 @@ test('only the record whose callback chooses a missing or invalid topic fails', 
     await expect(app.launch(route).then(({ stopped }) => stopped)).rejects.toThrow(
       /offset 1 .*Output topic later does not exist/,
     )
-    await app.launch(route, undefined, { deadLetterTopic: 'failed' })
+    const { counters } = await app.launch(route, undefined, { deadLetterTopic: 'failed' })
     expect(await app.valuesOf('out', 2)).toEqual(['0', '4'])
     expect(await app.valuesOf('failed', 3)).toEqual(['1', '2', '3'])
     await app.createTopics({ later: 1 })
-    await app.sleep(10_000)
     await app.put('a', 'later', '5')
     expect(await app.valuesOf('later', 1)).toEqual(['5'])
+    expect(counters.deadLetters).toBe(3)
   }))
 
 const PARTITIONERS = {

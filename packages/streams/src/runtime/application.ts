@@ -245,8 +245,8 @@ export class Application implements MetricsSource {
       deps,
       admin,
       globalState,
-      routedTopics: new RoutedTopics(scheduler, (topics) =>
-        new Lookups(environment, environment.halted).absent(topics),
+      routedTopics: new RoutedTopics(scheduler, (topics, waitMs) =>
+        new Lookups(environment, environment.halted).absent(topics, waitMs),
       ),
       partitioners: this.#createPartitionerCheck(admin),
       outOfRangeOffsets: new Map(),

@@ -18,12 +18,17 @@ export function withRejectedDeadLetter(failure: Failure, rejection: unknown): Fa
   return { ...failure, cause: new StreamsError(message, { cause: failure.cause }) }
 }
 
-export function errorOf({ cause, operator, record, result }: Failure, task: string): StreamsError {
+export function errorOf(failure: Failure, task: string, hasDeadLetterTopic: boolean): StreamsError {
+  const { cause, operator, record, result } = failure
   const reason = messageOf(cause)
   // The error names no offset, because skipping the record that closed the window would not help.
   if (result !== null) {
     const subject = `the result of a closed window (store ${result.store}, timestamp ${result.timestamp})`
-    return new StreamsError(`Task ${task} failed to process ${subject} in ${operator}: ${reason}`, { cause })
+    const remedy =
+      hasDeadLetterTopic || isFatal(failure)
+        ? ''
+        : '. Correct the cause, or set deadLetterTopic to continue without the result'
+    return new StreamsError(`Task ${task} failed to process ${subject} in ${operator}: ${reason}${remedy}`, { cause })
   }
   if (record === null) return new StreamsError(`Task ${task} failed in ${operator}: ${reason}`, { cause })
   const where = `topic ${record.topic}, partition ${record.partition}, offset ${record.offset}`

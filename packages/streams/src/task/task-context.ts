@@ -239,6 +239,7 @@ export class TaskContext implements TaskServices {
   }
 
   #describe(failure: Failure): Error {
-    return errorOf(failure, `${this.#options.subtopology.id}_${this.partition}`)
+    const { subtopology, deadLetterTopic } = this.#options
+    return errorOf(failure, `${subtopology.id}_${this.partition}`, deadLetterTopic !== undefined)
   }
 }

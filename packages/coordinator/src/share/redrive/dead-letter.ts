@@ -14,6 +14,11 @@ export function isFromStreams({ headers }: Pick<ConsumerRecord, 'headers'>): boo
   return prefixOf(headers) === STREAMS_PREFIX
 }
 
+/** A record of a streams application's `lateRecordTopic` names its origin, but no exception. */
+export function isLateRecord(record: Pick<ConsumerRecord, 'headers'>): boolean {
+  return isFromStreams(record) && !record.headers.some(({ key }) => key === `${STREAMS_PREFIX}exception`)
+}
+
 export interface DeadLetterOrigin {
   readonly topic: string
   readonly partition: number

@@ -7,6 +7,7 @@ import { BatchSender, RecordRejectedError } from './batch-sender.ts'
 import type { SenderDeps, SentUpTo } from './batch-sender.ts'
 import {
   isFromStreams,
+  isLateRecord,
   isOnlyReference,
   originOf,
   streamsInputOf,
@@ -36,6 +37,12 @@ export interface Redriven {
 }
 
 const POLL_MS = 1_000
+const LATE_WARNING =
+  'Skipping late records: their windows are closed, and the other operators would process them twice. ' +
+  'To include them, raise the grace period and run kavka streams reset.'
+const DUPLICATE_WARNING =
+  'Warning: the original records stay in their topics. After kavka streams reset, an application processes both ' +
+  'the original and the redriven record.'
 
 interface Clients extends SenderDeps {
   /** Must use `read_committed`, because a streams application writes a record again after an aborted transaction. */
@@ -83,9 +90,15 @@ async function sendBatches(
   // Without a transaction, splitting a rejected batch and resending the halves would duplicate the other records of the
   // batch.
   const batchRecordsMax = run.skipsRejected && !sender.isTransactional ? 1 : Infinity
+  const warned = new Set<string>()
   for (let left = num; left > 0 && !isAtEnd();) {
     const records = (await deadLetters.poll(POLL_MS)).slice(0, left)
     const items = await itemsOf(records, to, originals)
+    for (const warning of items.map((item) => warningOf(item))) {
+      if (warning === null || warned.has(warning)) continue
+      warned.add(warning)
+      warn(warning)
+    }
     while (items.length > 0) await sendItems(items.splice(0, batchRecordsMax), run)
     left -= records.length
   }
@@ -108,6 +121,12 @@ interface Run {
   readonly warn: SenderDeps['warn']
 }
 
+function warningOf({ deadLetter, record }: Item): string | null {
+  if (!isFromStreams(deadLetter)) return null
+  if (isLateRecord(deadLetter)) return LATE_WARNING
+  return record !== null && record.topic === originOf(deadLetter)?.topic ? DUPLICATE_WARNING : null
+}
+
 async function itemsOf(
   records: readonly ConsumerRecord[],
   to: string | undefined,
@@ -120,7 +139,7 @@ async function itemsOf(
   for (const deadLetter of records.map(withoutPlaceholders)) {
     const origin = originOf(deadLetter)
     const source = origin !== null && isOnlyReference(deadLetter) ? await readRecordAt(originals, origin) : deadLetter
-    if (origin === null || source === null) {
+    if (origin === null || source === null || isLateRecord(deadLetter)) {
       items.push({ deadLetter, record: null, problem: null })
       continue
     }

@@ -20,7 +20,7 @@ export async function findApplication(client: KafkaClient, id: string): Promise<
     const { members, topology } = await describeStreamsGroup(client, id)
     const parts = topology?.subtopologies ?? []
     return {
-      memberHosts: members.map(({ clientHost }) => clientHost),
+      memberHosts: members.map(({ clientHost }) => clientHost.replace(/^\//, '')),
       inputTopics: parts.flatMap(({ sourceTopics }) => sourceTopics),
       repartitionTopics: parts.flatMap((part) => part.repartitionSourceTopics.map(({ name }) => name)),
       changelogTopics: parts.flatMap((part) => part.stateChangelogTopics.map(({ name }) => name)),

@@ -47,6 +47,12 @@ async function reset(client: KafkaClient, id: string, options: ResetOptions): Pr
       `Warning: reading of ${topics} starts after offset 0, so the new results lack earlier records.\n`,
     )
   }
+  if (options.to !== 'end') {
+    process.stderr.write(
+      'Note: if kavka streams redrive has sent records to the input, the application processes both the original ' +
+        'and the redriven record.\n',
+    )
+  }
   if (options.dryRun === true) process.stderr.write('Dry run: nothing was changed.\n')
   else {
     await confirm(

@@ -55,16 +55,19 @@ export class Lookups {
     for (const subtopology of topology.subtopologies) this.checkCopartitioning(subtopology)
     const sinks = topology.subtopologies.flatMap(({ sinkTopics }) => sinkTopics)
     const names = [...new Set([...sinks, settings.deadLetterTopic ?? [], settings.lateRecordTopic ?? []].flat())]
-    const missing = await this.absent(names)
+    const missing = (await this.absent(names)).map((name) => {
+      const option = (['deadLetterTopic', 'lateRecordTopic'] as const).find((key) => settings[key] === name)
+      return option === undefined ? name : `${name} (option ${option})`
+    })
     if (missing.length > 0)
       throw new TopologyError(`Output topics are missing: ${missing.join(', ')}. Create them before the start`)
   }
 
   /** Returns the topics that do not exist. It allows for the delay of a topic that was just created. */
-  async absent(names: readonly string[]): Promise<string[]> {
+  async absent(names: readonly string[], waitMs = METADATA_DELAY_MS): Promise<string[]> {
     for (let waitedMs = 0; ; waitedMs += BACKOFF_MS) {
       const missing = await this.#retry(() => this.#missing(names))
-      if (missing.length === 0 || waitedMs >= METADATA_DELAY_MS) return missing
+      if (missing.length === 0 || waitedMs >= waitMs) return missing
       await abortable(this.#environment.admin.pause(BACKOFF_MS), this.#signal)
     }
   }

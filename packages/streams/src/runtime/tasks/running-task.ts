@@ -1,7 +1,6 @@
 /** An active task whose state is restored: it feeds the pure `Task`, and collects what a commit needs. */
 import type { CommittedOffset, OffsetToCommit } from '@kavka/client'
 import { assertPresent } from '@kavka/kernel'
-import { countsOf } from '../../operators/operator.ts'
 import { changelogTopicOf } from '../../operators/store-serdes.ts'
 import type { Checkpoint } from '../../state/checkpoints.ts'
 import { KeyValueView } from '../../state/key-value-store.ts'
@@ -15,6 +14,7 @@ import type { ChangelogGuard } from './changelog-guard.ts'
 import type { HeldTask } from './held-task.ts'
 import { outOfRangeError } from './out-of-range.ts'
 import type { Cursor, PartitionReader } from './partition-reader.ts'
+import { UncommittedCounts } from './uncommitted-counts.ts'
 import type { ChangelogWrite, Writer } from './writer.ts'
 
 /** The task receives this many records of an input when it has fewer. */
@@ -48,6 +48,7 @@ export class RunningTask {
   readonly #reader: PartitionReader
   readonly #cursors: readonly Cursor[]
   readonly #task: Task
+  readonly #counts: UncommittedCounts
   #isDirty: boolean
   #stepRecords = 1
   #reportedLateMs = -Infinity
@@ -58,6 +59,7 @@ export class RunningTask {
     this.held = held
     this.guard = start.guard
     this.#environment = environment
+    this.#counts = new UncommittedCounts(environment)
     this.#reader = reader
     this.#cursors = start.cursors
     this.offsets = start.cursors.map(
@@ -165,6 +167,7 @@ export class RunningTask {
     this.#isDirty = false
     const complete = (): Promise<void> => {
       this.offsets = offsets
+      this.#counts.report()
       return state.commit(checkpoints)
     }
     return { changelogs, offsets, complete }
@@ -211,7 +214,7 @@ export class RunningTask {
   }
 
   #portsOf(writer: Writer): TaskPorts {
-    const { counters, logger, scheduler, settings } = this.#environment
+    const { counters, scheduler } = this.#environment
     return {
       prepare: (record) => writer.prepare(record),
       send: (record) => {
@@ -223,11 +226,8 @@ export class RunningTask {
         counters.dropped[reason]++
         if (reason === 'late') this.#reportLateRecord()
       },
-      deadLettered: (error) => {
-        counters.deadLetters++
-        logger.warn(`Sending a record to dead-letter topic ${settings.deadLetterTopic}: ${error.message}`)
-      },
-      joinCounts: (join) => countsOf(counters.joins, join),
+      deadLettered: (error) => this.#counts.addDeadLetter(error),
+      joinCounts: (join) => this.#counts.ofJoin(join),
       globalStore: (name) => this.#environment.globalState.store(name, KeyValueView),
       checkOutputTopic: (topic) => this.#environment.routedTopics.check(topic),
       now: () => scheduler.wallMs(),

@@ -23,7 +23,8 @@ export async function reasonToDiscard(
   { topic, partition, topicId, logStartOffset, endOffset, hasMarker }: ChangelogPartition,
 ): Promise<string | null> {
   const { offset } = checkpoint
-  if (checkpoint.topicId !== topicId) return `topic ${topic} was recreated`
+  if (checkpoint.topicId !== topicId)
+    return `topic ${topic} has another topic ID than the topic from which the store was built`
   const completeTo = offset + (hasMarker ? 1 : 0)
   if (completeTo < logStartOffset || offset > endOffset)
     return `its offset ${offset} is outside of ${topic}-${partition} (${logStartOffset} to ${endOffset})`
