@@ -44,8 +44,8 @@ test('paused jobs share one slice per tick, and take turns', async () => {
   const loop = new Loop()
   const visited: string[] = []
   for (const job of 'abc') loop.start(job.repeat(6), visited)
-  expect(Math.max(...(await loop.run()))).toBe(2)
-  expect(visited.join('')).toBe('aabbcc'.repeat(3))
+  expect(Math.max(...(await loop.run()))).toBe(1)
+  expect(visited.join('')).toBe('aabbcc' + 'abc'.repeat(4))
 })
 
 test.each([

@@ -4,7 +4,9 @@
  */
 import type { Scheduler } from './time.ts'
 
-const SLICE_MS_MIN = 2
+const FIRST_SLICE_MS = 2
+/** An acks=all write takes several ticks, and waits for one slice in each. */
+const SLICE_MS_MIN = 0.5
 const SLICE_MS_MAX = 10
 
 class PausedJobs {
@@ -46,7 +48,7 @@ export class TimeSlicer {
 
   constructor(scheduler: Scheduler) {
     this.#scheduler = scheduler
-    this.#endMs = scheduler.monotonicMs() + SLICE_MS_MIN
+    this.#endMs = scheduler.monotonicMs() + FIRST_SLICE_MS
   }
 
   get isOver(): boolean {
