@@ -34,6 +34,6 @@ export class UncommittedCounts {
     }
     counters.deadLetters += this.#deadLetterCauses.length
     for (const cause of this.#deadLetterCauses.splice(0))
-      logger.warn(`Sent a record to dead-letter topic ${settings.deadLetterTopic}: ${cause}`)
+      logger.warn(`Sending a record to dead-letter topic ${settings.deadLetterTopic}: ${cause}`)
   }
 }
