@@ -10,6 +10,10 @@ import { SATURATED_PERCENT } from './loop-meter.ts'
 
 /** An overload is reported when it has lasted for one survey of this length. */
 const SURVEY_MS = 4_000
+/** Hysteresis: a symptom ends below this share of its threshold, so that a load near the threshold does not flap. */
+const RECOVERY_SHARE = 0.75
+/** Under a CPU quota the delay jumps between levels, so an event loop that stays busy counts as late for this long. */
+const LATE_HOLD_MS = 30_000
 const BUSIEST_COUNT = 3
 /** A request costs about as much as this many bytes. */
 const REQUEST_BYTES = 4_096
@@ -37,6 +41,8 @@ export interface OverloadWatchDependencies {
 export class OverloadWatch {
   readonly #deps: OverloadWatchDependencies
   #strain: Strain | null = null
+  /** The last time at which the event loop was late in the current overload. */
+  #lateAtMs = -Infinity
   /** Set exactly while `#strain` is. */
   #survey: Survey | null = null
   /** The result of the last survey of the current overload. */
@@ -52,9 +58,13 @@ export class OverloadWatch {
 
   measured(vitals: Vitals, utilizationPercent: number): void {
     const { scheduler, requestMeters, topicMeters } = this.#deps
-    this.#strain = strainOf(vitals, utilizationPercent)
+    this.#strain = strainOf(vitals, utilizationPercent, this.#strain)
     if (this.#strain === null) return this.#end()
     const nowMs = scheduler.monotonicMs()
+    if (this.#strain.resource === 'cpu') {
+      if (this.#strain.isSlow) this.#lateAtMs = nowMs
+      else if (nowMs - this.#lateAtMs < LATE_HOLD_MS) this.#strain = { ...this.#strain, isSlow: true }
+    }
     const before = this.#survey
     if (before !== null && nowMs - before.startMs < SURVEY_MS) return
     this.#survey = { startMs: nowMs, sizes: inSlices(scheduler, sizesOf([...this.#deps.replicas()])) }
@@ -84,18 +94,23 @@ export class OverloadWatch {
   #end(): void {
     const { logger, requestMeters, topicMeters } = this.#deps
     if (this.#busiest !== null) logger.info({ event: 'broker-overload-ended' }, 'This broker is no longer overloaded')
+    this.#lateAtMs = -Infinity
     this.#survey = this.#busiest = requestMeters.byPeer = topicMeters.fetchedBytes = null
   }
 }
 
-function strainOf(vitals: Vitals, utilizationPercent: number): Strain | null {
+function strainOf(vitals: Vitals, utilizationPercent: number, before: Strain | null): Strain | null {
   const { diskDelayMs, loopDelayMs, cpuMsPerSecond, work } = vitals
-  if (isStrained(SLOW_DISK, vitals)) {
+  const isSlowAt = (resource: Strain['resource'], measure: typeof SLOW_DISK): boolean => {
+    const share = before?.resource === resource && before.isSlow ? RECOVERY_SHARE : 1
+    return isStrained({ ...measure, threshold: share * measure.threshold }, vitals)
+  }
+  if (isSlowAt('disk', SLOW_DISK)) {
     const { diskBytesPerSecond: bytesPerSecond, syncsPerSecond } = work!
     return { resource: 'disk', isSlow: true, delayMs: diskDelayMs, bytesPerSecond, syncsPerSecond }
   }
-  const isSlow = isStrained(LATE_LOOP, vitals)
-  if (!isSlow && utilizationPercent < SATURATED_PERCENT) return null
+  const isSlow = isSlowAt('cpu', LATE_LOOP)
+  if (!isSlow && utilizationPercent < SATURATED_PERCENT * (before?.resource === 'cpu' ? RECOVERY_SHARE : 1)) return null
   return { resource: 'cpu', isSlow, delayMs: Math.max(0, loopDelayMs), utilizationPercent, cpuMsPerSecond }
 }
 
