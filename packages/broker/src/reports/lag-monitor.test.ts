@@ -158,3 +158,14 @@ test.each([3, 60])('with %d groups, a principal sees only the topics that it may
     diagnosis: null,
   })
 })
+
+test.each([0, 3, 60])('groups that move to a coordinator of %d groups are measured without a scrape', async (kept) => {
+  const { scheduler, cluster, monitor, lags } = setUp(60)
+  await lags()
+  cluster.ids = new Set([...cluster.ids].slice(0, kept))
+  await scheduler.advance(6_000)
+  for (let index = 0; index < 200; index++) cluster.ids.add(`moved${index}`)
+  await scheduler.advance(2_500)
+  const [measured] = await Promise.all([monitor.measured(), scheduler.advance(300)])
+  expect(measured.length).toBe(kept + 200)
+})

@@ -29,6 +29,8 @@ const BACKGROUND = {
   /** The rate for groups that have no measurement yet, as after a failover. */
   firstSizePerSec: 50_000,
   roundMsMin: 5_000,
+  /** How often the background looks for groups that are new to this coordinator. */
+  discoveryMs: 1_000,
   /** Longer than the longest usable scrape interval. */
   idleMs: 6 * 60_000,
 } as const
@@ -49,6 +51,9 @@ export class LagMonitor {
   #timer: TimerHandle | null = null
   /** The background work ends at this time. */
   #wantedUntilMs = -Infinity
+  /** The next batch of the round waits for this time. First measurements do not. */
+  #roundDueMs = -Infinity
+  #discovered = { atMs: -Infinity, ids: new Set<string>() }
   #measuredMs = -Infinity
   #isStopped = false
 
@@ -144,6 +149,9 @@ export class LagMonitor {
       return
     }
     const { first, round } = this.#queues
+    this.#queueNewGroups()
+    const remainingMs = this.#roundDueMs - this.#scheduler.monotonicMs()
+    if (first.size === 0 && remainingMs >= 1) return this.#runBatchAfter(Math.min(remainingMs, BACKGROUND.discoveryMs))
     if (round.size === 0) for (const id of this.#listGroups()) round.add(id)
     const queue = first.size > 0 ? first : round
     const ids = this.#nextBatch(queue)
@@ -154,11 +162,22 @@ export class LagMonitor {
       return BACKGROUND.sizePerSec
     })
     for (const id of ids) queue.delete(id)
+    if (queue === first) return this.#runBatchAfter((1_000 * cost) / BACKGROUND.firstSizePerSec)
     const shareOfRound = ids.length === 0 ? 1 : ids.length / Math.max(ids.length, this.#known.size)
-    const pauseMs =
-      queue === first
-        ? (1_000 * cost) / BACKGROUND.firstSizePerSec
-        : Math.max((1_000 * cost) / BACKGROUND.sizePerSec, shareOfRound * BACKGROUND.roundMsMin)
+    const pauseMs = Math.max((1_000 * cost) / BACKGROUND.sizePerSec, shareOfRound * BACKGROUND.roundMsMin)
+    this.#roundDueMs = this.#scheduler.monotonicMs() + pauseMs
+    this.#runBatchAfter(Math.min(pauseMs, BACKGROUND.discoveryMs))
+  }
+
+  #queueNewGroups(): void {
+    const atMs = this.#scheduler.monotonicMs()
+    if (atMs - this.#discovered.atMs < BACKGROUND.discoveryMs) return
+    const ids = new Set(this.#listGroups())
+    for (const id of ids) if (!this.#known.has(id) && !this.#discovered.ids.has(id)) this.#queues.first.add(id)
+    this.#discovered = { atMs, ids }
+  }
+
+  #runBatchAfter(pauseMs: number): void {
     if (!this.#isStopped) this.#timer = this.#scheduler.after(pauseMs, () => void this.#runBatch())
   }
 

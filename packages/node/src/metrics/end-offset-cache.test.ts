@@ -6,7 +6,7 @@ import { VirtualScheduler } from '@kavka/testkit'
 import { EndOffsetCache } from './end-offset-cache.ts'
 
 /** Broker 1 caches the end offsets of topic `t`. Broker 2 responds, and broker 3 is unresponsive. */
-function setUp(leaders: readonly number[]) {
+function setUp(leaders: number[]) {
   const scheduler = new VirtualScheduler()
   const topic = { id: 'id', name: 't', partitions: leaders.map((leader) => ({ leader })) }
   const topics = { byName: new Map([['t', topic]]), byId: new Map([['id', topic]]) }
@@ -26,7 +26,12 @@ function setUp(leaders: readonly number[]) {
     const ends = await cache.of(new Map([['t', new Set(leaders.keys())]]))
     return leaders.map((_, partition) => ends.get('t')![partition]?.offset ?? null)
   }
-  return { scheduler, requests, offsets }
+  const elect = (partition: number, leader: number) => {
+    leaders[partition] = leader
+    topic.partitions[partition] = { leader }
+  }
+  const recreate = () => topics.byId.set((topic.id = 'new'), topic)
+  return { scheduler, requests, offsets, elect, recreate }
 }
 
 test('a remote leader gets one request in five seconds, for all its partitions', async () => {
@@ -50,4 +55,24 @@ test('an unresponsive leader delays a scrape by one second and hides only its ow
   const found = offsets()
   await scheduler.advance(1_000)
   expect(new Set(await found)).toEqual(new Set([100, null]))
+})
+
+test('a newly committed partition and a partition with a new leader are requested at once', async () => {
+  const { requests, offsets, elect } = setUp([1, 2])
+  await offsets()
+  elect(0, 2)
+  elect(2, 2)
+  expect(await offsets()).toEqual([100, 101, 102])
+  expect(requests).toEqual(['2: 1', '2: 0 2'])
+})
+
+test('the last known end offsets are served for an unresponsive leader, but not for a recreated topic', async () => {
+  const { scheduler, offsets, elect, recreate } = setUp([1, 2])
+  const scrape = async () => (await Promise.all([offsets(), scheduler.advance(5_000)]))[0]
+  await scrape()
+  elect(0, 3)
+  elect(1, 3)
+  expect(await scrape()).toEqual([7, 101])
+  recreate()
+  expect(await scrape()).toEqual([null, null])
 })

@@ -1,4 +1,7 @@
-/** The high watermarks for consumer lag. Those of other leaders are requested at most every 5 s. */
+/**
+ * The high watermarks for consumer lag. A remote one is requested every 5 s at most, and at once from a new leader. The
+ * last known value is kept while the leader does not respond, because a sum without it would show a falling lag.
+ */
 import { TimeSlicer } from '@kavka/kernel'
 import type { Scheduler } from '@kavka/kernel'
 import type { MetadataImage } from '@kavka/controller'
@@ -27,69 +30,94 @@ export interface PartitionEnd {
   readonly gaps: readonly OffsetGap[]
 }
 
-/** By topic and partition index. An entry is absent if the leader did not respond. */
+/** By topic and partition index. An entry is absent until a leader has responded. */
 export type PartitionEnds = ReadonlyMap<string, readonly (PartitionEnd | undefined)[]>
 
 type Wanted = ReadonlyMap<string, ReadonlySet<number>>
-type Remote = TopicPartition & { readonly topicId: Uuid }
-type RemoteOffsets = Map<string, (number | undefined)[]>
+
+interface Entry extends TopicPartition {
+  readonly topicId: Uuid
+  offset: number | null
+  /** The leader at `requestedMs`. */
+  leader: NodeId | null
+  requestedMs: number
+}
 
 export class EndOffsetCache {
   readonly #deps: EndOffsetCacheDeps
-  #remote: { readonly startedMs: number; readonly offsets: Promise<RemoteOffsets> } | null = null
+  /** By topic ID, so that a recreated topic starts empty. Holds only the topics of the last call. */
+  #entries = new Map<Uuid, (Entry | undefined)[]>()
+  /** Concurrent callers share this refresh. */
+  #refreshing: Promise<void> | null = null
 
   constructor(deps: EndOffsetCacheDeps) {
     this.#deps = deps
   }
 
   async of(wanted: Wanted): Promise<PartitionEnds> {
-    const startedMs = this.#deps.scheduler.monotonicMs()
-    if (this.#remote === null || startedMs - this.#remote.startedMs >= REFRESH_INTERVAL_MS)
-      this.#remote = { startedMs, offsets: this.#request(wanted) }
-    const remote = await this.#remote.offsets
+    await (this.#refreshing ??= this.#refresh(wanted).finally(() => (this.#refreshing = null)))
     const slicer = new TimeSlicer(this.#deps.scheduler)
     const ends = new Map<string, PartitionEnd[]>()
     for (const [topic, partitions] of wanted) {
       const ofTopic: PartitionEnd[] = []
       ends.set(topic, ofTopic)
+      const found = this.#deps.image().topics.byName.get(topic)
+      const entries = found && this.#entries.get(found.id)
       for (const partition of partitions) {
-        const offset = this.#deps.localEndOffset({ topic, partition }) ?? remote.get(topic)?.[partition]
-        if (offset !== undefined) ofTopic[partition] = { offset, gaps: this.#deps.offsetGaps({ topic, partition }) }
+        const entry = entries?.[partition]
+        if (entry === undefined) continue
+        entry.offset = this.#deps.localEndOffset(entry) ?? entry.offset
+        if (entry.offset !== null) ofTopic[partition] = { offset: entry.offset, gaps: this.#deps.offsetGaps(entry) }
       }
       if (slicer.isOver) await slicer.next()
     }
     return ends
   }
 
-  async #request(wanted: Wanted): Promise<RemoteOffsets> {
-    const offsets: RemoteOffsets = new Map(Array.from(wanted.keys(), (topic) => [topic, []]))
-    const requestFromLeader = async (led: readonly Remote[]): Promise<void> => {
-      for (let first = 0; first < led.length; first += PARTITIONS_PER_REQUEST) {
-        const batch = led.slice(first, first + PARTITIONS_PER_REQUEST)
-        const ends = await this.#deps.endOffsets.of(batch, TIMEOUT_MS)
-        if (ends.size === 0) return
-        for (const { topic, topicId, partition } of batch) {
-          const end = ends.get(`${topicId}-${partition}`)
-          if (end?.errorCode === ErrorCode.NONE && end.offset >= 0) offsets.get(topic)![partition] = end.offset
-        }
-      }
-    }
-    await Promise.all(Array.from(this.#byLeader(wanted).values(), requestFromLeader))
-    return offsets
-  }
-
-  #byLeader(wanted: Wanted): Map<NodeId, Remote[]> {
+  async #refresh(wanted: Wanted): Promise<void> {
     const { byName } = this.#deps.image().topics
-    const byLeader = new Map<NodeId, Remote[]>()
+    const nowMs = this.#deps.scheduler.monotonicMs()
+    const before = this.#entries
+    this.#entries = new Map()
+    const byLeader = new Map<NodeId, Entry[]>()
     for (const [topic, partitions] of wanted) {
       const found = byName.get(topic)
+      if (found === undefined) continue
+      const topicId = found.id
+      const entries = before.get(topicId) ?? []
+      this.#entries.set(topicId, entries)
       for (const partition of partitions) {
-        const leader = found?.partitions[partition]?.leader ?? null
+        const leader = found.partitions[partition]?.leader ?? null
+        const entry = (entries[partition] ??= {
+          topic,
+          topicId,
+          partition,
+          leader,
+          offset: null,
+          requestedMs: -Infinity,
+        })
+        if (entry.leader === leader && nowMs - entry.requestedMs < REFRESH_INTERVAL_MS) continue
+        entry.leader = leader
+        entry.requestedMs = nowMs
         if (leader === null || leader === this.#deps.nodeId) continue
         if (!byLeader.has(leader)) byLeader.set(leader, [])
-        byLeader.get(leader)!.push({ topic, topicId: found!.id, partition })
+        byLeader.get(leader)!.push(entry)
       }
     }
-    return byLeader
+    await Promise.all(Array.from(byLeader.values(), (led) => this.#requestFromLeader(led)))
+  }
+
+  async #requestFromLeader(led: readonly Entry[]): Promise<void> {
+    for (let first = 0; first < led.length; first += PARTITIONS_PER_REQUEST) {
+      const batch = led.slice(first, first + PARTITIONS_PER_REQUEST)
+      const ends = await this.#deps.endOffsets.of(batch, TIMEOUT_MS)
+      if (ends.size === 0) return
+      for (const entry of batch) {
+        const end = ends.get(`${entry.topicId}-${entry.partition}`)
+        if (end?.errorCode === ErrorCode.NONE && end.offset >= 0) entry.offset = end.offset
+        // A new leader returns errors only for a moment, so the next scrape retries.
+        else if (entry.offset === null) entry.requestedMs = -Infinity
+      }
+    }
   }
 }
