@@ -9,30 +9,43 @@ const JOURNAL_ID_BYTES = 8
 const FRAME_START_BYTES = 18
 /** The pace of a flush, as the storage README states it. */
 const FLUSH_MS_MIN = 2_000
-const FLUSH_MS_PER_LOG = 50
+const FLUSH_MS_MAX = 60_000
+const FLUSH_MS_PER_SEGMENT = 50
 /** One more flush allows for erasing, and for the latency of the disk. */
 const FLUSHES_MAX = 4
+
+interface Life {
+  readonly ageMs: number
+  /** Never falls, because a flush keeps its pace when segments are deleted. */
+  readonly lifeMsMax: number
+}
 
 /** The age of a frame counts only while its node runs with a healthy disk that can keep the pace of a flush. */
 export function watchJournals(cluster: Cluster): void {
   const { world } = cluster
-  let ages = new Map<string, number>()
+  let lives = new Map<string, Life>()
   const sample = (): void => {
-    const next = new Map<string, number>()
+    const next = new Map<string, Life>()
     for (const { id, logs, process } of cluster.nodes()) {
       const { disk, diskClock, diskQueue, slowMsMax, clockRate, stopLosing } = cluster.machine(id)
       const isSlow = diskClock.isHung || slowMsMax > 0 || diskQueue !== null
       if (logs === null || process.isPaused || isSlow || stopLosing !== null) continue
-      const lifeMsMax = FLUSHES_MAX * Math.max(FLUSH_MS_MIN, [...logs.logs()].length * FLUSH_MS_PER_LOG)
-      let oldestMs = 0
+      const segmentCount = [...logs.logs()].reduce((sum, log) => sum + log.segmentCount, 0)
+      const flushMs = Math.min(FLUSH_MS_MAX, Math.max(FLUSH_MS_MIN, segmentCount * FLUSH_MS_PER_SEGMENT))
+      let worst: Life = { ageMs: 0, lifeMsMax: Infinity }
       for (const frame of framesOn(disk)) {
-        const ageMs = (ages.get(frame) ?? -INTERVAL_MS) + INTERVAL_MS * Math.min(1, clockRate)
-        next.set(frame, ageMs)
-        oldestMs = Math.max(oldestMs, ageMs)
+        const before = lives.get(frame) ?? { ageMs: -INTERVAL_MS, lifeMsMax: 0 }
+        const life = {
+          ageMs: before.ageMs + INTERVAL_MS * Math.min(1, clockRate),
+          lifeMsMax: Math.max(before.lifeMsMax, FLUSHES_MAX * flushMs),
+        }
+        next.set(frame, life)
+        if (life.ageMs / life.lifeMsMax > worst.ageMs / worst.lifeMsMax) worst = life
       }
-      if (oldestMs > 0) world.judge('S15 JournalIsShortLived', oldestMs <= lifeMsMax, { node: id, oldestMs, lifeMsMax })
+      if (worst.ageMs > 0)
+        world.judge('S15 JournalIsShortLived', worst.ageMs <= worst.lifeMsMax, { node: id, ...worst })
     }
-    ages = next
+    lives = next
     world.scheduler.after(INTERVAL_MS, sample)
   }
   sample()
