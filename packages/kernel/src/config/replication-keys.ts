@@ -49,7 +49,7 @@ export const replicationKeys = {
   replicaLagTimeMaxMs: long('replica.lag.time.max.ms', {
     default: 30000,
     importance: 'HIGH',
-    doc: 'A follower that has not caught up for this long is removed from the ISR.',
+    doc: 'A follower that has not caught up for this long is removed from the ISR. If that would leave the leader alone and under min.insync.replicas, the leader waits at least 5 s, so that the controller can replace it.',
   }),
   replicaFetchMaxBytes: int('replica.fetch.max.bytes', {
     default: 1048576,

@@ -47,6 +47,16 @@ function registered(isr: readonly NodeId[], partitionEpoch: number, replicas: re
   return { replicas, isr, partitionEpoch: partitionEpoch as PartitionEpoch }
 }
 
+test.each([
+  [[one, two, three], 2, 5_000],
+  [[one, two], 2, 5_000],
+  [[one, two, three], 1, 1_500],
+])('with a short lag time, ISR %j and min ISR %d, the last follower leaves after %d ms', (isr, minIsr, afterMs) => {
+  const state = leader({ isr, lagMsMax: 1_500 }, minIsr)
+  expect(state.checkIsr(afterMs).proposal).toBeNull()
+  expect(state.checkIsr(afterMs + 1).proposal?.isr).toHaveLength(1)
+})
+
 describe('log events', () => {
   test('a shrink names each lagging replica, its lag and the consequence', () => {
     const state = leader()

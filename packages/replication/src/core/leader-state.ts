@@ -18,6 +18,12 @@ import {
 } from './isr-state.ts'
 import type { IsrState } from './isr-state.ts'
 
+/**
+ * A leader that loses all its followers may itself be unreachable. The controller needs this long to replace it, and
+ * can do so only while the ISR has another member.
+ */
+const ALONE_AFTER_MS_MIN = 5_000
+
 export interface LeaderStateOptions {
   readonly localId: NodeId
   readonly leaderEpoch: LeaderEpoch
@@ -371,14 +377,16 @@ export class LeaderState {
     if (!this.#mayPropose) return null
     const leaving = this.#isr.isr.filter((id) => this.#isOutOfSync(id, nowMs))
     if (leaving.length === 0) return null
+    const stopsWritesAlone = leaving.length === this.#isr.isr.length - 1 && this.effectiveMinIsr > 1
+    if (stopsWritesAlone && !leaving.every((id) => this.#isOutOfSync(id, nowMs, ALONE_AFTER_MS_MIN))) return null
     this.#isr = shrinkIsr(this.#isr, leaving)
     return this.#propose('shrink')
   }
 
-  #isOutOfSync(id: NodeId, nowMs: number): boolean {
+  #isOutOfSync(id: NodeId, nowMs: number, lagMsMax = this.#lagMsMax): boolean {
     if (id === this.#localId) return false
     const follower = this.#followers.get(id)
-    return follower === undefined || !follower.isCaughtUp(this.#logEnd, nowMs, this.#lagMsMax)
+    return follower === undefined || !follower.isCaughtUp(this.#logEnd, nowMs, lagMsMax)
   }
 
   #propose(kind: 'expand' | 'shrink'): IsrProposal {
