@@ -41,10 +41,13 @@ export interface Figures extends Disruptions {
 }
 
 /** Lets both runtimes compile the code for requests and for new connections. The JVM takes much longer. */
-export async function warmUp({ cluster, fleet, watch, seconds }: Trial): Promise<void> {
+export async function warmUp(trial: Trial): Promise<void> {
+  const { cluster, fleet, watch, seconds } = trial
   await fleet.growTo(CAPACITY_CLIENTS)
   await connectAtOnce(watch)
   await fleet.saturate(CAPACITY_CLIENTS, (isKavka(cluster.side) ? 2 : 10) * seconds)
+  // The JVM is still slow in its first round, which would underestimate its capacity.
+  if (!isKavka(cluster.side)) await measureRound(trial)
 }
 
 export async function measureRound(trial: Trial): Promise<Figures> {
