@@ -5,7 +5,7 @@ export default {
   testEnvironment: '<rootDir>/scripts/test-world/environment.cjs',
   runtime: '<rootDir>/scripts/test-world/runtime.cjs',
   testSequencer: '<rootDir>/scripts/slowest-tests-first.cjs',
-  testMatch: ['<rootDir>/packages/*/src/**/*.test.ts', '<rootDir>/test-cluster/**/*.test.ts'],
+  testMatch: ['<rootDir>/packages/{*,features/*,libraries/*}/src/**/*.test.ts', '<rootDir>/test-cluster/**/*.test.ts'],
   // `npm run test:long` runs the long tests.
   testPathIgnorePatterns: ['/node_modules/', '/dist/', '\\.long\\.test\\.ts$'],
   modulePathIgnorePatterns: ['<rootDir>/.cache/', '/dist/'],

@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline'
 import { root } from './toolchain.mjs'
 
 const STATUS = /^\d\d:\d\d:\d\d [AP]M - |^ {4}\* |^\s*$/
-const turn = /Building project '(?:packages\/)?([^/']+)/
+const turn = /Building project '(?:packages\/)?(?:features\/|libraries\/)?([^/']+)/
 
 const compiler = spawn(
   process.execPath,

@@ -10,6 +10,7 @@ import newestBuild from '../packages/kavka/bin/newest-build.cjs'
 import { buildWeb } from './build-web.mjs'
 import { publishDeclarations } from './publish-declarations.mjs'
 import { noticesOf, noticesText } from './notices/notices.mjs'
+import { packageAt } from './tidy/layers.mjs'
 
 const { bundleFile, isBundleNewest } = newestBuild
 const packages = fileURLToPath(new URL('../packages/', import.meta.url))
@@ -18,11 +19,11 @@ const packages = fileURLToPath(new URL('../packages/', import.meta.url))
 const BUNDLES = {
   kavka: 'kavka/dist/program.js',
   'kavka-testing': 'kavka/dist/testing/bundle-entry.js',
-  client: 'client-api/dist/index.js',
-  streams: 'streams/dist/index.js',
+  client: 'libraries/client-api/dist/index.js',
+  streams: 'libraries/streams/dist/index.js',
   commands: 'kavka/dist/main.js',
   tools: 'tools/dist/index.js',
-  'aws-credential-chain': 'object-store/dist/s3/aws-credential-chain.js',
+  'aws-credential-chain': 'features/object-store/dist/s3/aws-credential-chain.js',
   'batch-thread-main': 'storage/dist/log/batch-workers/batch-thread-main.js',
   'cleaning-thread-main': 'storage/dist/log/cleaner/thread/cleaning-thread-main.js',
 }
@@ -70,10 +71,10 @@ if ((await buildWeb()) || !isOfCommit || !Object.keys(BUNDLES).every(isBundleNew
   rmSync(directory, { recursive: true, force: true })
   mkdirSync(directory, { recursive: true })
   for (const name of ['index', 'testing']) publishDeclarations(join(packages, `kavka/dist/${name}.d.ts`), directory)
-  publishDeclarations(join(packages, 'streams/dist/index.d.ts'), join(directory, 'streams-types'), {
+  publishDeclarations(join(packages, 'libraries/streams/dist/index.d.ts'), join(directory, 'streams-types'), {
     '@kavka/client-api': join(directory, 'client-types/index.cjs'),
   })
-  publishDeclarations(join(packages, 'client-api/dist/index.d.ts'), join(directory, 'client-types'))
+  publishDeclarations(join(packages, 'libraries/client-api/dist/index.d.ts'), join(directory, 'client-types'))
   cpSync(join(packages, 'console/dist/web'), join(directory, 'console'), { recursive: true })
   const notices = await Promise.all(Object.entries(BUNDLES).map(([name, entry]) => bundle(name, entry)))
   const ofWeb = readFileSync(join(directory, 'console/licenses.txt'), 'utf8')
@@ -121,6 +122,6 @@ async function bundle(name, entry) {
 }
 
 function checkLibrary(name, inputs) {
-  const foreign = inputs.find((path) => path.startsWith('packages/') && !LIBRARIES[name].includes(path.split('/')[1]))
+  const foreign = inputs.find((path) => path.startsWith('packages/') && !LIBRARIES[name].includes(packageAt(path).name))
   if (foreign !== undefined) throw new Error(`kavka/${name} must load no server code, but imports ${foreign}`)
 }

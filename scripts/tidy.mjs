@@ -4,11 +4,12 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { checkDocumentedNames } from './tidy/documented-names.mjs'
 import { checkImportCycles } from './tidy/import-cycles.mjs'
-import { layers } from './tidy/layers.mjs'
+import { packageAt } from './tidy/layers.mjs'
 import { checkMarkdownLinks } from './tidy/markdown-links.mjs'
 import {
   checkDeletions,
   checkFeatureImports,
+  checkGroups,
   checkHabits,
   checkHeaders,
   checkLayers,
@@ -42,8 +43,10 @@ const texts = files
   .filter((path) => !/\/testdata\/(?!.*\.md$)|\.png$|\/markdown-links\.test\.ts$/.test(path))
   .map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }))
 problems.push(...checkMarkdownLinks(texts, files), ...checkDocumentedNames(texts), ...checkUnusedExports(texts))
-for (const name of Object.keys(layers)) {
-  if (!existsSync(join(root, 'packages', name, 'README.md'))) problems.push(`packages/${name}: has no README.md`)
+const packages = files.map(packageAt).filter((found) => found?.file === 'package.json')
+problems.push(...checkGroups(packages))
+for (const { directory } of packages) {
+  if (!existsSync(join(root, directory, 'README.md'))) problems.push(`${directory}: has no README.md`)
 }
 if (/"resolved":\s*"https?:/.test(readFileSync(join(root, 'package-lock.json'), 'utf8'))) {
   problems.push('package-lock.json: names registry hosts')

@@ -1,11 +1,12 @@
 // Finds import cycles within a package. Type-only imports count: they bind a reader just as much.
 import { posix } from 'node:path'
+import { packageAt } from './layers.mjs'
 import { isTestCode } from './rules.mjs'
 
 const relativeImport = /(?:from|import\()\s*'(\.[^']+)'/g
 
 /** Tests and their fixtures may import from anywhere in their package. */
-const isProduct = (path) => /^packages\/[^/]+\/src\/.*\.ts$/.test(path) && !isTestCode(path)
+const isProduct = (path) => /^src\/.*\.ts$/.test(packageAt(path)?.file) && !isTestCode(path)
 
 /**
  * The published declarations of these files must not reference other files. The files therefore declare the types of

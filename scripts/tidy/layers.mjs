@@ -1,31 +1,34 @@
-/**
- * Who may import whom: the layering of the project as data. THINK before you change a row: every arrow here is one that
- * a reader must keep in mind for ever. `packages` may be imported through their index only; `outside` lists what comes
- * from npm.
- */
+// Declares which package may import which. `npm run tidy` enforces it.
+
+/** The groups that each group may import. A package's folder is its group; the core is directly under `packages/`. */
+export const groupImports = {
+  core: ['core'],
+  features: ['core', 'features'],
+  libraries: ['core', 'features', 'libraries'],
+}
+
+/** The core packages that assemble the product, with the other groups that they may import. */
+export const assemblers = { console: ['features'], node: ['features'], kavka: ['features', 'libraries'] }
+
+/** Splits a path in the repository into its package and the file within it. Returns null outside the packages. */
+export function packageAt(path) {
+  const match = /^(packages\/(?:(features|libraries)\/)?([^/]+))\/(.*)$/.exec(path)
+  return match && { directory: match[1], group: match[2] ?? 'core', name: match[3], file: match[4] }
+}
+
+/** The imports of each package: `packages` through their index only, and `outside` from npm. */
 export const layers = {
+  // packages/
   kernel: { packages: [], outside: ['pino', 'prom-client', 'dot-properties'] },
   testkit: { packages: ['kernel'], outside: [] },
   protocol: { packages: ['kernel'], outside: ['@node-rs/crc32', 'snappy', 'lz4-napi'] },
   security: { packages: ['kernel'], outside: ['node-forge'] },
   client: { packages: ['kernel', 'protocol', 'security'], outside: [] },
-  'client-api': { packages: ['kernel', 'protocol', 'client'], outside: [] },
   operations: { packages: ['kernel', 'protocol', 'client'], outside: [] },
   storage: { packages: ['kernel', 'protocol'], outside: ['level'] },
   placement: { packages: ['kernel', 'protocol'], outside: [] },
   controller: { packages: ['kernel', 'placement', 'protocol', 'storage'], outside: [] },
   replication: { packages: ['kernel', 'protocol', 'storage', 'controller'], outside: [] },
-  'object-store': { packages: ['kernel'], outside: ['aws4', '@aws-sdk/credential-provider-node'] },
-  lineage: { packages: ['kernel', 'protocol', 'storage', 'controller', 'replication'], outside: [] },
-  tiering: { packages: ['kernel', 'protocol', 'storage', 'controller', 'replication'], outside: [] },
-  backup: {
-    packages: ['kernel', 'protocol', 'storage', 'controller', 'replication', 'lineage', 'tiering'],
-    outside: [],
-  },
-  link: {
-    packages: ['kernel', 'protocol', 'client', 'operations', 'controller', 'replication', 'lineage'],
-    outside: ['re2js'],
-  },
   transport: {
     packages: ['kernel', 'protocol', 'security', 'controller', 'replication'],
     outside: ['@grpc/grpc-js', 'protobufjs'],
@@ -55,13 +58,6 @@ export const layers = {
     outside: ['re2js'],
   },
   http: { packages: ['client', 'kernel', 'network', 'protocol'], outside: ['hono', 'zod'] },
-  schemas: { packages: ['kernel'], outside: ['re2js'] },
-  streams: { packages: ['kernel', 'protocol', 'client', 'client-api', 'schemas'], outside: ['level', 'prom-client'] },
-  'schema-registry': { packages: ['client', 'http', 'kernel', 'protocol', 'schemas'], outside: ['zod'] },
-  'rest-proxy': {
-    packages: ['client', 'http', 'kernel', 'protocol', 'schema-registry', 'schemas'],
-    outside: ['re2js', 'zod'],
-  },
   console: {
     packages: [
       'controller',
@@ -104,7 +100,6 @@ export const layers = {
     outside: [],
   },
   tools: { packages: ['kernel', 'placement', 'protocol', 'client', 'operations'], outside: [] },
-  chaos: { packages: ['kernel', 'protocol', 'client', 'operations', 'coordinator'], outside: [] },
   kavka: {
     packages: [
       'chaos',
@@ -123,6 +118,30 @@ export const layers = {
     ],
     outside: ['commander', 'pino'],
   },
+
+  // packages/features/
+  'object-store': { packages: ['kernel'], outside: ['aws4', '@aws-sdk/credential-provider-node'] },
+  lineage: { packages: ['kernel', 'protocol', 'storage', 'controller', 'replication'], outside: [] },
+  tiering: { packages: ['kernel', 'protocol', 'storage', 'controller', 'replication'], outside: [] },
+  backup: {
+    packages: ['kernel', 'protocol', 'storage', 'controller', 'replication', 'lineage', 'tiering'],
+    outside: [],
+  },
+  link: {
+    packages: ['kernel', 'protocol', 'client', 'operations', 'controller', 'replication', 'lineage'],
+    outside: ['re2js'],
+  },
+  schemas: { packages: ['kernel'], outside: ['re2js'] },
+  'schema-registry': { packages: ['client', 'http', 'kernel', 'protocol', 'schemas'], outside: ['zod'] },
+  'rest-proxy': {
+    packages: ['client', 'http', 'kernel', 'protocol', 'schema-registry', 'schemas'],
+    outside: ['re2js', 'zod'],
+  },
+
+  // packages/libraries/
+  'client-api': { packages: ['kernel', 'protocol', 'client'], outside: [] },
+  streams: { packages: ['kernel', 'protocol', 'client', 'client-api', 'schemas'], outside: ['level', 'prom-client'] },
+  chaos: { packages: ['kernel', 'protocol', 'client', 'operations', 'coordinator'], outside: [] },
 }
 
 /** What tests may import besides. */

@@ -1,5 +1,5 @@
 // The rules of the tree that no linter knows. Each takes a source file and returns what is wrong, as sentences.
-import { layers, testImports } from './layers.mjs'
+import { assemblers, groupImports, layers, packageAt, testImports } from './layers.mjs'
 
 const importPattern =
   /(?:^|\n)\s*(?:import|export)\s[^'"]*?from\s+'([^']+)'|import\('([^']+)'\)|(?:^|\n)\s*import\s+'([^']+)'/g
@@ -9,10 +9,21 @@ export function isTestCode(path) {
   return /\.test\.ts$|\/(testing|golden)\//.test(path.replace('packages/kavka/src/testing/', ''))
 }
 
+/** Checks the rows of `layers` against the folders in which the packages are. `packages` are results of `packageAt`. */
+export function checkGroups(packages) {
+  const groups = new Map(packages.map(({ name, group }) => [name, group]))
+  return packages.flatMap(({ name, group, directory }) => {
+    const allowed = [...groupImports[group], ...(assemblers[name] ?? [])]
+    return (layers[name]?.packages ?? [])
+      .filter((target) => !allowed.includes(groups.get(target)))
+      .map((target) => `${directory}: must not import ${target}, which is in packages/${groups.get(target)}`)
+  })
+}
+
 /** Imports obey the layering: known packages, through their index, never across by path. */
 export function checkLayers({ path, text }) {
-  const owner = /^packages\/([^/]+)\/src\//.exec(path)?.[1]
-  if (owner === undefined) return []
+  const { name: owner, file } = packageAt(path) ?? {}
+  if (!file?.startsWith('src/')) return []
   const layer = layers[owner]
   if (layer === undefined) return [`package ${owner} has no row in scripts/tidy/layers.mjs`]
   const isTest = isTestCode(path)
@@ -26,7 +37,7 @@ export function checkLayers({ path, text }) {
 function problemsOfImport(target, path, owner, packages, outside, isTest) {
   if (target.startsWith('node:')) return []
   if (target.startsWith('.')) {
-    const depth = path.split('/').length - 3
+    const depth = packageAt(path).file.split('/').length - 1
     const ups = target.split('/').filter((part) => part === '..').length
     if (ups >= depth) return [`imports '${target}', outside its own src/`]
     return target.endsWith('.ts') || target.endsWith('.json') ? [] : [`imports '${target}' without its .ts ending`]

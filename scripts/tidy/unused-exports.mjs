@@ -1,15 +1,16 @@
 // Finds exports that nothing uses. It compares words instead of resolving imports, so it is fast and also sees dynamic
 // imports, but it misses an export whose name occurs elsewhere with another meaning.
 import { dirname, join } from 'node:path'
+import { packageAt } from './layers.mjs'
 
 const declaration = /^export (?:async |abstract )?(function\*?|const|class|interface|type) (\w+)/gm
 const reExport = /^export (type )?\{([^}]*)\} from '[^']+'/gm
 
 /** The entry points of the published package, whose users are outside this repository. */
 const isEntryPoint = (path) =>
-  /^packages\/(kavka\/src\/(index|testing)|(client-api|streams)\/src\/index)\.ts$/.test(path)
-const isPackageIndex = (path) => /^packages\/[^/]+\/src\/(testing\/)?index\.ts$/.test(path)
-const packageOf = (path) => /^packages\/[^/]+\/src\//.exec(path)?.[0]
+  /^packages\/(kavka\/src\/(index|testing)|libraries\/(client-api|streams)\/src\/index)\.ts$/.test(path)
+const isPackageIndex = (path) => /^src\/(testing\/)?index\.ts$/.test(packageAt(path)?.file)
+const packageOf = (path) => /^packages\/.+?\/src\//.exec(path)?.[0]
 
 /**
  * Returns one sentence per unused export. A type counts as used if its own file uses it, because another file can

@@ -72,7 +72,7 @@ try {
   await cluster.dispose()
   await store.stop()
 }
-const petabyte = fileURLToPath(new URL('../../packages/tiering/bench/petabyte.mjs', import.meta.url))
+const petabyte = fileURLToPath(new URL('../../packages/features/tiering/bench/petabyte.mjs', import.meta.url))
 if (values.only !== 'backup') execFileSync(process.execPath, [petabyte], { stdio: 'inherit' })
 
 interface Sample {

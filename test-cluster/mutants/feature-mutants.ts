@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 export const featureMutants: readonly Mutant[] = [
   {
     name: 'older metadata erases a tier that was restored during a bucket outage',
-    file: 'packages/tiering/src/tier-eraser.ts',
+    file: 'packages/features/tiering/src/tier-eraser.ts',
     find: '!this.#awaitsBrokers(tier)',
     replace: 'true',
     test: 'test-cluster/simulation/tiering/trash-scenarios.test.ts',
@@ -12,15 +12,15 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'a restored log keeps its producer sequences',
-    file: 'packages/lineage/src/prepare-log.ts',
+    file: 'packages/features/lineage/src/prepare-log.ts',
     find: 'log.forgetProducersBelow(offset)',
     replace: 'log.forgetProducersBelow(0 as Offset)',
-    test: 'packages/lineage/src/prepare-log.test.ts',
+    test: 'packages/features/lineage/src/prepare-log.test.ts',
     title: 'a restored log gets its markers once, its log start offset, and no producer state',
   },
   {
     name: 'local retention does not wait for the upload',
-    file: 'packages/tiering/src/upload/tier-leader.ts',
+    file: 'packages/features/tiering/src/upload/tier-leader.ts',
     find: 'if (!found.ok) return found\n    const isWaiting',
     replace: 'this.#deleteLocallyBefore(expiredEnd)\n    if (!found.ok) return found\n    const isWaiting',
     test: 'test-cluster/simulation/tiering/scenarios.test.ts',
@@ -28,7 +28,7 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'local retention deletes the records of a missing object',
-    file: 'packages/tiering/src/check/tier-audit.ts',
+    file: 'packages/features/tiering/src/check/tier-audit.ts',
     find: 'if (found.value.length > 0) this.request()\n    return success(found.value.length === 0)',
     replace: 'return success(true)',
     test: 'test-cluster/simulation/backup/lost-objects.test.ts',
@@ -36,7 +36,7 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'a restore point continues a partition whose object is missing',
-    file: 'packages/backup/src/create/point-runner.ts',
+    file: 'packages/features/backup/src/create/point-runner.ts',
     find: '!this.#isDamaged(log)',
     replace: 'true',
     test: 'test-cluster/simulation/backup/lost-objects.test.ts',
@@ -44,7 +44,7 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'a manifest is committed although an upload failed',
-    file: 'packages/tiering/src/upload/tier-writer.ts',
+    file: 'packages/features/tiering/src/upload/tier-writer.ts',
     find: 'results.find(({ ok }) => !ok) ??',
     replace: 'results.find(({ ok }) => ok) ??',
     test: 'test-cluster/simulation/tiering/scenarios.test.ts',
@@ -60,18 +60,18 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'a restore point continues a log that has lost a tombstone',
-    file: 'packages/backup/src/create/upload-plan.ts',
+    file: 'packages/features/backup/src/create/upload-plan.ts',
     find: 'if (log.cleanedByAllOffset > previous.cleanedOffset) return false',
     replace: '',
     also: [
       { file: 'packages/replication/src/partition/tombstone-guard.ts', find: '?? 0, holdOffset,', replace: '?? 0,' },
     ],
-    test: 'packages/backup/src/create/upload-plan.test.ts',
+    test: 'packages/features/backup/src/create/upload-plan.test.ts',
     title: 'the backup uploads a log again that may have lost a tombstone that the backup lacks',
   },
   {
     name: 'a tier leader with a backup deletes the manifest that its restored metadata lacks',
-    file: 'packages/tiering/src/upload/tier-leader.ts',
+    file: 'packages/features/tiering/src/upload/tier-leader.ts',
     find: '(local?.endOffset ?? 0) < (nodes.at(-1)?.endOffset ?? 0)',
     replace: 'false',
     test: 'test-cluster/simulation/tiering/cold-backup.test.ts',
@@ -87,7 +87,7 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'a link fails over without aborting transactions',
-    file: 'packages/link/src/copy/release.ts',
+    file: 'packages/features/link/src/copy/release.ts',
     find: 'if (markers.length === 0 &&',
     replace: 'if (',
     test: 'test-cluster/simulation/link/scenarios/cutover.test.ts',
@@ -95,7 +95,7 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'the committed offsets of a drill outlast it',
-    file: 'packages/link/src/sync/former-offsets.ts',
+    file: 'packages/features/link/src/sync/former-offsets.ts',
     find: 'record.history.replacedEpoch === null',
     replace: 'record.history.reversal === null',
     test: 'test-cluster/simulation/link/scenarios/drill.test.ts',
@@ -103,7 +103,7 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'a link forgets the brokers of its source',
-    file: 'packages/link/src/source/known-brokers.ts',
+    file: 'packages/features/link/src/source/known-brokers.ts',
     find: '[configured, ...new Set(added)]',
     replace: '[configured]',
     test: 'test-cluster/simulation/link/scenarios/connection.test.ts',
@@ -111,7 +111,7 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'a link copies the password of a super user',
-    file: 'packages/link/src/sync/sync-users.ts',
+    file: 'packages/features/link/src/sync/sync-users.ts',
     find: '!config().superUsers.includes(`User:${name}`)',
     replace: 'true',
     test: 'test-cluster/simulation/link/scenarios/users.test.ts',

@@ -6,7 +6,7 @@ const test = 'test-cluster/simulation/streams/failover.test.ts'
 export const streamsMutants: readonly Mutant[] = [
   {
     name: 'a fenced instance stops because the next owner has purged its input',
-    file: 'packages/streams/src/runtime/tasks/out-of-range.ts',
+    file: 'packages/libraries/streams/src/runtime/tasks/out-of-range.ts',
     find: 'new UncommittedWorkError',
     replace: 'new StreamsError',
     test: 'test-cluster/simulation/streams/purged-repartition.test.ts',
@@ -14,7 +14,7 @@ export const streamsMutants: readonly Mutant[] = [
   },
   {
     name: 'retention deletes open windows from a changelog',
-    file: 'packages/streams/src/runtime/tasks/changelog-guard.ts',
+    file: 'packages/libraries/streams/src/runtime/tasks/changelog-guard.ts',
     find: "=== '-1'",
     replace: "!== '-1'",
     test: 'test-cluster/simulation/streams/changelog-retention.test.ts',
@@ -22,7 +22,7 @@ export const streamsMutants: readonly Mutant[] = [
   },
   {
     name: 'a task runs although its changelog has lost state',
-    file: 'packages/streams/src/runtime/tasks/changelog-guard.ts',
+    file: 'packages/libraries/streams/src/runtime/tasks/changelog-guard.ts',
     find: 'if (loss !== null)',
     replace: "if (loss === '')",
     test: 'test-cluster/simulation/streams/changelog-retention.test.ts',
@@ -30,7 +30,7 @@ export const streamsMutants: readonly Mutant[] = [
   },
   {
     name: 'a task commits to a recreated changelog',
-    file: 'packages/streams/src/runtime/tasks/changelog-guard.ts',
+    file: 'packages/libraries/streams/src/runtime/tasks/changelog-guard.ts',
     find: 'baseOffset >= 0 &&',
     replace: 'baseOffset > 0 &&',
     test: 'test-cluster/simulation/streams/changelog-retention.test.ts',
@@ -38,7 +38,7 @@ export const streamsMutants: readonly Mutant[] = [
   },
   {
     name: 'an instance with a changed topology exits',
-    file: 'packages/streams/src/runtime/group/topology-wait.ts',
+    file: 'packages/libraries/streams/src/runtime/group/topology-wait.ts',
     find: '>= EMPTY_REJECTIONS_MAX',
     replace: '>= 0',
     test: 'test-cluster/simulation/streams/changed-topology.test.ts',
@@ -46,7 +46,7 @@ export const streamsMutants: readonly Mutant[] = [
   },
   {
     name: 'a task writes its state to the disk although its transaction has failed',
-    file: 'packages/streams/src/runtime/processing-loop.ts',
+    file: 'packages/libraries/streams/src/runtime/processing-loop.ts',
     find: 'abortable(committing, halted)',
     replace: 'abortable(committing.finally(() => Promise.all(commits.map((one) => one.complete()))), halted)',
     test,
@@ -54,7 +54,7 @@ export const streamsMutants: readonly Mutant[] = [
   },
   {
     name: 'a restore ends at the last stable offset',
-    file: 'packages/streams/src/runtime/tasks/restoration.ts',
+    file: 'packages/libraries/streams/src/runtime/tasks/restoration.ts',
     find: "'read_uncommitted'",
     replace: "'read_committed'",
     test,
@@ -62,7 +62,7 @@ export const streamsMutants: readonly Mutant[] = [
   },
   {
     name: 'a store continues from a checkpoint that is older than the tombstones',
-    file: 'packages/streams/src/runtime/tasks/stale-store.ts',
+    file: 'packages/libraries/streams/src/runtime/tasks/stale-store.ts',
     find: 'checkpoint.reachedMs < retentionMs',
     replace: 'checkpoint.reachedMs < retentionMs + Infinity',
     test,
@@ -70,7 +70,7 @@ export const streamsMutants: readonly Mutant[] = [
   },
   {
     name: 'a task follows its fastest upstream task',
-    file: 'packages/streams/src/runtime/time/watermark-poller.ts',
+    file: 'packages/libraries/streams/src/runtime/time/watermark-poller.ts',
     find: 'Math.min(...watermarksOf(source))',
     replace: 'Math.max(...watermarksOf(source))',
     test: 'test-cluster/simulation/streams/watermarks.test.ts',
@@ -78,7 +78,7 @@ export const streamsMutants: readonly Mutant[] = [
   },
   {
     name: 'a restore expires windows that the watermark has not closed',
-    file: 'packages/streams/src/state/task-state.ts',
+    file: 'packages/libraries/streams/src/state/task-state.ts',
     find: 'watermarkOf(record)',
     replace: 'undefined',
     test: 'test-cluster/simulation/streams/watermarks.test.ts',
@@ -86,10 +86,10 @@ export const streamsMutants: readonly Mutant[] = [
   },
   {
     name: 'a failed record keeps its store writes',
-    file: 'packages/streams/src/task/tentative-effects.ts',
+    file: 'packages/libraries/streams/src/task/tentative-effects.ts',
     find: 'this.#undo.rollBackTo(writes)',
     replace: 'void writes',
-    test: 'packages/streams/src/task/errors.test.ts',
+    test: 'packages/libraries/streams/src/task/errors.test.ts',
     title: 'has no effect on a count',
   },
 ]

@@ -1,7 +1,7 @@
 /**
  * Checks that `npm ci` installs exactly the reviewed dependencies, and that no install script runs without approval.
  */
-import { readdirSync, readFileSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
@@ -23,9 +23,9 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 const read = <Content>(...path: readonly string[]): Content =>
   JSON.parse(readFileSync(join(root, ...path), 'utf8')) as Content
 
-const manifests = ['.', 'test-cluster', ...readdirSync(join(root, 'packages')).map((name) => `packages/${name}`)].map(
-  (folder) => read<Manifest>(folder, 'package.json'),
-)
+const { workspaces } = read<{ readonly workspaces: readonly string[] }>('package.json')
+const manifestPatterns = ['.', ...workspaces].map((directory) => `${directory}/package.json`)
+const manifests = globSync(manifestPatterns, { cwd: root }).map((path) => read<Manifest>(path))
 const { packages } = read<{ readonly packages: Readonly<Record<string, Locked>> }>('package-lock.json')
 /** Excludes the workspace packages. */
 const installed = Object.entries(packages)
@@ -56,7 +56,7 @@ test('the lockfile has an integrity hash for every package', () => {
 })
 
 test('every package with an install script is explicitly allowed or denied', () => {
-  const decided = Object.keys(manifests[0]!.allowScripts!)
+  const decided = Object.keys(read<Manifest>('package.json').allowScripts!)
   const scripted = installed.filter(({ hasInstallScript }) => hasInstallScript).map(({ name }) => name)
   expect(scripted.toSorted()).toEqual(decided.toSorted())
 })

@@ -15,7 +15,7 @@ const messageCells = page
   .match(/^\| message \|.*\n(\|.*\n)+/gm)!
   .flatMap((table) => table.trim().split('\n').slice(2))
   .map((row) => row.split('|')[1]!)
-const sources = globSync('packages/*/src/**/*.ts', { cwd: ROOT })
+const sources = globSync('packages/{*,features/*,libraries/*}/src/**/*.ts', { cwd: ROOT })
   .filter((path) => !path.endsWith('.test.ts'))
   .map((path) => codeOf(read(path)))
 

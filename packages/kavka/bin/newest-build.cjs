@@ -1,6 +1,6 @@
 // Determines which build is newer: the bundles or the compiled modules.
 'use strict'
-const { readdirSync, statSync } = require('node:fs')
+const { existsSync, readdirSync, statSync } = require('node:fs')
 const path = require('node:path')
 
 const home = path.join(__dirname, '..')
@@ -18,7 +18,16 @@ const bundleFile = (name) => path.join(home, 'dist', 'bundle', `${name}.cjs`)
  */
 function isBundleNewest(name) {
   const bundledMs = modifiedMs(bundleFile(name))
-  return bundledMs > 0 && readdirSync(packages).every((one) => modifiedMs(path.join(packages, one, 'tsconfig.tsbuildinfo')) <= bundledMs)
+  return bundledMs > 0 && packageDirectories().every((one) => modifiedMs(path.join(one, 'tsconfig.tsbuildinfo')) <= bundledMs)
+}
+
+function packageDirectories() {
+  const groups = ['.', 'features', 'libraries'].map((group) => path.join(packages, group)).filter(existsSync)
+  return groups.flatMap((group) =>
+    readdirSync(group, { withFileTypes: true })
+      .filter((entry) => entry.isDirectory())
+      .map((entry) => path.join(group, entry.name)),
+  )
 }
 
 function modifiedMs(file) {

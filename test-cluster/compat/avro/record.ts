@@ -2,5 +2,5 @@
 import { writeFileSync } from 'node:fs'
 import { askApacheAvro } from './apache-avro.ts'
 
-const file = new URL('../../../packages/schemas/src/avro/testdata/apache-avro.tsv', import.meta.url)
+const file = new URL('../../../packages/features/schemas/src/avro/testdata/apache-avro.tsv', import.meta.url)
 writeFileSync(file, `${askApacheAvro(80).join('\n')}\n`)

@@ -2,5 +2,5 @@
 import { writeFileSync } from 'node:fs'
 import { askAjv } from './ajv.ts'
 
-const file = new URL('../../../packages/schemas/src/json-schema/testdata/ajv.tsv', import.meta.url)
+const file = new URL('../../../packages/features/schemas/src/json-schema/testdata/ajv.tsv', import.meta.url)
 writeFileSync(file, `${askAjv(100).join('\n')}\n`)

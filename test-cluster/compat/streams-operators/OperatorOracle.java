@@ -1,5 +1,5 @@
 // Runs the cases on standard input in Kafka Streams' TopologyTestDriver, and prints one line for each input line.
-// Each topology has a twin with the same name in packages/streams/src/testing.
+// Each topology has a twin with the same name in packages/libraries/streams/src/testing.
 //   "case NAME"                      prints the topics and stores of each subtopology
 //   "TOPIC KEY VALUE TIME [HEADER]"  pipes a record ("-" is null) and prints the produced records
 //   "clock MILLISECONDS"             advances the wall clock and prints the produced records

@@ -8,5 +8,5 @@ import { askJavaDriver } from './java-driver.ts'
 /** Results that depend on time need more inputs to reach every bound. */
 const stepsOf = (name: string): number => (/^(tumbling|hopping|session|strict|stream-stream)/.test(name) ? 40 : 21)
 
-const file = new URL('../../../packages/streams/src/testing/testdata/kafka-streams.txt', import.meta.url)
+const file = new URL('../../../packages/libraries/streams/src/testing/testdata/kafka-streams.txt', import.meta.url)
 writeFileSync(file, askJavaDriver(TOPOLOGY_NAMES.flatMap((name) => generateCase(name, 0, stepsOf(name)))))

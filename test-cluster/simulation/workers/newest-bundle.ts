@@ -1,5 +1,5 @@
 /** Bundles the simulation and the product into one file, and rebuilds it when either changes. */
-import { existsSync, mkdirSync, readdirSync, renameSync, statSync, utimesSync, writeFileSync } from 'node:fs'
+import { existsSync, globSync, mkdirSync, readdirSync, renameSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 
 const simulation = join(import.meta.dirname, '..')
@@ -65,7 +65,9 @@ function newestSourceMs(): number {
   const packages = join(project, 'packages')
   const files = [
     ...readdirSync(simulation, { recursive: true, encoding: 'utf8' }).map((name) => join(simulation, name)),
-    ...readdirSync(packages).map((name) => join(packages, name, 'tsconfig.tsbuildinfo')),
+    ...globSync('{*,features/*,libraries/*}/tsconfig.tsbuildinfo', { cwd: packages }).map((file) =>
+      join(packages, file),
+    ),
     join(project, 'package-lock.json'),
   ]
   return Math.max(...files.map(modifiedMs))
