@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { inodesOf, portsByInode, processIds } from '../support/process/listening-ports.ts'
 
 /** The cumulative resource usage of a process. */
@@ -35,23 +35,6 @@ export function usageOf(pid: number): Usage {
     rssMegabytes: parseRssMegabytes(readFileSync(`/proc/${pid}/statm`, 'utf8')),
     writtenBytes: parseWrittenBytes(lines(`/proc/${pid}/io`).join('\n')),
   }
-}
-
-/** Returns the CPU time of a process's live threads, with finer resolution than clock ticks. */
-export function cpuMillisecondsOf(pid: number): number {
-  const threads = readdirSync(`/proc/${pid}/task`)
-  return threads.reduce(
-    (sum, thread) => sum + Number(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8').split(' ')[0]) / 1e6,
-    0,
-  )
-}
-
-/** Returns the resident (RSS), proportional (PSS) and private memory of a process. */
-export function megabytesOf(pid: number): { readonly rss: number; readonly pss: number; readonly own: number } {
-  const rollup = readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8')
-  const value = (name: string): number =>
-    (Number(new RegExp(`^${name}: +(\\d+) kB$`, 'm').exec(rollup)![1]) * 1024) / 1e6
-  return { rss: value('Rss'), pss: value('Pss'), own: value('Private_Clean') + value('Private_Dirty') }
 }
 
 /**

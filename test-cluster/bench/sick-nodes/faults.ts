@@ -102,9 +102,7 @@ async function latencyDuringFlood(trial: Trial): Promise<string> {
     target.topic,
     target.partitions.map(() => [sick, other, controller]),
   )
-  return latencyDuring(trial, () =>
-    awaitedLater(flood({ ...target, kind: 'acks-0', seconds: LATENCY_WINDOW_MS / 1000 })),
-  )
+  return latencyDuring(trial, () => awaitedLater(flood({ ...target, seconds: LATENCY_WINDOW_MS / 1000 })))
 }
 
 /** An early rejection then fails one row, and not the process. */

@@ -1,4 +1,4 @@
-/** A client that repeats one request as fast as the broker reads it, without waiting for responses. */
+/** A producer that sends single records with `acks=0`, as fast as the broker reads them. */
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
@@ -6,35 +6,9 @@ import { ApiKey, apis, buildBatch, encodeRequestFrame } from '@kavka/protocol'
 
 const WRITE_BYTES = 64 * 1024
 
-function produce(name: string, index: number, acks: number): object {
-  const records = buildBatch([{ timestamp: Date.now(), key: null, value: Buffer.alloc(100) }])
-  return { acks, timeoutMs: 30_000, topicData: [{ name, partitionData: [{ index, records }] }] }
-}
-
-const requests = {
-  'acks-0': (topic, partition) => [ApiKey.Produce, 9, produce(topic, partition, 0)],
-  'acks-all': (topic, partition) => [ApiKey.Produce, 9, produce(topic, partition, -1)],
-  metadata: () => [ApiKey.Metadata, 12, { topics: null }],
-  fetch: (topic, partition) => [
-    ApiKey.Fetch,
-    12,
-    { maxWaitMs: 0, topics: [{ topic, partitions: [{ partition, fetchOffset: 0, partitionMaxBytes: 2 ** 20 }] }] },
-  ],
-  commit: (name, partitionIndex) => [
-    ApiKey.OffsetCommit,
-    8,
-    { groupId: name, topics: [{ name, partitions: [{ partitionIndex, committedOffset: 1 }] }] },
-  ],
-} satisfies Record<string, (topic: string, partition: number) => [apiKey: number, apiVersion: number, body: object]>
-
-export type FloodKind = keyof typeof requests
-export const floodKinds = Object.keys(requests) as readonly FloodKind[]
-
 export interface FloodOptions {
-  readonly kind: FloodKind
   /** `host:port` of the broker. */
   readonly address: string
-  /** Commits use it as the group ID too. */
   readonly topic: string
   readonly partitions: readonly number[]
   readonly seconds: number
@@ -49,12 +23,14 @@ export async function flood(options: FloodOptions): Promise<number> {
   return sent
 }
 
-function send({ kind, address, topic, partitions, seconds }: FloodOptions): void {
+function send({ address, topic, partitions, seconds }: FloodOptions): void {
   const round = Buffer.concat(
     partitions.flatMap((partition) => {
-      const [apiKey, apiVersion, request] = requests[kind](topic, partition)
-      const codec = apis.get(apiKey)!.requestCodec
-      return encodeRequestFrame({ codec, apiVersion, correlationId: 0, clientId: 'flood', request })
+      const records = buildBatch([{ timestamp: Date.now(), key: null, value: Buffer.alloc(100) }])
+      const topicData = [{ name: topic, partitionData: [{ index: partition, records }] }]
+      const request = { acks: 0, timeoutMs: 30_000, topicData }
+      const codec = apis.get(ApiKey.Produce)!.requestCodec
+      return encodeRequestFrame({ codec, apiVersion: 9, correlationId: 0, clientId: 'flood', request })
     }),
   )
   const rounds = Math.ceil(WRITE_BYTES / round.length)

@@ -12,6 +12,8 @@ export interface WriteLoadOptions {
   readonly bootstrap: string
   readonly topic: string
   readonly partitions: number
+  /** By default, the load creates its topic. */
+  readonly topicExists?: boolean
   readonly replicationFactor?: number
   readonly recordsPerBatch?: number
   readonly valueBytes?: number
@@ -36,11 +38,8 @@ export class WriteLoad {
   static async start(options: WriteLoadOptions): Promise<WriteLoad> {
     const { bootstrap, topic, partitions, replicationFactor = 3, recordsPerBatch = 10, valueBytes = 100 } = options
     const client = new ClusterClient(bootstrap, options.security)
-    await client.createTopic(topic, {
-      partitions,
-      replicationFactor,
-      configs: { 'min.insync.replicas': '2', ...options.configs },
-    })
+    const configs = { 'min.insync.replicas': '2', ...options.configs }
+    if (options.topicExists !== true) await client.createTopic(topic, { partitions, replicationFactor, configs })
     const common = { topic, recordsPerBatch, valueBytes, nowMs: () => performance.now(), pauseMs: PAUSE_MS }
     const writers: PartitionWriter[] = []
     for (let partition = 0; partition < partitions; partition++) {
@@ -83,8 +82,9 @@ export class WriteLoad {
    * Returns the longest time between two consecutive acknowledgments on any one partition, in or around the period from
    * `fromMs` to `toMs`.
    */
-  longestGapMs(fromMs: number, toMs: number): number {
-    return Math.max(...this.writers.map((writer) => gapOf(writer, fromMs, toMs)))
+  longestGapMs(fromMs: number, toMs = Infinity): number {
+    const times = this.writers.map((writer) => writer.acknowledged.map((batch) => batch.acknowledgedMs))
+    return Math.max(...times.map((timesMs) => longestGapMs(timesMs, fromMs, toMs)))
   }
 
   async stop(): Promise<void> {
@@ -114,13 +114,10 @@ export class WriteLoad {
   }
 }
 
-function gapOf(writer: PartitionWriter, fromMs: number, toMs: number): number {
-  let longest = 0
-  let previous: number | null = null
-  for (const { acknowledgedMs } of writer.acknowledged) {
-    if (previous !== null && acknowledgedMs >= fromMs && previous <= toMs)
-      longest = Math.max(longest, acknowledgedMs - previous)
-    previous = acknowledgedMs
-  }
-  return longest
+/** Returns the longest gap between consecutive times that overlaps the period, or 0 if there is none. */
+export function longestGapMs(timesMs: readonly number[], fromMs: number, toMs = Infinity): number {
+  return timesMs.reduce((longest, time, index) => {
+    const previous = timesMs[index - 1]
+    return previous === undefined || time < fromMs || previous > toMs ? longest : Math.max(longest, time - previous)
+  }, 0)
 }

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs'
 import { eventually } from '../../../support/process/eventually.ts'
-import { writeByKey } from '../../keyed-load.ts'
+import { writeByKey } from '../load/keyed-load.ts'
 import { bothSides } from '../measurement.ts'
 import type { Measurement } from '../measurement.ts'
 import { segmentsOf } from '../page-cache.ts'

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { WriteLoad } from '../../../support/load/write-load.ts'
 import { eventually } from '../../../support/process/eventually.ts'
 import { allInSync } from '../clusters/whole-cluster.ts'
 import { comparedTopic } from '../compared-topic.ts'
-import { AvailabilityProbe } from '../load/availability-probe.ts'
 import { bothSides } from '../measurement.ts'
 import type { Bench, Measurement } from '../measurement.ts'
 
@@ -30,21 +30,19 @@ export const restart: Measurement = {
   },
   async measure(bench) {
     const topic = await comparedTopic(bench, 'restart', { partitions: PARTITIONS })
-    const { nodeId, led } = await leaderOf(bench, topic)
-    const probe = await steadyProbe(bench, topic, led)
+    const nodeId = await leaderOf(bench, topic)
+    const load = await steadyLoad(bench, topic)
     const startedMs = performance.now()
     await bench.cluster.end(nodeId, 'SIGTERM')
     const stoppedMs = performance.now()
     bench.cluster.launch(nodeId)
     await allInSync(bench.client, [topic], RECOVERY_MS_MAX)
     const backMs = performance.now()
-    await eventually(() => probe.allWroteSince(backMs), {
-      what: 'writes continue after the restart',
-      withinMs: RECOVERY_MS_MAX,
-    })
-    await probe.stop()
+    await untilWritten(load, backMs, 'writes continue after the restart')
+    await load.stop()
+    load.close()
     return {
-      gap: probe.longestGapMs(startedMs),
+      gap: load.longestGapMs(startedMs),
       stop: (stoppedMs - startedMs) / 1000,
       back: (backMs - stoppedMs) / 1000,
     }
@@ -71,43 +69,41 @@ export const failover: Measurement = {
   },
   async measure(bench) {
     const topic = await comparedTopic(bench, 'failover', { partitions: PARTITIONS })
-    const { nodeId, led } = await leaderOf(bench, topic)
-    const probe = await steadyProbe(bench, topic, led)
+    const nodeId = await leaderOf(bench, topic)
+    const load = await steadyLoad(bench, topic)
     const killedMs = performance.now()
     await bench.cluster.end(nodeId, 'SIGKILL')
     const goneMs = performance.now()
-    await eventually(() => probe.allWroteSince(goneMs), {
-      what: 'writes continue after the kill',
-      withinMs: RECOVERY_MS_MAX,
-      everyMs: 5,
-    })
-    await probe.stop()
-    return { gap: probe.longestGapMs(killedMs) }
+    await untilWritten(load, goneMs, 'writes continue after the kill')
+    await load.stop()
+    load.close()
+    return { gap: load.longestGapMs(killedMs) }
   },
 }
 
-/** Returns the leader of partition 0 and all partitions that it leads. */
-async function leaderOf(
-  { client }: Bench,
-  topic: string,
-): Promise<{ readonly nodeId: number; readonly led: readonly number[] }> {
+/** Returns the leader of partition 0. */
+async function leaderOf({ client }: Bench, topic: string): Promise<number> {
   await allInSync(client, [topic], RECOVERY_MS_MAX)
-  const partitions = await client.partitions(topic)
-  const nodeId = partitions[0]!.leaderId
-  return {
-    nodeId,
-    led: partitions.filter(({ leaderId }) => leaderId === nodeId).map(({ partitionIndex }) => partitionIndex),
-  }
+  return (await client.partitions(topic))[0]!.leaderId
 }
 
-async function steadyProbe(
-  { cluster }: Bench,
-  topic: string,
-  partitions: readonly number[],
-): Promise<AvailabilityProbe> {
-  const probe = new AvailabilityProbe(cluster.bootstrap, topic, partitions)
-  probe.start()
+async function steadyLoad({ cluster: { bootstrap } }: Bench, topic: string): Promise<WriteLoad> {
+  const load = await WriteLoad.start({
+    bootstrap,
+    topic,
+    topicExists: true,
+    partitions: PARTITIONS,
+    recordsPerBatch: 1,
+  })
   await sleep(STEADY_MS)
-  await eventually(() => probe.allWroteSince(0), { what: 'the probe writes' })
-  return probe
+  await untilWritten(load, 0, 'the load writes')
+  return load
+}
+
+async function untilWritten(load: WriteLoad, sinceMs: number, what: string): Promise<void> {
+  const hasWritten = (): boolean => {
+    load.assertAlive()
+    return load.allWroteSince(sinceMs)
+  }
+  await eventually(hasWritten, { what, withinMs: RECOVERY_MS_MAX })
 }

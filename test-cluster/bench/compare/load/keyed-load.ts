@@ -1,5 +1,5 @@
 import { buildBatch } from '@kavka/protocol'
-import type { ClusterClient } from '../support/client/cluster-client.ts'
+import type { ClusterClient } from '../../../support/client/cluster-client.ts'
 
 export interface KeyedLoad {
   readonly topic: string

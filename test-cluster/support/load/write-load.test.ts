@@ -1,4 +1,4 @@
-import { longestGapMs } from './availability-probe.ts'
+import { longestGapMs } from './write-load.ts'
 
 test('measures the longest gap around an event and ignores earlier gaps', () => {
   expect(longestGapMs([0, 900, 905, 910, 1200, 1205], 908)).toBe(290)
