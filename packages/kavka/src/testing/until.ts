@@ -1,5 +1,6 @@
 import { sleep, systemScheduler } from '@kavka/kernel'
 
+export const TIMEOUT_MS = 10_000
 const POLL_INTERVAL_MS = 2
 
 export interface WaitOptions {
@@ -12,7 +13,7 @@ export interface WaitOptions {
 export async function until<T>(
   what: string,
   look: () => T | null | Promise<T | null>,
-  { timeoutMs = 10_000, instead }: WaitOptions = {},
+  { timeoutMs = TIMEOUT_MS, instead }: WaitOptions = {},
 ): Promise<T> {
   const deadlineMs = systemScheduler.monotonicMs() + timeoutMs
   for (;;) {
