@@ -68,7 +68,7 @@ async function run(command: readonly string[], flags: AppFlags): Promise<Outcome
     progress: (line) => void process.stderr.write(`${line}\n`),
   })
   const report = join(flags.report, 'report.html')
-  writeFileSync(report, appPage(result))
+  writeFileSync(report, appPage(result, systemScheduler.wallMs()))
   await print(
     flags.json
       ? `${JSON.stringify({ ...result, report }, null, 2)}\n`

@@ -36,9 +36,9 @@ export function appText(
   ].join('\n')
 }
 
-export function appPage({ outcome, headline, experiments }: AppResult): string {
+export function appPage({ outcome, headline, experiments }: AppResult, dateMs: number): string {
   const body = [htmlTable(HEAD, experiments.map(rowOf)), ...experiments.flatMap(sectionOf)].join('\n')
-  return htmlPage({ title: 'Application chaos test', outcome, headline, body })
+  return htmlPage({ title: 'Application chaos test', dateMs, outcome, headline, body })
 }
 
 function sectionOf(result: ExperimentResult): string[] {

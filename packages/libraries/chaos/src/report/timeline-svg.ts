@@ -2,6 +2,7 @@
 import { operations } from '../history/operation.ts'
 import { outcomeOf } from '../run/chaos-result.ts'
 import type { ChaosResult } from '../run/chaos-result.ts'
+import { faultColor, nodeColor } from './colors.ts'
 import { escapeHtml } from './html-page.ts'
 import { leadershipChanges } from './leadership-timeline.ts'
 import type { LeadershipChange } from './leadership-timeline.ts'
@@ -18,10 +19,6 @@ const ROW_HEIGHT = 22
 const ROW_STEP = 34
 const GAP_MS_MIN = 500
 const LEGEND_COLUMNS = 6
-
-const NODE_COLORS = ['#3b6fb6', '#e08a2e', '#4f9d69', '#8a63b8', '#b8557a', '#5c8f94', '#9b7b4a']
-/** Stepping the hue by the golden angle keeps colors distinct. */
-const GOLDEN_ANGLE = 137.5
 
 class Scale {
   readonly fromMs: number
@@ -51,7 +48,7 @@ export function timelineSvg(result: ChaosResult): string {
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" font-family="DejaVu Sans, Helvetica, Arial, sans-serif" font-size="12" fill="#222">`,
     `<rect width="${width}" height="${height}" fill="#fff"/>`,
     ...heading(result),
-    ...faultBands(result, scale, nemeses, rowsEnd),
+    ...faultBands(result, scale, rowsEnd),
     ...rates(result, scale),
     ...changes.flatMap(([key, of], row) => partitionRow(key, of, row, result, scale)),
     ...axis(scale, rowsEnd),
@@ -83,16 +80,11 @@ function heading(result: ChaosResult): string[] {
   ]
 }
 
-function faultBands(
-  { faults, startedMs }: ChaosResult,
-  scale: Scale,
-  nemeses: readonly string[],
-  rowsEnd: number,
-): string[] {
+function faultBands({ faults, startedMs }: ChaosResult, scale: Scale, rowsEnd: number): string[] {
   return [
     text(LEFT - 10, FAULT_TOP + 17, 'faults', 'text-anchor="end"'),
     ...faults.flatMap((fault, index) => {
-      const color = faultColor(nemeses, fault.nemesis)
+      const color = faultColor(fault.nemesis)
       const from = scale.x(fault.fromMs)
       const healed = scale.x(fault.healedMs)
       const whole = scale.x(fault.recoveredMs)
@@ -133,8 +125,8 @@ function rates({ history }: ChaosResult, scale: Scale): string[] {
     text(LEFT - 10, RATE_TOP + 12, `${most}/s`, 'text-anchor="end" fill="#555"'),
     text(LEFT - 10, bottom - 30, 'acknowledged', 'text-anchor="end"'),
     text(LEFT - 10, bottom - 14, 'records', 'text-anchor="end"'),
-    `<polygon points="${LEFT},${bottom} ${points.join(' ')} ${LEFT + scale.width},${bottom}" fill="#3b6fb6" fill-opacity="0.25"/>`,
-    `<polyline points="${points.join(' ')}" fill="none" stroke="#3b6fb6" stroke-width="1.5"/>`,
+    `<polygon points="${LEFT},${bottom} ${points.join(' ')} ${LEFT + scale.width},${bottom}" fill="#666" fill-opacity="0.25"/>`,
+    `<polyline points="${points.join(' ')}" fill="none" stroke="#666" stroke-width="1.5"/>`,
     `<line x1="${LEFT}" y1="${bottom}" x2="${LEFT + scale.width}" y2="${bottom}" stroke="#999"/>`,
   ]
 }
@@ -205,7 +197,7 @@ function legend(rows: readonly (readonly LeadershipChange[])[], nemeses: readonl
     swatch(
       LEFT + (index % LEGEND_COLUMNS) * 170,
       top + 26 + Math.floor(index / LEGEND_COLUMNS) * 20,
-      faultColor(nemeses, nemesis),
+      faultColor(nemesis),
       nemesis,
     ),
   )
@@ -214,14 +206,6 @@ function legend(rows: readonly (readonly LeadershipChange[])[], nemeses: readonl
 
 function swatch(x: number, y: number, color: string, label: string): string[] {
   return [rect(x, y - 10, 12, 12, `fill="${color}"`), text(x + 18, y, label)]
-}
-
-function nodeColor(nodeId: number): string {
-  return nodeId < 0 ? '#222' : NODE_COLORS[(nodeId - 1 + NODE_COLORS.length) % NODE_COLORS.length]!
-}
-
-function faultColor(nemeses: readonly string[], nemesis: string): string {
-  return `hsl(${Math.round((nemeses.indexOf(nemesis) * GOLDEN_ANGLE) % 360)}, 50%, 42%)`
 }
 
 function rect(x: number, y: number, width: number, height: number, style: string): string {

@@ -1,5 +1,6 @@
 import { FAULT_COLUMNS, faultRow, headlineOf } from './verdict.ts'
 import type { Verdict } from './verdict.ts'
+import { mainFailureOf } from './violation-fixes.ts'
 
 const FAULTS_MAX = 8
 const VIOLATIONS_MAX = 3
@@ -7,6 +8,7 @@ const VIOLATIONS_MAX = 3
 /** The verdict on one screen. The HTML report has the rest. */
 export function verdictText(verdict: Verdict): string {
   const { records, violations, obstacles, outcome } = verdict
+  const main = mainFailureOf(violations)
   return [
     ...faultLines(verdict),
     ...violations
@@ -16,6 +18,7 @@ export function verdictText(verdict: Verdict): string {
         `  ${messages[0]}`,
       ]),
     ...(violations.length > VIOLATIONS_MAX ? [`The report lists all ${violations.length} failed checks.`] : []),
+    ...(main === null ? [] : [`Fix for ${main.violation.checker}: ${main.fix}`]),
     // The headline of an inconclusive run has the first obstacle.
     ...obstacles.slice(outcome === 'inconclusive' ? 1 : 0, 2),
     `Records: ${records.acknowledged} acknowledged, ${records.lost ?? 'an unknown number'} lost, ${records.duplicated} duplicated, ${records.reordered} reordered`,
