@@ -16,7 +16,7 @@ const READ = [300, 300, 100]
 const unread = Array.from({ length: RECORDS }, (_, number) => number).filter(isUnread)
 
 /**
- * Follows `docs/operate/mirror-maker.md`. After the migration, the group must miss no record and must not reread
+ * Follows `docs/start/moving-from-kafka.md`. After the migration, the group must miss no record and must not reread
  * fully consumed partitions.
  */
 export async function moveFromKafka(): Promise<void> {

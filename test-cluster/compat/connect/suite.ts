@@ -4,7 +4,7 @@ import { copyFileThroughTopic } from './file-through-topic.ts'
 import { moveFromKafka } from './move-from-kafka.ts'
 import { publishOutbox } from './outbox.ts'
 
-/** Kafka Connect, and MirrorMaker as `docs/operate/mirror-maker.md` uses it. */
+/** Kafka Connect, and MirrorMaker as `docs/start/moving-from-kafka.md` uses it. */
 export const connectSuite: CompatSuite = {
   name: 'connect',
   pace: 'long',
