@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { checkDocumentedNames } from './tidy/documented-names.mjs'
 import { checkImportCycles } from './tidy/import-cycles.mjs'
 import { packageAt } from './tidy/layers.mjs'
+import { checkManualSize } from './tidy/manual-size.mjs'
 import { checkMarkdownLinks } from './tidy/markdown-links.mjs'
 import {
   checkDeletions,
@@ -43,6 +44,7 @@ const texts = files
   .filter((path) => !/\/testdata\/(?!.*\.md$)|\.png$|\/markdown-links\.test\.ts$/.test(path))
   .map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }))
 problems.push(...checkMarkdownLinks(texts, files), ...checkDocumentedNames(texts), ...checkUnusedExports(texts))
+problems.push(...checkManualSize(texts))
 const packages = files.map(packageAt).filter((found) => found?.file === 'package.json')
 problems.push(...checkGroups(packages))
 for (const { directory } of packages) {

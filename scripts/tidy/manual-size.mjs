@@ -1,0 +1,13 @@
+// Keeps the manual short enough to read. The generated reference and the release notes do not count.
+
+const WORDS_LIMIT = 65_000
+const COUNTED_PAGE = /^docs\/(?!releases\/|reference\/(commands|configuration)\.md$).*\.md$/
+
+/** Counts words as `wc -w` does. `texts` holds the text files as `{ path, text }`. */
+export function checkManualSize(texts) {
+  const words = texts
+    .filter(({ path }) => COUNTED_PAGE.test(path))
+    .reduce((sum, { text }) => sum + (text.match(/\S+/g)?.length ?? 0), 0)
+  if (words < WORDS_LIMIT) return []
+  return [`docs: the manual has ${words} words and must stay under ${WORDS_LIMIT}; remove repeated or outdated text`]
+}
