@@ -5,13 +5,14 @@ import { noticesOf, noticesText } from './notices/notices.mjs'
 import { root } from './toolchain.mjs'
 
 const web = join(root, 'packages/console/web')
+const units = join(root, 'packages/kernel/dist/units.js')
 const outDir = join(root, 'packages/console/dist/web')
 const modifiedMs = (file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0
 
 /** Returns true if it has built the files. */
 export async function buildWeb() {
   const sources = readdirSync(join(web, 'src'), { recursive: true }).map((name) => join(web, 'src', name))
-  const inputs = [...sources, join(web, 'index.html'), join(root, 'package-lock.json'), import.meta.filename]
+  const inputs = [...sources, units, join(web, 'index.html'), join(root, 'package-lock.json'), import.meta.filename]
   const builtMs = modifiedMs(join(outDir, 'index.html'))
   if (inputs.every((file) => modifiedMs(file) <= builtMs)) return false
 

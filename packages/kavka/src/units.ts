@@ -1,30 +1,24 @@
-/** Durations and sizes with units, such as `7d` and `1GiB`. */
+/** Durations and sizes on the command line, such as `7d` and `1GiB`. An invalid value is a usage error. */
+import { formatBytes, parseBytes, parseDuration as parseDurationOrNull, UNIT_MS } from '@kavka/kernel'
 import { UsageError } from './usage-error.ts'
 
-const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1e3, m: 6e4, h: 3.6e6, d: 8.64e7, w: 6.048e8 }
-const BINARY_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB']
-const UNIT_BYTES = new Map([
-  ...BINARY_UNITS.map((unit, power) => [unit.toLowerCase(), 1024 ** power] as const),
-  ...['kb', 'mb', 'gb', 'tb'].map((unit, index) => [unit, 1000 ** (index + 1)] as const),
-])
-
-const DURATION_PART = /(\d+(?:\.\d+)?)(ms|[smhdw])/g
 const DURATION_KEY = /\.(ms|seconds|minutes|hours)$/
-const KEY_UNIT_MS: Readonly<Record<string, number>> = { ms: 1, seconds: 1e3, minutes: 6e4, hours: 3.6e6 }
+const KEY_UNIT_MS: Readonly<Record<string, number>> = {
+  ms: 1,
+  seconds: UNIT_MS.s,
+  minutes: UNIT_MS.m,
+  hours: UNIT_MS.h,
+}
 const SIZE_KEY = /[._]bytes?([._]|$)|(^|\.)(buffer|batch|request)\.(size|memory)$|\.throttled\.rate$/
 
 /** Parses `500ms`, `1.5h` or `1h30m` to milliseconds. `what` names the option or setting in error messages. */
 export function parseDuration(text: string, what: string): number {
-  const parts = [...text.matchAll(DURATION_PART)]
-  if (parts.length === 0 || parts.map(([part]) => part).join('') !== text)
+  const ms = parseDurationOrNull(text)
+  if (ms === null)
     throw new UsageError(
       `kavka: invalid duration '${text}' for ${what}: expected a number with ms, s, m, h, d or w, such as 7d`,
     )
-  return rounded(
-    parts.reduce((sum, [, number, unit]) => sum + Number(number) * UNIT_MS[unit!]!, 0),
-    text,
-    what,
-  )
+  return safeInteger(ms, text, what)
 }
 
 /** Parses the value of `--timeout` to milliseconds. A number without a unit means seconds. */
@@ -35,18 +29,17 @@ export function parseTimeout(text: string): number {
 }
 
 export function parseSize(text: string, what: string): number {
-  const [, number, unit = ''] = /^(\d+(?:\.\d+)?) ?([a-z]+)$/i.exec(text) ?? []
-  const unitBytes = UNIT_BYTES.get(unit.toLowerCase())
-  if (unitBytes === undefined)
+  const bytes = parseBytes(text)
+  if (bytes === null)
     throw new UsageError(
       `kavka: invalid size '${text}' for ${what}: expected a number with B, KiB, MiB, GiB, TiB, kB, MB, GB or TB`,
     )
-  return rounded(Number(number) * unitBytes, text, what)
+  return safeInteger(bytes, text, what)
 }
 
-function rounded(number: number, text: string, what: string): number {
+function safeInteger(number: number, text: string, what: string): number {
   if (number > Number.MAX_SAFE_INTEGER) throw new UsageError(`kavka: '${text}' is too large for ${what}`)
-  return Math.round(number)
+  return number
 }
 
 /** Converts values with units to the unit that their key names. The broker checks other values. */
@@ -65,10 +58,5 @@ function expand(key: string, value: string): string {
 
 /** The result has no space, so that it stays one field of a table row. */
 export function formatSize(bytes: number | null): string | null {
-  if (bytes === null) return null
-  const power = Math.max(
-    0,
-    BINARY_UNITS.findLastIndex((_, index) => bytes >= 1024 ** index),
-  )
-  return `${Number((bytes / 1024 ** power).toFixed(1))}${BINARY_UNITS[power]}`
+  return bytes === null ? null : formatBytes(bytes).replace(' ', '')
 }

@@ -1,4 +1,5 @@
 /** A broker's report that its work has reached the capacity of its CPU or disk. */
+import { formatBytes } from '@kavka/kernel'
 import type { TopicPartition } from './ids.ts'
 
 export type Strain = {
@@ -25,6 +26,6 @@ export type OverloadReport = Strain & {
 
 export function describeStrain(strain: Strain): string {
   return strain.resource === 'disk'
-    ? `its disk takes ${strain.delayMs} ms per sync at ${(strain.bytesPerSecond / 2 ** 20).toFixed(1)} MiB/s and ${strain.syncsPerSecond} syncs/s`
+    ? `its disk takes ${strain.delayMs} ms per sync at ${formatBytes(strain.bytesPerSecond)}/s and ${strain.syncsPerSecond} syncs/s`
     : `its event loop is ${strain.utilizationPercent}% busy and ${strain.delayMs} ms late, using ${(strain.cpuMsPerSecond / 1000).toFixed(2)} cores`
 }

@@ -47,7 +47,7 @@ export const clusterTasks: Tasks = {
     await admin.click('Set quota')
     await admin.enter({ 'User name': 'carol', 'Produce (bytes per second)': '5000000' })
     await admin.submit('Save')
-    await admin.row('user carol', '5 MB/s').getByRole('button').click()
+    await admin.row('user carol', '4.8 MiB/s').getByRole('button').click()
     await admin.enter({ 'Produce (bytes per second)': '' })
     await admin.submit('Save')
     await admin.sees('No client quota is set.')

@@ -33,7 +33,7 @@ export const operationTasks: Tasks = {
     await admin.follow('Partitions')
     await admin.click('Change replication factor')
     await admin.enter({ 'Replication factor': '2', 'Throttle in MB/s per broker': '0.01' })
-    await admin.sees(/^1 move: 3.6 MB to copy, at least 6 min at 10 kB\/s/)
+    await admin.sees(/^1 move: 3.4 MiB to copy, at least 6 min at 9.8 KiB\/s/)
     await admin.submit('Start')
     await admin.sees('0 of 1')
     await admin.click('Change throttle')

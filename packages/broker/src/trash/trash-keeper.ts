@@ -4,6 +4,7 @@
  */
 import { currentTopicId, formerTopicIds, isWrittenAfterDeletion, lostTopicIds } from '@kavka/controller'
 import type { MetadataChanges, MetadataImage, TopicImage } from '@kavka/controller'
+import { formatDuration } from '@kavka/kernel'
 import type { BrokerConfig, TimerHandle } from '@kavka/kernel'
 import type { NodeId, Uuid } from '@kavka/protocol'
 import type { LogManager, TrashEviction } from '@kavka/storage'
@@ -170,7 +171,7 @@ export class TrashKeeper {
     const { topic } = this.#deps.logs.trash.replicasOf(topicId)[0]!
     this.#deps.logger.warn(
       { event: 'trash-unknown', topic, topicId },
-      `The trash has logs of topic ${topic} (ID ${topicId}), which the metadata does not know. They become stray logs in ${Math.ceil(retentionMs / 3_600_000)} h, unless the disk space is needed first; see docs/operate/backup.md to read or remove them`,
+      `The trash has logs of topic ${topic} (ID ${topicId}), which the metadata does not know. They become stray logs in ${formatDuration(retentionMs)}, unless the disk space is needed first; see docs/operate/backup.md to read or remove them`,
     )
     return false
   }

@@ -1,6 +1,6 @@
 /** Positions in partitions: `start`, `end`, `42`, `-10` (the last ten), `@2026-12-20T10:00`, `@-2h`, `@1700000000`. */
 import type { TopicPartition } from '@kavka/protocol'
-import { parseDate } from '@kavka/kernel'
+import { parseDate, parseDuration } from '@kavka/kernel'
 import { offsetBefore, offsetsBetween } from '@kavka/protocol'
 import { OffsetTime } from './list-offsets.ts'
 import type { ListedOffset } from './list-offsets.ts'
@@ -21,7 +21,6 @@ export interface ResolvedPosition extends TopicPartition {
   readonly remaining: number
 }
 
-const UNIT_MS = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const
 /** Smaller numbers are seconds; larger ones are milliseconds. */
 const SECONDS_MAX = 100_000_000_000
 
@@ -37,8 +36,8 @@ export function positionIn(text: string, nowMs: number): Position | null {
 }
 
 function timeOf(text: string, nowMs: number): number {
-  const ago = /^-(\d+)([smhd])$/.exec(text)
-  if (ago !== null) return Math.floor(nowMs) - Number(ago[1]) * UNIT_MS[ago[2] as keyof typeof UNIT_MS]
+  const agoMs = text.startsWith('-') ? parseDuration(text.slice(1)) : null
+  if (agoMs !== null) return Math.floor(nowMs) - agoMs
   if (/^\d+$/.test(text)) return Number(text) < SECONDS_MAX ? Number(text) * 1_000 : Number(text)
   // Date.parse reads `-2` as a day in 2001.
   return /^[^-]/.test(text) && /\d{4}/.test(text) ? parseDate(text) : Number.NaN

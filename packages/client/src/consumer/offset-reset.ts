@@ -1,8 +1,8 @@
 /**
  * Implements `auto.offset.reset`, which selects the start position if the committed offset is missing or out of range.
  */
+import { parseIsoDuration } from '@kavka/kernel'
 import { ClientConfigError } from '../errors.ts'
-import { durationMs } from './iso-duration.ts'
 
 export const EARLIEST = -2
 export const LATEST = -1
@@ -13,7 +13,7 @@ export function resetTimestamp(autoOffsetReset: string, nowMs: number): number |
   if (word === 'earliest') return EARLIEST
   if (word === 'latest') return LATEST
   if (word === 'none') return null
-  const spanMs = word.startsWith('by_duration:') ? durationMs(word.slice('by_duration:'.length)) : null
+  const spanMs = word.startsWith('by_duration:') ? parseIsoDuration(word.slice('by_duration:'.length)) : null
   if (spanMs !== null) return Math.max(0, nowMs - spanMs)
   throw new ClientConfigError(
     `Invalid value ${autoOffsetReset} for configuration auto.offset.reset: Invalid value \`${autoOffsetReset}\` for configuration auto.offset.reset. ` +

@@ -1,4 +1,5 @@
 /** The timeline for one principal. It includes only the topics that the principal may describe. */
+import { formatDuration } from '@kavka/kernel'
 import { counted } from '@kavka/operations'
 import type { Outage, Timeline, TimelineEvent, TimelineSample } from '../contracts/overview.ts'
 import type { RecordedOutage } from './outages.ts'
@@ -81,7 +82,7 @@ function outageFor(
   const partitions = visibleCount(topics, viewer)
   if (partitions === 0) return []
   const durationMs = Math.round((endMs ?? nowMs) - startMs)
-  const duration = durationMs < 1_000 ? `${durationMs} ms` : `${(durationMs / 1_000).toFixed(1)} s`
+  const duration = formatDuration(durationMs)
   const { kind, nodeId } = cause
   const writes = `Writes to ${counted(partitions, 'partition')}`
   const certain = `${writes} ${endMs === null ? 'have been' : 'were'} unavailable for ${duration}`

@@ -1,5 +1,6 @@
 /** The settings of individual groups (`kafka-configs --entity-type groups`). */
 import { failure, success } from '../result.ts'
+import { parseIsoDuration } from '../units.ts'
 import { brokerConfigKeys } from './broker-keys.ts'
 import type { BrokerConfig } from './broker-keys.ts'
 import { boolean, int, key, long, oneOf } from './config-key.ts'
@@ -14,7 +15,8 @@ export interface InheritedGroupKey<Property extends NumericBrokerProperty> exten
   readonly inherits: { readonly value: Property; readonly min: Property | null; readonly max: Property | null }
 }
 
-const OFFSET_RESET = /^(latest|earliest|by_duration:P(?=[\dT])(\d+D)?(T(?=\d)(\d+H)?(\d+M)?(\d+(\.\d+)?S)?)?)$/
+const DEAD_LETTER_TOPIC = /^(?!__|\.{1,2}$)[\w.-]{0,249}$/
+const BY_DURATION = 'by_duration:'
 
 export const groupConfigKeys = {
   consumerAssignmentIntervalMs: inherited(
@@ -37,7 +39,7 @@ export const groupConfigKeys = {
     default: false,
     doc: 'Whether a dead-letter record contains the key and value of its source record, or only a reference.',
   }),
-  deadLetterTopicName: matching('errors.deadletterqueue.topic.name', /^(?!__|\.{1,2}$)[\w.-]{0,249}$/, {
+  deadLetterTopicName: matching('errors.deadletterqueue.topic.name', (text) => DEAD_LETTER_TOPIC.test(text), {
     default: '',
     allowed: 'a topic name that does not start with __',
     doc: 'The dead-letter queue (DLQ) of a share group; empty for none.',
@@ -57,7 +59,7 @@ export const groupConfigKeys = {
     ['groupShareMinSessionTimeoutMs', 'groupShareMaxSessionTimeoutMs'],
     'A member that sends no heartbeat for this long is fenced.',
   ),
-  shareAutoOffsetReset: matching('share.auto.offset.reset', OFFSET_RESET, {
+  shareAutoOffsetReset: matching('share.auto.offset.reset', isOffsetReset, {
     default: 'latest',
     allowed: 'earliest, latest or by_duration:PnDTnHnMnS',
     doc: 'Where a share group starts to read a partition.',
@@ -145,10 +147,15 @@ function inherited<Property extends NumericBrokerProperty>(
 
 function matching(
   name: string,
-  pattern: RegExp,
+  isValid: (text: string) => boolean,
   spec: { readonly default: string; readonly allowed: string; readonly doc: string },
 ): ConfigKey<string> {
   return key(name, 'STRING', { ...spec, scope: 'group' }, spec.allowed, String, (text) => {
-    return pattern.test(text.trim()) ? success(text.trim()) : failure(`Value must be ${spec.allowed}`)
+    return isValid(text.trim()) ? success(text.trim()) : failure(`Value must be ${spec.allowed}`)
   })
+}
+
+function isOffsetReset(text: string): boolean {
+  if (text.startsWith(BY_DURATION)) return parseIsoDuration(text.slice(BY_DURATION.length), 'plain') !== null
+  return text === 'earliest' || text === 'latest'
 }

@@ -20,22 +20,6 @@ export function listed(names: readonly string[]): string {
   return `${names.slice(0, NAMES_MAX).join(', ')}${names.length > NAMES_MAX ? ', …' : ''}`
 }
 
-export function durationText(ms: number): string {
-  const seconds = ms / 1_000
-  if (seconds < 120) return `${Math.round(seconds)} s`
-  if (seconds >= 259_200) return `${Math.round(seconds / 86_400)} days`
-  return seconds < 7_200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3_600)} h`
-}
-
 export function rateText(perSecond: number): string {
   return `${perSecond < 10 ? Number(perSecond.toFixed(1)) : Math.round(perSecond)} records/s`
-}
-
-export function bytesText(bytes: number): string {
-  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB']
-  const power = Math.max(
-    0,
-    units.findLastIndex((_, index) => bytes >= 1024 ** index),
-  )
-  return `${Number((bytes / 1024 ** power).toFixed(1))} ${units[power]}`
 }

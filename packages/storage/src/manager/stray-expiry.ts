@@ -3,7 +3,7 @@
  * other disk is missing, and `*.corrupt` files. They can be the only copy, so their retention starts with a warning.
  * `stray-checkpoint` stores the time of that warning. If the file is lost, the retention starts again.
  */
-import { expiryTimeMs, isDiskError } from '@kavka/kernel'
+import { expiryTimeMs, formatDuration, isDiskError } from '@kavka/kernel'
 import type { Clock, FileSystem, Logger } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
@@ -106,8 +106,7 @@ export class StrayExpiry {
     if (leftMs > 0) {
       if (monotonicMs - kept.warnedMs < WARNING_INTERVAL_MS) return
       kept.warnedMs = monotonicMs
-      const life =
-        leftMs === Infinity ? 'is kept until you remove it' : `will be deleted in ${Math.ceil(leftMs / HOUR_MS)} h`
+      const life = leftMs === Infinity ? 'is kept until you remove it' : `will be deleted in ${formatDuration(leftMs)}`
       return logger.warn(
         { event: 'stray-log-kept', path },
         `${path} holds records that no partition serves, and ${life} (${SETTING}). To keep them, move it out of the log directory`,

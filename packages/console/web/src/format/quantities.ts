@@ -1,3 +1,5 @@
+import * as units from '@kavka/kernel/units'
+
 const MISSING = '–'
 const exact = new Intl.NumberFormat('en-US')
 const compact = new Intl.NumberFormat('en-US', { notation: 'compact', maximumSignificantDigits: 3 })
@@ -20,10 +22,7 @@ export function formatRate(perSecond: Maybe<number>): string {
 }
 
 export function formatBytes(bytes: Maybe<number>): string {
-  if (bytes === null || bytes === undefined) return MISSING
-  const power = Math.min(5, Math.floor(Math.log10(Math.max(1, bytes)) / 3))
-  const value = bytes / 1000 ** power
-  return `${Number(value.toFixed(power > 0 && value < 100 ? 1 : 0))} ${['B', 'kB', 'MB', 'GB', 'TB', 'PB'][power]}`
+  return bytes === null || bytes === undefined ? MISSING : units.formatBytes(bytes)
 }
 
 export function formatByteRate(perSecond: Maybe<number>): string {
@@ -31,13 +30,7 @@ export function formatByteRate(perSecond: Maybe<number>): string {
 }
 
 export function formatDuration(ms: Maybe<number>): string {
-  if (ms === null || ms === undefined) return MISSING
-  if (ms <= 0) return '0 s'
-  if (ms < 1000) return `${Math.round(ms)} ms`
-  const seconds = ms / 1000
-  if (seconds < 120) return `${Number(seconds.toFixed(seconds < 10 ? 1 : 0))} s`
-  if (seconds < 7200) return `${Math.round(seconds / 60)} min`
-  return seconds < 172_800 ? `${Math.round(seconds / 3600)} h` : `${Math.round(seconds / 86_400)} days`
+  return ms === null || ms === undefined ? MISSING : units.formatDuration(ms)
 }
 
 export function plural(count: number, noun: string): string {

@@ -1,8 +1,8 @@
 /** Resolves `share.auto.offset.reset` for a partition that the group has not consumed yet. */
+import { parseIsoDuration } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import type { ReplicaManager } from '@kavka/replication'
-import { durationMs } from './duration.ts'
 import type { ShareGroupConfig } from './share-group-config.ts'
 
 const LATEST = -1
@@ -27,5 +27,5 @@ export async function initialOffset(
 function timestampOf(reset: string, wallMs: number): number {
   if (reset === 'earliest') return EARLIEST
   if (!reset.startsWith(BY_DURATION)) return LATEST
-  return Math.max(0, wallMs - (durationMs(reset.slice(BY_DURATION.length)) ?? 0))
+  return Math.max(0, wallMs - (parseIsoDuration(reset.slice(BY_DURATION.length), 'plain') ?? 0))
 }

@@ -1,7 +1,7 @@
 /** Compares the size of the source's topics with the free disk space of this cluster. */
 import { describeLogDirs } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { bytesText } from '@kavka/operations'
+import { formatBytes } from '@kavka/kernel'
 import { linkFinding, topicPartitionName } from '@kavka/protocol'
 import type { LinkFinding } from '@kavka/protocol'
 import type { CheckedTopic } from './topic-findings.ts'
@@ -37,7 +37,7 @@ export async function diskFinding(
   return linkFinding(
     neededBytes > freeBytes && !isTiered ? 'copy-failed' : neededBytes > 0.8 * freeBytes ? 'capacity' : 'info',
     'disk',
-    `All replicas need ${bytesText(neededBytes)}, plus any records in the source's tiered storage${growth}. The log directories report ${bytesText(freeBytes)} free in total`,
+    `All replicas need ${formatBytes(neededBytes)}, plus any records in the source's tiered storage${growth}. The log directories report ${formatBytes(freeBytes)} free in total`,
   )
 }
 

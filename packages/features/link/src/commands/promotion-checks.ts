@@ -1,7 +1,8 @@
 /** Checks that the source's writers have stopped and that the copy is complete. No check changes a log. */
 import { BrokerError } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
-import { bytesText, listed, retriedFindings, verificationFindings } from '@kavka/operations'
+import { formatBytes } from '@kavka/kernel'
+import { listed, retriedFindings, verificationFindings } from '@kavka/operations'
 import { blocksPromotion, ErrorCode, linkFinding, topicPartitionName } from '@kavka/protocol'
 import type { LinkFinding, LinkPartitionProgress, LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
@@ -193,7 +194,7 @@ function delayOf({ name, throttle }: LinkRecord, copied: LinkPartitionProgress):
   const causes = [
     copied.isThrottledBySource && "The source is throttling the link. Raise the quota of the link's user there",
     throttle > 0 &&
-      `The link has a throttle of ${bytesText(throttle)} per second, which \`kavka link set ${name} --throttle 0\` removes`,
+      `The link has a throttle of ${formatBytes(throttle)} per second, which \`kavka link set ${name} --throttle 0\` removes`,
     copied.awaitsReplication &&
       'Copied records are waiting for the ISR of this cluster. If that lasts, run `kavka cluster health`',
   ]

@@ -1,6 +1,6 @@
 /** Finds the settings with which a return to the source would lose records or keep deleted keys. */
 import type { LinkedTopic } from '@kavka/controller'
-import { durationText } from '@kavka/operations'
+import { formatDuration } from '@kavka/kernel'
 import { ErrorCode, errorName } from '@kavka/protocol'
 import type { DescribeConfigsResponse } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
@@ -68,7 +68,7 @@ export function expiredTombstones(
     ...ours.map(({ configs }) => Number(configs['delete.retention.ms'] ?? topicConfig('').deleteRetentionMs)),
   )
   return calendar.wallMs() - copy.cutoverMs >= retentionMs
-    ? `may have lost tombstones, because its promotion is older than its delete.retention.ms (${durationText(retentionMs)}). The source would keep deleted keys`
+    ? `may have lost tombstones, because its promotion is older than its delete.retention.ms (${formatDuration(retentionMs)}). The source would keep deleted keys`
     : null
 }
 

@@ -4,8 +4,8 @@
  */
 import { describeLogDirs, leaderSource, listOffsets, OffsetTime, readBatches } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
+import { formatBytes } from '@kavka/kernel'
 import type { TopicConfig } from '@kavka/kernel'
-import { bytesText } from '@kavka/operations'
 import { topicPartitionName } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import { invalid } from './command.ts'
@@ -40,7 +40,7 @@ export async function refuseFullDisks({ ports }: Command, rewinds: readonly Rewi
         const neededBytes = Math.min(bytesMax, measured.get(name)!)
         if (neededBytes > usableBytes)
           throw invalid(
-            `Broker ${id} needs up to ${bytesText(neededBytes)} to set the diverged records of ${name} aside, but log directory ${logDir} has only ${bytesText(usableBytes)} free. Free some space, and repeat the command`,
+            `Broker ${id} needs up to ${formatBytes(neededBytes)} to set the diverged records of ${name} aside, but log directory ${logDir} has only ${formatBytes(usableBytes)} free. Free some space, and repeat the command`,
           )
       }
 }

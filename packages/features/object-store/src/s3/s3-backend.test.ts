@@ -167,7 +167,7 @@ describe('errors', () => {
     ],
     [/^misconfigured: .*region=eu-west-3/, s3Error(400, 'AuthorizationHeaderMalformed', '<Region>eu-west-3</Region>')],
     [
-      /^misconfigured: .*clock .* min ahead of/,
+      /^misconfigured: .*clock .* days ahead of/,
       s3Error(403, 'RequestTimeTooSkewed', '', { date: new Date(0).toUTCString() }),
     ],
     [/^denied: .*set kavka.bucket.sse$/, s3Error(403, 'AccessDenied')],

@@ -1,5 +1,5 @@
 /** Translates S3 error responses and socket errors into a cause and a remedy. */
-import { clipped } from '@kavka/kernel'
+import { clipped, formatDuration } from '@kavka/kernel'
 import { codeOf, messageOf, StoreFailure } from '../backend.ts'
 import type { HttpResponse } from './s3-connections.ts'
 import { textOf } from './s3-xml.ts'
@@ -76,7 +76,7 @@ function wrongClock({ status, headers }: HttpResponse, code: string, { nowMs, ho
 }
 
 export function skewText(aheadMs: number): string {
-  return `${Math.round(Math.abs(aheadMs) / 60_000)} min ${aheadMs > 0 ? 'ahead of' : 'behind'}`
+  return `${formatDuration(Math.abs(aheadMs))} ${aheadMs > 0 ? 'ahead of' : 'behind'}`
 }
 
 /** These errors have the status, and often the code, of a missing permission. */

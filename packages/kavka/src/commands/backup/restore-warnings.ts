@@ -1,5 +1,6 @@
 /** Names the ways in which the restored topics differ from the original ones. A dry run prints them too. */
-import { counted, durationText } from '@kavka/operations'
+import { formatDuration } from '@kavka/kernel'
+import { counted } from '@kavka/operations'
 import type { RestoreBackupRequest, RestoreBackupResponse } from '@kavka/protocol'
 import { table } from '../../output/table.ts'
 import { staleNotes } from './stale-partitions.ts'
@@ -21,7 +22,7 @@ export function restoreWarnings(request: RestoreBackupRequest, begun: RestoreBac
 
 export function retentionNote({ retentionGraceMs }: RestoreBackupResponse): string {
   return retentionGraceMs > 0
-    ? `Retention by time resumes ${durationText(retentionGraceMs)} after the restore, or after a topic's retention.ms if that is shorter. Raise retention.ms to keep old records longer.`
+    ? `Retention by time resumes ${formatDuration(retentionGraceMs)} after the restore, or after a topic's retention.ms if that is shorter. Raise retention.ms to keep old records longer.`
     : 'Retention applies at once. Restore the topics with --config retention.ms=-1 to keep records that have become too old.'
 }
 

@@ -1,5 +1,6 @@
+import { formatDuration } from '@kavka/kernel'
 import type { Command } from 'commander'
-import { backupStatus, durationText, isBackupStale, numbered } from '@kavka/operations'
+import { backupStatus, isBackupStale, numbered } from '@kavka/operations'
 import type { BackupStatus } from '@kavka/operations'
 import { section, table } from '../../output/table.ts'
 import { watchableCommand } from '../../session/client-options.ts'
@@ -84,7 +85,7 @@ function overviewText({ newestPoint: newest, ...summary }: Summary): string {
     newest === null
       ? [['restore points', 0]]
       : [
-          ['newest point', `${newest.time} (${durationText(newest.ageMs)} ago)`],
+          ['newest point', `${newest.time} (${formatDuration(newest.ageMs)} ago)`],
           ['oldest point', summary.oldestTime],
           ['restore points', summary.points],
           ['topics', newest.topics],
@@ -96,8 +97,8 @@ function overviewText({ newestPoint: newest, ...summary }: Summary): string {
     [
       ...points,
       ['bucket', summary.bucket],
-      ['interval', durationText(summary.intervalMs)],
-      ['retention', durationText(summary.retentionMs)],
+      ['interval', formatDuration(summary.intervalMs)],
+      ['retention', formatDuration(summary.retentionMs)],
     ],
   )
 }
@@ -144,5 +145,5 @@ function stateNotes({ state, idleReason, newestPoint, retentionMs, bucket }: Sum
   if (state !== 'disabled') return []
   const enable = `To enable the backup, ${bucket === null ? 'set kavka.bucket.url on every broker and ' : ''}run ${ENABLE_COMMAND}.`
   if (newestPoint === null) return [enable]
-  return [`The last restore point expires in ${durationText(Math.max(0, retentionMs - newestPoint.ageMs))}.`, enable]
+  return [`The last restore point expires in ${formatDuration(Math.max(0, retentionMs - newestPoint.ageMs))}.`, enable]
 }

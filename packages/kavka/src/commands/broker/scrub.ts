@@ -1,8 +1,8 @@
+import { formatDuration } from '@kavka/kernel'
 import { Option } from 'commander'
 import type { Command } from 'commander'
 import { ClientError, fencedBrokers, throwUnlessNone, UnsupportedVersionError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { durationText } from '@kavka/operations'
 import { ErrorCode } from '@kavka/protocol'
 import { table } from '../../output/table.ts'
 import { clientCommand } from '../../session/client-options.ts'
@@ -134,7 +134,7 @@ function textOf(brokers: readonly BrokerScrub[]): string {
     formatSize(one.readBytes),
     formatSize(one.totalBytes),
     one.corruptSegments,
-    one.lastPassAgeMs === null ? 'never' : `${durationText(one.lastPassAgeMs)} ago`,
+    one.lastPassAgeMs === null ? 'never' : `${formatDuration(one.lastPassAgeMs)} ago`,
   ])
   const notes = directories.flatMap(({ id, findings }) => findings.map((finding) => `Broker ${id}: ${finding}`))
   if (notes.length > 0) notes.push('The repair starts automatically. Follow it with `kavka cluster health`.')

@@ -2,7 +2,8 @@
 import type { ChaosCluster, ChaosOptions, RunLimits } from '@kavka/chaos'
 import { ClientError, describeQuorum, describeTopicSetting } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { counted, durationText, listed, numbered } from '@kavka/operations'
+import { formatDuration } from '@kavka/kernel'
+import { counted, listed, numbered } from '@kavka/operations'
 import { NODE_ACTIONS } from './cluster-options.ts'
 import type { ClusterTestOptions } from './cluster-options.ts'
 
@@ -10,7 +11,7 @@ export function planText(run: ChaosOptions & RunLimits, { nodes, isManaged, clie
   const { nemeses, durationMs, seed, topic, partitions, replicationFactor, gapMsMax, recoveryMsMax } = run
   const settings = Object.entries(run.topicConfigs ?? {}).map(([key, value]) => `, ${key}=${value}`)
   const pause = Number.isFinite(gapMsMax)
-    ? `writes may pause for ${durationText(gapMsMax)}`
+    ? `writes may pause for ${formatDuration(gapMsMax)}`
     : 'pauses are only reported'
   return [
     line(
@@ -25,12 +26,12 @@ export function planText(run: ChaosOptions & RunLimits, { nodes, isManaged, clie
     line(
       'Faults',
       nemeses === 'watch'
-        ? `none; watches for up to ${durationText(durationMs)}`
-        : `${nemeses.map(({ name }) => name).join(', ')}; one at a time for ${durationText(durationMs)} (--seed ${seed})`,
+        ? `none; watches for up to ${formatDuration(durationMs)}`
+        : `${nemeses.map(({ name }) => name).join(', ')}; one at a time for ${formatDuration(durationMs)} (--seed ${seed})`,
     ),
     line(
       'Limits',
-      nemeses === 'watch' ? pause : `${pause}; the test stops if recovery takes over ${durationText(recoveryMsMax)}`,
+      nemeses === 'watch' ? pause : `${pause}; the test stops if recovery takes over ${formatDuration(recoveryMsMax)}`,
     ),
   ].join('\n')
 }

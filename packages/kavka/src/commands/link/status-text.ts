@@ -1,8 +1,7 @@
-import { visibleLine } from '@kavka/kernel'
+import { formatDuration, visibleLine } from '@kavka/kernel'
 import {
   counted,
   cutoverChecklist,
-  durationText,
   linkFindings,
   linkGroupsOf,
   listed,
@@ -108,7 +107,7 @@ function groupsText(link: LinkStatus): string {
   const groups = linkGroupsOf(link)
   if (sync === null || groups.length === 0) return ''
   const ready = groups.filter(({ state }) => state === 'ready').length
-  const age = sync.groupsAgeMs === null ? '' : ` (as of ${durationText(sync.groupsAgeMs)} ago)`
+  const age = sync.groupsAgeMs === null ? '' : ` (as of ${formatDuration(sync.groupsAgeMs)} ago)`
   const rows = groups
     .toSorted((a, b) => GROUP_ORDER.indexOf(a.state) - GROUP_ORDER.indexOf(b.state))
     .map((one) => [

@@ -1,7 +1,6 @@
 /** Output that stays short for a link with thousands of partitions. */
 import { groupBy } from '@kavka/client'
-import { visibleLine } from '@kavka/kernel'
-import { durationText } from '@kavka/operations'
+import { formatAsSeconds, formatDuration, visibleLine } from '@kavka/kernel'
 import type { LinkFinding } from '@kavka/protocol'
 import { section, table } from '../../output/table.ts'
 import type { Cell } from '../../output/table.ts'
@@ -52,7 +51,7 @@ export function paragraphs(...parts: readonly string[]): string {
 
 export function lagText(ms: number | null): string | null {
   if (ms === null) return null
-  return ms < 10_000 ? `${(ms / 1_000).toFixed(1)} s` : durationText(ms)
+  return ms < 10_000 ? formatAsSeconds(ms) : formatDuration(ms)
 }
 
 /** Null if a part is unknown. */

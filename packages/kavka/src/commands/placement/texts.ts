@@ -1,4 +1,5 @@
 /** Plans and progress as text. */
+import { formatDuration } from '@kavka/kernel'
 import type { PlacementOperation, PlacementPlanReport, PlacementProgress, PlacementStatusReport } from '@kavka/protocol'
 import { table } from '../../output/table.ts'
 import { formatSize } from '../../units.ts'
@@ -31,7 +32,7 @@ export function planText(plan: PlacementPlanReport, throttleBytesPerSecond: numb
     moves.length > rows.length ? `… and ${moves.length - rows.length} more (--dry-run --json lists all)\n` : ''
   const bytes = formatSize(moves.reduce((sum, one) => sum + one.bytes, 0))
   const reordered = plan.moves.filter(({ from, to }) => from.toSorted().join() === to.toSorted().join()).length
-  const time = durationText(Math.ceil(plan.bottleneckBytes / throttleBytesPerSecond))
+  const time = formatDuration(Math.ceil(plan.bottleneckBytes / throttleBytesPerSecond) * 1_000)
   const notes = [
     moves.length > 0 &&
       `${moves.length} move(s)${reordered > 0 ? `, of which ${reordered} only change the leader` : ''}; ${bytes} to copy, at least ${time} at ${formatSize(throttleBytesPerSecond)}/s per broker.`,
@@ -55,14 +56,14 @@ export function titleOf({ type, brokers, topics, replicationFactor, isAutomatic 
 export function progressText(operation: PlacementOperation, progress: PlacementProgress | null): string {
   const { state, movesDone, bytesDone, startedAtMs, endedAtMs } = operation
   if (state !== 'running') {
-    const time = durationText(Math.round((endedAtMs - startedAtMs) / 1_000))
+    const time = formatDuration(endedAtMs - startedAtMs)
     return `${state} after ${time}: ${movesDone} move(s), ${formatSize(bytesDone)}`
   }
   if (progress === null) return 'planning'
   const { movesLeft, bytesLeft, secondsLeft, stall } = progress
   const moves = `${movesDone} of ${movesDone + movesLeft} moves done`
   if (stall !== null) return `${moves}; stalled: ${stall.message}`
-  return `${moves}, ${formatSize(bytesLeft)} left${secondsLeft === null ? '' : `, about ${durationText(secondsLeft)}`}`
+  return `${moves}, ${formatSize(bytesLeft)} left${secondsLeft === null ? '' : `, about ${formatDuration(secondsLeft * 1_000)}`}`
 }
 
 export function statusText(status: PlacementStatusReport): string {
@@ -88,9 +89,4 @@ export function statusText(status: PlacementStatusReport): string {
 
 function change(before: string | number | null, after: string | number | null): string {
   return before === after ? String(before) : `${before} → ${after}`
-}
-
-function durationText(seconds: number): string {
-  if (seconds < 120) return `${seconds} s`
-  return seconds < 7_200 ? `${Math.round(seconds / 60)} min` : `${(seconds / 3_600).toFixed(1)} h`
 }

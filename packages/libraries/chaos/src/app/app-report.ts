@@ -1,5 +1,5 @@
 /** The verdict of an application test, as text and as a page. */
-import { visibleLine } from '@kavka/kernel'
+import { formatAsSeconds, visibleLine } from '@kavka/kernel'
 import { escapeHtml, htmlPage, htmlTable } from '../report/html-page.ts'
 import type { Finding } from './findings.ts'
 import type { AppResult, ExperimentResult } from './test-application.ts'
@@ -57,7 +57,7 @@ function sectionOf(result: ExperimentResult): string[] {
       ? ''
       : htmlTable(
           ['Time', 'Event'],
-          timeline.map(({ atMs, text }) => [seconds(atMs), text]),
+          timeline.map(({ atMs, text }) => [formatAsSeconds(atMs), text]),
         ),
     element('pre', outputLines(result)),
   ]
@@ -68,7 +68,12 @@ function rowOf({ name, outcome, records, findings, durationMs }: ExperimentResul
   const counts = ['lost', 'stalled', 'duplicated'].map(
     (kind) => findings.find((one) => one.kind === kind)?.ids.length ?? 0,
   )
-  return [name, outcome === 'violated' ? 'FAILED' : outcome, ...[records, ...counts].map(String), seconds(durationMs)]
+  return [
+    name,
+    outcome === 'violated' ? 'FAILED' : outcome,
+    ...[records, ...counts].map(String),
+    formatAsSeconds(durationMs),
+  ]
 }
 
 function detailsOf({ ids, evidence, fix }: Finding, { fault, repeat }: ExperimentResult, idsMax: number): string[] {
@@ -83,8 +88,4 @@ function detailsOf({ ids, evidence, fix }: Finding, { fault, repeat }: Experimen
 
 function outputLines({ lastLines, logFile }: ExperimentResult): string[] {
   return lastLines.length === 0 ? [] : [`  Last lines of ${logFile}:`, ...lastLines.map((line) => `    ${line}`)]
-}
-
-function seconds(durationMs: number): string {
-  return `${(durationMs / 1_000).toFixed(1)} s`
 }

@@ -1,8 +1,9 @@
+import { formatAsSeconds } from '@kavka/kernel'
 import { longestUnavailability } from '../checkers/availability.ts'
 import type { ChaosResult } from '../run/chaos-result.ts'
 import type { FaultRecord } from '../run/fault-record.ts'
 import { changesWithin, leadershipChanges } from './leadership-timeline.ts'
-import { seconds, verdictOf } from './verdict.ts'
+import { verdictOf } from './verdict.ts'
 
 /** Formats all findings and timings of a run. The summary is at the end. */
 export function detailsText(result: ChaosResult, skipped: readonly string[]): string {
@@ -43,8 +44,8 @@ function faultLines({ faults, history, startedMs }: ChaosResult): string[] {
       const gap = longestUnavailability(history, { fromMs: fault.fromMs, toMs: fault.recoveredMs })
       const { leaders, shrinks } = changesWithin(changes, fault.fromMs, fault.recoveredMs)
       return [
-        `${String(index + 1).padStart(4)} ${seconds(fault.fromMs - startedMs).padStart(8)}  ${fault.nemesis.padEnd(17)} for ${seconds(fault.healedMs - fault.fromMs)}`,
-        `recovered ${seconds(fault.recoveredMs - fault.healedMs)} after healing`,
+        `${String(index + 1).padStart(4)} ${formatAsSeconds(fault.fromMs - startedMs).padStart(8)}  ${fault.nemesis.padEnd(17)} for ${formatAsSeconds(fault.healedMs - fault.fromMs)}`,
+        `recovered ${formatAsSeconds(fault.recoveredMs - fault.healedMs)} after healing`,
         `longest gap ${(gap?.gapMs ?? 0).toFixed(0)} ms`,
         `${leaders} leader changes`,
         `${shrinks} ISR shrinks`,
@@ -61,7 +62,7 @@ function distributionLines({ faults, history }: ChaosResult): string[] {
       ({ fromMs, recoveredMs }) => longestUnavailability(history, { fromMs, toMs: recoveredMs })?.gapMs ?? 0,
     )
     const brokenMs = ofNemesis.reduce((sum, { fromMs, recoveredMs }) => sum + recoveredMs - fromMs, 0)
-    return `  ${nemesis.padEnd(18)} ${String(gaps.length).padStart(3)} times, ${seconds(brokenMs).padStart(7)} in all: ${distributionOf(gaps)}`
+    return `  ${nemesis.padEnd(18)} ${String(gaps.length).padStart(3)} times, ${formatAsSeconds(brokenMs).padStart(7)} in all: ${distributionOf(gaps)}`
   })
 }
 
@@ -102,7 +103,7 @@ function summaryLines(result: ChaosResult): string[] {
   }
   return [
     ...obstacles,
-    `SEED=${seed}, ${seconds(durationMs)} under load, ${faults.length} faults injected: ${countsOf(faults)}`,
+    `SEED=${seed}, ${formatAsSeconds(durationMs)} under load, ${faults.length} faults injected: ${countsOf(faults)}`,
     `records: ${records.acknowledged} acknowledged, ${records.unknown} unknown, ${records.rejected} refused`,
     `lost ${records.lost ?? 'unknown'}, duplicated ${records.duplicated}, reordered ${records.reordered}, ` +
       `inconsistent offsets ${found('inconsistent-offsets')}, lost committed offsets ${found('K-OFFSET')}, replicas that differ or are corrupt ${found('K-DISK')}`,

@@ -1,4 +1,5 @@
 /** Draws the timeline of a run: faults, writes per second, and each partition's leader and ISR size. */
+import { formatAsSeconds } from '@kavka/kernel'
 import { operations } from '../history/operation.ts'
 import { outcomeOf } from '../run/chaos-result.ts'
 import type { ChaosResult } from '../run/chaos-result.ts'
@@ -88,7 +89,7 @@ function faultBands({ faults, startedMs }: ChaosResult, scale: Scale, rowsEnd: n
       const from = scale.x(fault.fromMs)
       const healed = scale.x(fault.healedMs)
       const whole = scale.x(fault.recoveredMs)
-      const told = `${index + 1}. ${fault.nemesis} at ${((fault.fromMs - startedMs) / 1000).toFixed(1)} s: ${fault.description}`
+      const told = `${index + 1}. ${fault.nemesis} at ${formatAsSeconds(fault.fromMs - startedMs)}: ${fault.description}`
       return [
         `<g><title>${escapeHtml(told)}</title>`,
         rect(from, FAULT_TOP, healed - from, FAULT_HEIGHT, `fill="${color}"`),

@@ -1,4 +1,5 @@
 /** The summary of a run, which the terminal, `--json` and the HTML report all show. */
+import { formatAsSeconds } from '@kavka/kernel'
 import { counted } from '@kavka/operations'
 import { historyCheckers } from '../checkers/all-checkers.ts'
 import { longestReadPauseMs, longestUnavailability } from '../checkers/availability.ts'
@@ -108,10 +109,10 @@ export function faultRow(
   index: number,
 ): string[] {
   // An observed fault lasts until the cluster has recovered.
-  const recovery = recoveryMs === null ? 'no' : fault === 'observed' ? 'yes' : seconds(recoveryMs)
-  return [`${index + 1}. ${description}`, ...[atMs, durationMs, writePauseMs, readPauseMs].map(seconds), recovery]
-}
-
-export function seconds(milliseconds: number): string {
-  return `${(milliseconds / 1000).toFixed(1)} s`
+  const recovery = recoveryMs === null ? 'no' : fault === 'observed' ? 'yes' : formatAsSeconds(recoveryMs)
+  return [
+    `${index + 1}. ${description}`,
+    ...[atMs, durationMs, writePauseMs, readPauseMs].map(formatAsSeconds),
+    recovery,
+  ]
 }

@@ -1,6 +1,6 @@
-import { seededRandom } from '@kavka/kernel'
+import { formatDuration, seededRandom } from '@kavka/kernel'
 import type { Random } from '@kavka/kernel'
-import { durationText, listed } from '@kavka/operations'
+import { listed } from '@kavka/operations'
 import type { ChaosCluster } from '../cluster/chaos-cluster.ts'
 import { healthProblems } from '../cluster/cluster-health.ts'
 import { Deck } from '../nemeses/deck.ts'
@@ -72,7 +72,9 @@ export class FaultSeries {
     )
     await this.#restartExited(when, [])
     if (problems.length > 0)
-      throw new Error(`The cluster did not recover within ${durationText(recoveryMsMax)} ${when}: ${listed(problems)}`)
+      throw new Error(
+        `The cluster did not recover within ${formatDuration(recoveryMsMax)} ${when}: ${listed(problems)}`,
+      )
     return inSyncMs ?? performance.now()
   }
 

@@ -1,6 +1,7 @@
 /** Verdicts on the continuous backup and on restores from a bucket. */
+import { formatDuration } from '@kavka/kernel'
 import type { BackupReport, ClusterEvidence } from '@kavka/protocol'
-import { counted, durationText, numbered } from '../wording.ts'
+import { counted, numbered } from '../wording.ts'
 import { ascending, verdict } from './verdict.ts'
 import type { Verdict } from './verdict.ts'
 
@@ -72,7 +73,7 @@ function failures(reporters: readonly Reporter[]): Verdict[] {
       .slice(0, FACTS_MAX)
       .map(
         ({ id, durationMs, message }) =>
-          `Broker ${id}, for ${durationText(durationMs)}: ${message.replace(/\.$/, '')}.`,
+          `Broker ${id}, for ${formatDuration(durationMs)}: ${message.replace(/\.$/, '')}.`,
       )
     return verdict({
       ...COMMON,
@@ -87,7 +88,7 @@ function failures(reporters: readonly Reporter[]): Verdict[] {
 
 function staleness({ unprotectedMs, intervalMs, newest }: BackupReport): Verdict[] {
   if (unprotectedMs === null || !isBackupStale(unprotectedMs, intervalMs)) return []
-  const age = durationText(unprotectedMs)
+  const age = formatDuration(unprotectedMs)
   return [
     verdict({
       ...COMMON,
@@ -95,7 +96,7 @@ function staleness({ unprotectedMs, intervalMs, newest }: BackupReport): Verdict
       severity: 'warning',
       cause:
         newest === null ? `The backup has no restore point after ${age}.` : `The newest restore point is ${age} old.`,
-      evidence: [`A restore point is due every ${durationText(intervalMs)} (kavka.backup.interval.ms).`],
+      evidence: [`A restore point is due every ${formatDuration(intervalMs)} (kavka.backup.interval.ms).`],
       fix: 'If `kavka backup status` shows no error, an upload is still running. Compare the produce rate with the throughput to the bucket and remote.log.manager.copy.max.bytes.per.second.',
     }),
   ]
@@ -157,6 +158,6 @@ function disabledNotices({ isEnabled, newest, retentionMs }: BackupReport, disab
       : [verdict({ ...notice, cause, nodes: disabledOn, fix: `Set it on every broker, or run ${ENABLE}.` })]
   }
   if (newest === null) return []
-  const cause = `The backup is disabled, and its last restore point expires in ${durationText(Math.max(0, retentionMs - newest.ageMs))}.`
+  const cause = `The backup is disabled, and its last restore point expires in ${formatDuration(Math.max(0, retentionMs - newest.ageMs))}.`
   return [verdict({ ...notice, cause, fix: `To keep a backup, run ${ENABLE}.` })]
 }

@@ -1,8 +1,7 @@
 /** Verdicts on the brokers whose work has reached their capacity. */
-import { visibleLine } from '@kavka/kernel'
+import { formatBytes, visibleLine } from '@kavka/kernel'
 import { describeStrain, topicPartitionName } from '@kavka/protocol'
 import type { ClusterEvidence, DegradationCause, OverloadReport } from '@kavka/protocol'
-import { bytesText } from '../wording.ts'
 import { verdict } from './verdict.ts'
 import type { Verdict } from './verdict.ts'
 
@@ -43,5 +42,5 @@ function busiestOf(overload: OverloadReport): string[] {
 }
 
 function rate(bytesPerSecond: number): string {
-  return `${bytesText(bytesPerSecond)}/s`
+  return `${formatBytes(bytesPerSecond)}/s`
 }

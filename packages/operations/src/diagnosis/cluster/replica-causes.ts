@@ -1,6 +1,7 @@
 /** Finds out why a replica is outside the ISR, and words that cause. */
+import { formatDuration } from '@kavka/kernel'
 import type { BrokerEvidence, PartitionEvidence } from '@kavka/protocol'
-import { durationText, numbered, subject } from '../wording.ts'
+import { numbered, subject } from '../wording.ts'
 import type { VerdictReason } from './verdict.ts'
 
 export type Brokers = ReadonlyMap<number, BrokerEvidence>
@@ -90,7 +91,7 @@ export function explain(reason: VerdictReason, ids: readonly number[], brokers: 
     'broker-restarted': [
       `: ${subject('broker', ids, 'has', 'have')} started recently and ${ids.length === 1 ? 'is' : 'are'} not in sync`,
       `Wait for the replicas to catch up. If they do not, ${FOLLOWER_FIX}`,
-      reports.map(({ id, uptimeMs }) => `Broker ${id} started ${durationText(uptimeMs)} ago.`),
+      reports.map(({ id, uptimeMs }) => `Broker ${id} started ${formatDuration(uptimeMs)} ago.`),
     ],
   }
   const [because, fix, evidence = []] = explanations[reason] ?? [

@@ -1,6 +1,7 @@
 /** Verdicts on tiered storage: uploads that fail or lag, and followers that cannot see their leader's objects. */
+import { formatBytes, formatDuration } from '@kavka/kernel'
 import type { ClusterEvidence, TieringReport, TieringTrouble } from '@kavka/protocol'
-import { bytesText, counted, durationText, numbered } from '../wording.ts'
+import { counted, numbered } from '../wording.ts'
 import { ascending, verdict } from './verdict.ts'
 import type { Verdict } from './verdict.ts'
 
@@ -80,7 +81,7 @@ function leaderVerdict(found: readonly Found[], reporters: readonly Reporter[], 
   const outlook =
     disk === null
       ? ''
-      : ` At the recent write rate, a disk of broker ${disk.broker} is full in about ${durationText(disk.leftMs)}.`
+      : ` At the recent write rate, a disk of broker ${disk.broker} is full in about ${formatDuration(disk.leftMs)}.`
   const quotas = cause === 'slow' ? found.filter(({ broker }) => broker.quotaBytesPerSecond !== null) : []
   return verdict({
     ...scope,
@@ -92,10 +93,10 @@ function leaderVerdict(found: readonly Found[], reporters: readonly Reporter[], 
       ...factsOf(found),
       ...quotas
         .slice(0, BROKERS_MAX)
-        .map(({ broker }) => `Broker ${broker.id} may upload ${bytesText(broker.quotaBytesPerSecond!)}/s.`),
+        .map(({ broker }) => `Broker ${broker.id} may upload ${formatBytes(broker.quotaBytesPerSecond!)}/s.`),
       lagBytes === 0
         ? 'No closed segment of these partitions waits for its upload.'
-        : `${bytesText(lagBytes)} in closed segments wait for their upload and stay on the disks.`,
+        : `${formatBytes(lagBytes)} in closed segments wait for their upload and stay on the disks.`,
       ...(lagBytes === 0 ? [] : [disk?.fact ?? 'The waiting records have not grown recently.']),
       ...(lagBytes === 0 || silent.length === 0 ? [] : [`The disks of ${numbered('broker', silent)} are not known.`]),
     ],
@@ -150,8 +151,8 @@ function factsOf(found: readonly Found[]): string[] {
     .slice(0, BROKERS_MAX)
     .map(({ broker, message, durationMs }) =>
       message === null
-        ? `A closed segment on broker ${broker.id} has waited for ${durationText(durationMs)}.`
-        : `Broker ${broker.id}, for ${durationText(durationMs)}: ${message.replace(/\.$/, '')}.`,
+        ? `A closed segment on broker ${broker.id} has waited for ${formatDuration(durationMs)}.`
+        : `Broker ${broker.id}, for ${formatDuration(durationMs)}: ${message.replace(/\.$/, '')}.`,
     )
 }
 
@@ -164,7 +165,7 @@ function firstFullDisk(reporters: readonly Reporter[]): { broker: number; leftMs
   for (const { key, growthBytesPerSecond } of disks) growths.set(key, (growths.get(key) ?? 0) + growthBytesPerSecond)
   const forecasts = disks.flatMap(({ key, broker, path, usableBytes }) => {
     const growth = growths.get(key)!
-    const fact = `Log directory ${path} of broker ${broker} has ${bytesText(usableBytes)} free, and the records that are not uploaded grow by ${bytesText(growth)}/s on its disk.`
+    const fact = `Log directory ${path} of broker ${broker} has ${formatBytes(usableBytes)} free, and the records that are not uploaded grow by ${formatBytes(growth)}/s on its disk.`
     return growth > 0 ? [{ broker, leftMs: (usableBytes / growth) * 1_000, fact }] : []
   })
   return forecasts.toSorted((a, b) => a.leftMs - b.leftMs)[0] ?? null

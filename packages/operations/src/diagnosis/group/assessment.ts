@@ -1,7 +1,8 @@
 /** Decides whether a group is behind on a partition, and words the evidence. The rules then look for the cause. */
+import { formatDuration } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LagCause, LagDiagnosis, TopicPartition } from '@kavka/protocol'
-import { counted, durationText } from '../wording.ts'
+import { counted } from '../wording.ts'
 import { commitIntervalMsOf } from './lag-history.ts'
 import type { GroupEvidence, ObservedPartition } from './lag-history.ts'
 import { idleReader, lagMsOf, lagOf, readerAtEnd } from './measurement.ts'
@@ -99,17 +100,17 @@ export function observations(partition: AssessedPartition, { nowMs, memberCount 
   const name = topicPartitionName(partition)
   const deleted = isCommitted ? (position?.logStartOffset ?? 0) - offset : 0
   const [atEnd, idle] = memberCount === 0 ? [] : [readerAtEnd(partition), idleReader(partition, nowMs - advancedMs)]
-  const since = durationText(nowMs - advancedMs)
+  const since = formatDuration(nowMs - advancedMs)
   return [
     isCommitted
       ? `${name} has ${counted(lag, 'record')} after offset ${offset}, which has been its ${commitMs === null ? 'start' : 'committed'} offset for at least ${since}.`
       : `The group has no committed offset for ${name}, which has at least ${counted(lag, 'new record')}.`,
     rhythm.samples >= RHYTHM_SAMPLES_MIN &&
-      `Recently, the offset advanced at least every ${durationText(Math.max(1_000, rhythm.mostMs))} while records waited.`,
+      `Recently, the offset advanced at least every ${formatDuration(Math.max(1_000, rhythm.mostMs))} while records waited.`,
     deleted > 0 && `${counted(deleted, 'offset')} after the committed offset had been deleted before a commit.`,
     atEnd !== undefined && `A client with the ID ${atEnd.clientId} fetches at the end of the partition.`,
     idle !== undefined &&
-      `A client with the ID ${idle.clientId} has not fetched the partition for ${durationText(idle.idleMs)}.`,
+      `A client with the ID ${idle.clientId} has not fetched the partition for ${formatDuration(idle.idleMs)}.`,
     position?.inFlight != null && `${counted(position.inFlight, 'record')} in flight.`,
   ].filter((fact) => fact !== false)
 }

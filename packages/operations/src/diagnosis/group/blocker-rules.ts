@@ -1,6 +1,7 @@
 /** The causes of lag that the brokers observe directly. */
+import { formatDuration } from '@kavka/kernel'
 import { GROUP_METADATA_TOPIC, redriveGroupOf, topicPartitionName } from '@kavka/protocol'
-import { counted, durationText } from '../wording.ts'
+import { counted } from '../wording.ts'
 import { behindMsOf, diagnosis, named, observations, UNKNOWN_INTERVAL_MS } from './assessment.ts'
 import type { AssessedGroup, Rule } from './assessment.ts'
 import type { ObservedPartition } from './lag-history.ts'
@@ -43,7 +44,7 @@ export const noMembers: Rule = (group) => {
   if (rebalanceLoop(group) !== null) return null
   const commitMs = partitions.reduce((latest, one) => Math.max(latest, one.commitMs ?? -Infinity), -Infinity)
   return diagnosis('no-members', lagging, {
-    summary: `The group has no members${commitMs === -Infinity ? '' : `, and its last commit was ${durationText(Math.max(0, nowMs - commitMs))} ago`}.`,
+    summary: `The group has no members${commitMs === -Infinity ? '' : `, and its last commit was ${formatDuration(Math.max(0, nowMs - commitMs))} ago`}.`,
     advice: 'Start the consumers if they should be running. For a scheduled job, this is normal between runs.',
     evidence: observations(lagging[0]!, group),
   })

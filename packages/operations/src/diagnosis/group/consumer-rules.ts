@@ -1,6 +1,7 @@
 /** The causes of lag that lie in the consumers. The brokers can only infer them, so each rule needs several signs. */
+import { formatDuration } from '@kavka/kernel'
 import type { PartitionReader } from '@kavka/protocol'
-import { durationText, rateText } from '../wording.ts'
+import { rateText } from '../wording.ts'
 import { diagnosis, named, observations, RHYTHM_SAMPLES_MIN } from './assessment.ts'
 import type { AssessedGroup, AssessedPartition, Rule } from './assessment.ts'
 import { commitIntervalMsOf } from './lag-history.ts'
@@ -60,7 +61,7 @@ export const rebalanceLoop: Rule = (group) => {
   const hasSettled = behind.every(({ isAdvancing }) => isAdvancing) && nowMs - recent[0]!.startedAtMs > LOOP.spanMs
   if (hasSettled || (timeouts < LOOP.rounds && (departures < 2 || hasAdvanced))) return null
   return diagnosis('rebalance-loop', behind, {
-    summary: `The group rebalanced ${recent.length} times in the last ${durationText(nowMs - sinceMs)}; latest reason: ${recent[0]!.description}.`,
+    summary: `The group rebalanced ${recent.length} times in the last ${formatDuration(nowMs - sinceMs)}; latest reason: ${recent[0]!.description}.`,
     advice: 'Check whether members crash, or exceed max.poll.interval.ms or session.timeout.ms.',
     evidence: [`Members left or timed out ${departures} times.`, ...observations(behind[0]!, group)],
   })
@@ -173,7 +174,7 @@ export const slowConsumers: Rule = (group) => {
   if (trend !== 'growing' || ratesOf(group, recentMs).trend !== 'growing') return null
   const canGrow = memberCount < behind.length || slow[0]!.position!.inFlight !== null
   return diagnosis('slow-consumers', behind, {
-    summary: `The group consumes ${rateText(consumedPerSec!)} while producers write ${rateText(producedPerSec!)}; it is ${durationText(behind[0]!.behindMs)} behind.`,
+    summary: `The group consumes ${rateText(consumedPerSec!)} while producers write ${rateText(producedPerSec!)}; it is ${formatDuration(behind[0]!.behindMs)} behind.`,
     advice: canGrow
       ? 'Add consumers, or speed up processing.'
       : 'Speed up processing, or spread the records over more partitions and consumers.',

@@ -1,6 +1,6 @@
 /** Turns the evidence about a group into the verdict that the console, `kavka group` and the alerts share. */
+import { formatDuration } from '@kavka/kernel'
 import type { LagDiagnosis } from '@kavka/protocol'
-import { durationText } from '../wording.ts'
 import { assess, diagnosis, named, observations } from './assessment.ts'
 import type { AssessedGroup, AssessedPartition, Rule } from './assessment.ts'
 import {
@@ -44,13 +44,13 @@ const unknownCause: Rule = (group) => {
   const rebalances = repeatedRebalances(group)
   const sinceMs = rebalances.at(-1)?.startedAtMs
   return diagnosis('unknown', behind, {
-    summary: `The committed offset of ${named(behind)} is ${durationText(worst.behindMs)} behind. The cause is not known.`,
+    summary: `The committed offset of ${named(behind)} is ${formatDuration(worst.behindMs)} behind. The cause is not known.`,
     advice: possibleCauses(worst, group),
     evidence: [
       ...observations(worst, group),
       ...(sinceMs === undefined
         ? []
-        : [`The group rebalanced ${rebalances.length} times in the last ${durationText(nowMs - sinceMs)}.`]),
+        : [`The group rebalanced ${rebalances.length} times in the last ${formatDuration(nowMs - sinceMs)}.`]),
     ],
   })
 }

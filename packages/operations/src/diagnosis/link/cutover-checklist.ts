@@ -1,6 +1,7 @@
 /** Sorts the findings of a link into the steps before its promotion, for `kavka link status` and the console. */
+import { formatDuration } from '@kavka/kernel'
 import type { LinkFinding, LinkStatus } from '@kavka/protocol'
-import { counted, durationText } from '../wording.ts'
+import { counted } from '../wording.ts'
 import { linkFindings } from './link-findings.ts'
 import { hasStaleGroups } from './link-groups.ts'
 import { isSourceFailing } from './link-problems.ts'
@@ -31,7 +32,7 @@ const STEPS = {
       'some leaders have not reported a fetch',
   },
   lag: {
-    goal: `The lag is under ${durationText(CAUGHT_UP_MS)}`,
+    goal: `The lag is under ${formatDuration(CAUGHT_UP_MS)}`,
     doubt: ({ lagRecords, lagMs }) =>
       (lagRecords === null || (lagMs ?? Infinity) >= CAUGHT_UP_MS) && 'the source may have newer records',
   },

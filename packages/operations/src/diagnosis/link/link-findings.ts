@@ -1,7 +1,8 @@
 /** Derives the findings of a link from its status. A promotion or failover passes the status of its own topics. */
+import { formatDuration } from '@kavka/kernel'
 import { linkFinding, topicPartitionName } from '@kavka/protocol'
 import type { LinkFinding, LinkStatus, LinkSync, LinkTopicVerification } from '@kavka/protocol'
-import { counted, durationText, listed } from '../wording.ts'
+import { counted, listed } from '../wording.ts'
 import { groupFindings } from './group-findings.ts'
 import { problemFindings } from './link-problems.ts'
 
@@ -67,7 +68,7 @@ function* copyFindings(link: LinkStatus, list: typeof listed): Generator<LinkFin
   const { name, state, lagRecords, lagMs, remainingMs, sync } = link
   if (state === 'paused') yield pausedFinding(name)
   if ((lagRecords ?? 0) > 0 && Math.max(lagMs ?? Infinity, remainingMs ?? 0) >= CAUGHT_UP_MS) {
-    const left = remainingMs === null ? 'unknown' : `about ${durationText(Math.max(remainingMs, 1_000))}`
+    const left = remainingMs === null ? 'unknown' : `about ${formatDuration(Math.max(remainingMs, 1_000))}`
     yield linkFinding(
       'copy-behind',
       'topics',

@@ -4,6 +4,7 @@ import { formatClock } from '../../format/times.ts'
 /** A canvas cannot use the theme's tokens. These colors have enough contrast on both themes. */
 export const COLORS = { blue: '#5478f0', teal: '#16a394', amber: '#d98e0b' } as const
 const AXIS = { stroke: '#7d8698', font: '11px Inter, system-ui, sans-serif', ticks: { show: false } }
+const POWERS_OF_TWO = Array.from({ length: 50 }, (_, power) => 2 ** power)
 
 export interface Series {
   readonly label: string
@@ -14,6 +15,8 @@ export interface Series {
 export interface ChartStyle {
   readonly series: readonly Series[]
   readonly format: (value: number) => string
+  /** Places the ticks at round values of KiB and MiB. */
+  readonly isBytes?: boolean
   readonly height?: number
 }
 
@@ -23,7 +26,10 @@ function timeLabel(plot: uPlot, ms: number): string {
   return roomPx < 18 ? '' : formatClock(ms)
 }
 
-export function chartOptions({ series, format, height = 170 }: ChartStyle, width: number): uPlot.Options {
+export function chartOptions(
+  { series, format, isBytes = false, height = 170 }: ChartStyle,
+  width: number,
+): uPlot.Options {
   // Without a cursor, the legend shows the latest value.
   const legendValue = (plot: uPlot, value: number | null, index: number, cursor: number | null) => {
     const shown = cursor === null ? plot.data[index]?.at(-1) : value
@@ -47,8 +53,9 @@ export function chartOptions({ series, format, height = 170 }: ChartStyle, width
       },
       {
         ...AXIS,
-        size: 64,
+        size: isBytes ? 72 : 64,
         space: 24,
+        ...(isBytes && { incrs: POWERS_OF_TWO }),
         grid: { stroke: '#7d869826', width: 1 },
         values: (_plot, ticks) => ticks.map(format),
       },

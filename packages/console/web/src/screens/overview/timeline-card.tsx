@@ -41,6 +41,7 @@ export function TimelineCard({ timeline }: { timeline: Timeline }) {
             timesMs={samples.map((sample) => sample.timeMs)}
             series={unit === 'records' ? records : bytes}
             format={unit === 'records' ? formatRate : formatByteRate}
+            isBytes={unit !== 'records'}
           />
           <NodeLanes samples={samples} outages={timeline.outages} />
         </div>

@@ -1,6 +1,6 @@
 /** Computes the target offsets of `--reset-offsets` for the chosen scenario. */
-import { BrokerError, durationMs, fetchCommitted, listOffsets, OffsetTime } from '@kavka/client'
-import { readTextFile } from '@kavka/kernel'
+import { BrokerError, fetchCommitted, listOffsets, OffsetTime } from '@kavka/client'
+import { parseIsoDuration, readTextFile } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { log } from '../../../log-line.ts'
@@ -210,7 +210,7 @@ export async function withinRange(
 }
 
 function spanOf(duration: string): number {
-  const spanMs = durationMs(duration)
+  const spanMs = parseIsoDuration(duration)
   if (spanMs === null) throw new Error('Text cannot be parsed to a Duration')
   return spanMs
 }
