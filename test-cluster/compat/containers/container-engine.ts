@@ -3,18 +3,20 @@
  * unaffected.
  */
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { ensureDebianPackages } from '../debian.ts'
 
-export const cache = fileURLToPath(new URL('../../../.cache/containers', import.meta.url))
+const cacheRoot = fileURLToPath(new URL('../../../.cache', import.meta.url))
+/** Podman rejects its storage under a second path, so a symbolic link is resolved. */
+export const cache = join(existsSync(cacheRoot) ? realpathSync(cacheRoot) : cacheRoot, 'containers')
 const configuration = join(cache, 'containers.conf')
 const storage = join(cache, 'storage.conf')
 
 const PACKAGES = ['podman', 'podman-compose', 'buildah', 'runc', 'netavark', 'aardvark-dns', 'iptables', 'debootstrap']
 
-const environment: NodeJS.ProcessEnv = {
+export const environment: NodeJS.ProcessEnv = {
   ...process.env,
   CONTAINERS_CONF: configuration,
   CONTAINERS_STORAGE_CONF: storage,

@@ -22,7 +22,7 @@ export const containersSuite: CompatSuite = {
   install: () => {
     installEngine()
     removeAll()
-    buildImage()
+    buildImage(IMAGE, { packsOnHost: true })
     return Promise.resolve()
   },
   checks: [
