@@ -44,7 +44,7 @@ export function formatDuration(durationMs: number): string {
   return `${Math.round(ms / UNIT_MS.d)} days`
 }
 
-/** Formats a measured duration with a fixed unit and precision, so that the rows of a table can be compared: `0.3 s`. */
+/** Formats a measured duration with a fixed unit and precision, so that table rows can be compared: `0.3 s`. */
 export function formatAsSeconds(durationMs: number): string {
   return `${(durationMs / UNIT_MS.s).toFixed(1)} s`
 }
