@@ -9,11 +9,11 @@ export default {
   // `npm run test:long` runs the long tests.
   testPathIgnorePatterns: ['/node_modules/', '/dist/', '\\.long\\.test\\.ts$'],
   modulePathIgnorePatterns: ['<rootDir>/.cache/', '/dist/'],
-  // commander and jose come as modules, which Jest's own loader does not take.
-  transformIgnorePatterns: ['/node_modules/(?!(commander|jose)/)'],
+  // commander, hysnappy and jose come as modules, which Jest's own loader does not take.
+  transformIgnorePatterns: ['/node_modules/(?!(commander|hysnappy|jose)/)'],
   setupFilesAfterEnv: ['<rootDir>/packages/testkit/src/secrets/watched-commands.ts'],
   transform: {
-    '(\\.ts|/(commander|jose)/.+\\.js)$': [
+    '(\\.ts|/(commander|hysnappy|jose)/.+\\.js)$': [
       '@swc/jest',
       { jsc: { target: 'es2023', parser: { syntax: 'typescript' } }, module: { type: 'commonjs' } },
     ],

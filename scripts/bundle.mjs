@@ -5,9 +5,10 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { build } from 'esbuild'
 import newestBuild from '../packages/kavka/bin/newest-build.cjs'
 import { buildWeb } from './build-web.mjs'
+import { buildClientPackage } from './bundle/client-package.mjs'
+import { writeBundle } from './bundle/write-bundle.mjs'
 import { publishDeclarations } from './publish-declarations.mjs'
 import { noticesOf, noticesText } from './notices/notices.mjs'
 import { packageAt } from './tidy/layers.mjs'
@@ -17,8 +18,7 @@ const packages = fileURLToPath(new URL('../packages/', import.meta.url))
 
 /** The entry point of each bundle. */
 const BUNDLES = {
-  kavka: 'kavka/dist/program.js',
-  'kavka-testing': 'kavka/dist/testing/bundle-entry.js',
+  kavka: '../scripts/bundle/node-entry.mjs',
   client: 'libraries/client-api/dist/index.js',
   streams: 'libraries/streams/dist/index.js',
   commands: 'kavka/dist/main.js',
@@ -79,6 +79,8 @@ if ((await buildWeb()) || !isOfCommit || !Object.keys(BUNDLES).every(isBundleNew
   const notices = await Promise.all(Object.entries(BUNDLES).map(([name, entry]) => bundle(name, entry)))
   const ofWeb = readFileSync(join(directory, 'console/licenses.txt'), 'utf8')
   writeFileSync(join(directory, 'THIRD-PARTY-NOTICES.txt'), noticesText([...notices, ofWeb]))
+  writeFileSync(bundleFile('kavka-testing'), "module.exports = require('./kavka.cjs').loadTesting()\n")
+  await buildClientPackage()
   writeFileSync(commitFile, commit ?? '')
 }
 
@@ -91,34 +93,19 @@ function checkedOutCommit() {
 
 /** Resolves with the bundle's third-party notices. */
 async function bundle(name, entry) {
-  const { metafile } = await build({
+  const inputs = await writeBundle({
     entryPoints: [join(packages, entry)],
     outfile: bundleFile(name),
-    bundle: true,
-    platform: 'node',
-    target: 'node22',
-    format: 'cjs',
+    isLibrary: name in LIBRARIES,
     external: EXTERNAL,
-    sourcemap: true,
-    metafile: true,
-    // A single comment outside ASCII makes V8 keep the whole source in two bytes per character.
-    minifyWhitespace: true,
-    lineLimit: 120,
-    legalComments: 'none',
     define: { 'import.meta.url': 'kavkaBundleUrl', KAVKA_BUILD_COMMIT: JSON.stringify(commit) },
     banner: { js: "'use strict'; const kavkaBundleUrl = require('node:url').pathToFileURL(__filename).href;" },
-    // Like kafkajs, a library has plain exports. With esbuild's `__esModule` mark, a default import that is compiled to
-    // CommonJS would be undefined, and tests could not replace an export.
-    footer: { js: name in LIBRARIES ? 'module.exports = { ...module.exports };' : '' },
     plugins: name === 'commands' ? [nodeInItsOwnBundle, testClusterInItsOwnBundle] : [credentialChainInItsOwnBundle],
-    logLevel: 'warning',
   })
-  if (name === 'commands' && Object.keys(metafile.inputs).some((path) => path.includes('packages/node/')))
+  if (name === 'commands' && inputs.some((path) => path.includes('packages/node/')))
     throw new Error('a command imports @kavka/node; export it from program.ts and add it to nodeInItsOwnBundle')
-  if (name in LIBRARIES) checkLibrary(name, Object.keys(metafile.inputs))
-  const notices = noticesText(noticesOf(Object.keys(metafile.inputs)))
-  writeFileSync(bundleFile(name).replace('.cjs', '.licenses.txt'), notices)
-  return notices
+  if (name in LIBRARIES) checkLibrary(name, inputs)
+  return noticesText(noticesOf(inputs))
 }
 
 function checkLibrary(name, inputs) {

@@ -21,7 +21,7 @@ export const layers = {
   // packages/
   kernel: { packages: [], outside: ['pino', 'prom-client', 'dot-properties'] },
   testkit: { packages: ['kernel'], outside: [] },
-  protocol: { packages: ['kernel'], outside: ['@node-rs/crc32', 'snappy', 'lz4-napi'] },
+  protocol: { packages: ['kernel'], outside: ['@node-rs/crc32', 'snappy', 'lz4-napi', 'hysnappy'] },
   security: { packages: ['kernel'], outside: ['node-forge'] },
   client: { packages: ['kernel', 'protocol', 'security'], outside: [] },
   operations: { packages: ['kernel', 'protocol', 'client'], outside: [] },

@@ -7,7 +7,7 @@ import { ProcessCluster } from '../support/process/process-cluster.ts'
 import { avroSuite } from './avro/suite.ts'
 import { schemaFormatsSuite } from './schema-formats/suite.ts'
 import type { CompatSuite } from './check.ts'
-import { clientParitySuite } from './client-api/suite.ts'
+import { clientParitySuites } from './client-api/suite.ts'
 import { clientApplicationSuite } from './client-application/suite.ts'
 import { compactedTopicsSuite } from './compacted-topics/suite.ts'
 import { consumerGroupsSuite } from './consumer-groups/suite.ts'
@@ -52,7 +52,7 @@ const suites: readonly CompatSuite[] = [
   debianKafkaPythonSuite,
   newestKafkaPythonSuite,
   kafkajsSuite,
-  clientParitySuite,
+  ...clientParitySuites,
   clientApplicationSuite,
   nodeExamplesSuite,
   otherExamplesSuite,

@@ -14,6 +14,19 @@ export function installIn(folder: string, ...sources: readonly string[]): void {
   })
 }
 
+/** Returns the tarball. The caller has already built the package, so its scripts need not run. */
+export function pack(directory: string, destination: string): string {
+  const args = ['pack', '--ignore-scripts', '--silent', '--pack-destination', destination]
+  const output = execFileSync('npm', args, { cwd: directory, encoding: 'utf8' })
+  return join(destination, output.trim().split('\n').at(-1)!)
+}
+
+/** Installs the built client package, whose name is kafkajs. */
+export function installClientIn(folder: string): void {
+  mkdirSync(folder, { recursive: true })
+  installIn(folder, pack(join(import.meta.dirname, '../../packages/libraries/client-api/dist/package'), folder))
+}
+
 /** Returns the name and digest of every file in the installed package. */
 export function packedFiles(folder: string): ReadonlyMap<string, string> {
   const home = join(folder, 'node_modules/kavka')

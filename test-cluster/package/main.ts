@@ -2,15 +2,16 @@
  * `npm run package:try`: builds the package as a tarball and as a Git install, and installs each outside the checkout.
  * It then smoke-tests a single node, a three-node cluster, produce and consume, and an in-process test node. `--
  * tarball` skips the Git install, which takes most of the time. `--git-install DIRECTORY` tests the result of
- * `install-from-git.ts` instead of installing again.
+ * `install-from-git.ts` instead of installing again. The client package is tested with the tarball.
  */
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { installIn, packedFiles } from './installation.ts'
+import { installClientIn, installIn, packedFiles } from './installation.ts'
 import { tryChaos } from './try-chaos.ts'
+import { tryModuleResolutions, trySizes, tryStackTrace } from './try-contents.ts'
 import { tryLibrary } from './try-library.ts'
 import { tryCluster, tryNode } from './try-nodes.ts'
 import { tryTestRunners } from './try-test-runners.ts'
@@ -43,7 +44,19 @@ try {
     const folder = kind === 'git' ? gitFolder : join(home, kind)
     if (kind !== 'git' || values['git-install'] === undefined)
       await step(`${kind}: installed`, () => installIn(folder, source))
-    await step(`${kind}: a node serves the commands, kavka/client and kavka/streams`, () => tryNode(folder, root))
+    const clientFolder = kind === 'tarball' ? join(home, 'client') : undefined
+    if (clientFolder !== undefined) {
+      await step('client package: installed', () => installClientIn(clientFolder))
+      await step('kavka has at most 25 MB, and the client package 2 MB', () => trySizes(folder, clientFolder))
+      await step('stack traces name functions and source lines', () => {
+        tryStackTrace(folder, 'kavka/client', root)
+        tryStackTrace(clientFolder, 'kafkajs', root)
+      })
+      await step('types resolve with every moduleResolution', () => tryModuleResolutions(folder, clientFolder, root))
+    }
+    await step(`${kind}: a node serves the commands, the client and kavka/streams`, () =>
+      tryNode(folder, root, clientFolder),
+    )
     await step(`${kind}: a three-node cluster retains records`, () => tryCluster(folder))
     await step(`${kind}: a test with an in-process node type-checks and exits`, () => tryLibrary(folder, root))
     if (kind === 'tarball') await step('kavka chaos passes as an ordinary user', () => tryChaos(folder))

@@ -19,9 +19,8 @@ test('the notices name the packages of every bundle and of the web console', () 
 })
 
 test("the built-in .proto files come with their owners' notices, and the package ships them", () => {
-  for (const text of [read('kavka.licenses.txt'), read('THIRD-PARTY-NOTICES.txt')])
-    for (const owner of ['2008 Google Inc.', 'Google LLC', 'Confluent Inc.'])
-      expect(text).toContain(`Copyright ${owner}`)
+  const text = read('THIRD-PARTY-NOTICES.txt')
+  for (const owner of ['2008 Google Inc.', 'Google LLC', 'Confluent Inc.']) expect(text).toContain(`Copyright ${owner}`)
   const { files } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { files: string[] }
   expect(files).toEqual(expect.arrayContaining(['NOTICE', 'packages/kavka/dist/bundle/']))
 })

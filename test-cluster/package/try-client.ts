@@ -1,7 +1,9 @@
-/** Checks programs that use `kavka/client`. They must exit by themselves, and load no server code. */
+/** Checks programs that use either form of the client. They must exit by themselves, and load no server code. */
 import assert from 'node:assert/strict'
+import { randomUUID } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { buildSync } from 'esbuild'
 import { command } from './installation.ts'
 
 const PROGRAM = `
@@ -11,11 +13,11 @@ async function main([broker, topic]) {
   await Promise.all([admin.connect(), producer.connect(), consumer.connect()])
   await admin.createTopics({ topics: [{ topic, numPartitions: 1 }] })
   for (const codec of ['GZIP', 'Snappy', 'LZ4', 'ZSTD'])
-    await producer.send({ topic, compression: CompressionTypes[codec], messages: [{ value: codec }] })
+    await producer.send({ topic, compression: CompressionTypes[codec], messages: [{ value: codec.padEnd(100_000) }] })
   await consumer.subscribe({ topic, fromBeginning: true })
   const values = []
   await new Promise((resolve) =>
-    consumer.run({ eachMessage: async ({ message }) => values.push(String(message.value)) === 4 && resolve() }),
+    consumer.run({ eachMessage: async ({ message }) => values.push(String(message.value).trimEnd()) === 4 && resolve() }),
   )
   await Promise.all([admin.disconnect(), producer.disconnect(), consumer.disconnect()])
   setTimeout(() => {
@@ -42,12 +44,34 @@ interface Report {
   readonly files: readonly string[]
 }
 
+function writePrograms(folder: string, specifier: string): readonly string[] {
+  for (const [name, imports] of Object.entries(IMPORTS))
+    writeFileSync(join(folder, name), `${imports}\n${PROGRAM}`.replaceAll('kavka/client', specifier))
+  return Object.keys(IMPORTS)
+}
+
+/** Returns the files that the program has loaded. */
+function roundTrip(folder: string, line: string, broker: string): readonly string[] {
+  const offline = { DO_NOT_TRACK: '1', DENO_NO_UPDATE_CHECK: '1' }
+  const report = JSON.parse(command(folder, `${line} ${broker} ${randomUUID()}`, offline)) as Report
+  assert.deepEqual(report.values, ['GZIP', 'Snappy', 'LZ4', 'ZSTD'])
+  assert.deepEqual(report.missingImports, [])
+  return report.files
+}
+
+/** Runs both programs with the package named kafkajs, and one of them also as a bundle. */
+export function tryClientPackage(folder: string, broker: string, runtime = 'node'): void {
+  for (const name of writePrograms(folder, 'kafkajs')) roundTrip(folder, `${runtime} ${name}`, broker)
+  const outfile = join(folder, 'bundled.cjs')
+  const { warnings } = buildSync({ entryPoints: [join(folder, 'client.cjs')], outfile, bundle: true, platform: 'node' })
+  assert.deepEqual(warnings, [])
+  const files = roundTrip(folder, `${runtime} bundled.cjs`, broker)
+  assert(!files.some((file) => file.includes('node_modules')), `The bundle loads ${files.join(', ')}`)
+}
+
 export function tryClient(folder: string, broker: string): void {
-  for (const [name, imports] of Object.entries(IMPORTS)) {
-    writeFileSync(join(folder, name), `${imports}\n${PROGRAM}`)
-    const { values, missingImports, files } = JSON.parse(command(folder, `node ${name} ${broker} ${name}`)) as Report
-    assert.deepEqual(values, ['GZIP', 'Snappy', 'LZ4', 'ZSTD'])
-    assert.deepEqual(missingImports, [])
+  for (const name of writePrograms(folder, 'kavka/client')) {
+    const files = roundTrip(folder, `node ${name}`, broker)
     // scripts/bundle.mjs checks that this bundle contains no server code.
     const bundles = files.filter((file) => file.includes('/dist/bundle/')).map((file) => basename(file))
     assert.deepEqual(bundles, ['client.cjs'])

@@ -3,10 +3,10 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freePorts } from '@kavka/testkit'
 import { command, started, stopped } from './installation.ts'
-import { tryClient } from './try-client.ts'
+import { tryClient, tryClientPackage } from './try-client.ts'
 import { tryStreams } from './try-streams.ts'
 
-export async function tryNode(folder: string, root: string): Promise<void> {
+export async function tryNode(folder: string, root: string, clientFolder?: string): Promise<void> {
   const [port] = await freePorts(1)
   const freePortsElsewhere = [
     'kavka.http.port=0',
@@ -22,6 +22,7 @@ export async function tryNode(folder: string, root: string): Promise<void> {
     tryRecords(folder, `127.0.0.1:${port}`)
     assert.match(command(folder, `kafka-groups.sh --bootstrap-server 127.0.0.1:${port} --list`), /shop/)
     tryClient(folder, `127.0.0.1:${port}`)
+    if (clientFolder !== undefined) tryClientPackage(clientFolder, `127.0.0.1:${port}`)
     await tryStreams(folder, root, `127.0.0.1:${port}`)
   } finally {
     await stopped(node)

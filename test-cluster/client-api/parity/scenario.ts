@@ -9,11 +9,9 @@ import type { Library, LibraryName, Witness } from './world.ts'
 export type Scenario = (world: World) => Promise<unknown>
 export type Scenarios = Readonly<Record<string, Scenario>>
 
-const libraries: Record<LibraryName, Library> = { kafkajs, kavka }
-
 /** Runs the scenario with one library and returns the normalized observation. */
-export async function observe(scenario: Scenario, name: LibraryName, witness: Witness): Promise<unknown> {
-  const world = new World(name, libraries[name], witness)
+async function observe(scenario: Scenario, name: LibraryName, library: Library, witness: Witness): Promise<unknown> {
+  const world = new World(name, library, witness)
   try {
     return world.normalize(await scenario(world))
   } catch (error) {
@@ -24,8 +22,8 @@ export async function observe(scenario: Scenario, name: LibraryName, witness: Wi
 }
 
 /** Throws if the libraries differ. In the error, "expected" is kafkajs's observation. */
-export async function compare(scenario: Scenario, witness: Witness): Promise<void> {
-  const runs = [observe(scenario, 'kavka', witness), observe(scenario, 'kafkajs', witness)] as const
+export async function compare(scenario: Scenario, witness: Witness, library: Library = kavka): Promise<void> {
+  const runs = [observe(scenario, 'kavka', library, witness), observe(scenario, 'kafkajs', kafkajs, witness)] as const
   await Promise.allSettled(runs)
   assert.deepEqual(await runs[0], await runs[1])
 }

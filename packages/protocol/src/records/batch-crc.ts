@@ -1,4 +1,3 @@
-import { crc32 } from '@node-rs/crc32'
 import {
   BATCH_HEADER_BYTES,
   batchCrc,
@@ -14,6 +13,7 @@ import {
 } from './batch-layout.ts'
 import type { TimestampType } from './batch-layout.ts'
 import { crc32c } from './crc32c.ts'
+import { primitives } from './primitives/native.ts'
 import { corrupt } from './record-fault.ts'
 import type { RecordFault } from './record-fault.ts'
 
@@ -63,7 +63,7 @@ export function batchFault(buffer: Buffer, at: number): RecordFault | null {
 function legacyFault(buffer: Buffer, at: number, size: number): RecordFault | null {
   if (size - LOG_OVERHEAD_BYTES < LEGACY_RECORD_BYTES_MIN)
     return corrupt(`Record is corrupt (size ${size} is too small)`)
-  const computed = crc32(buffer.subarray(at + LEGACY_CRC_COVERS_FROM, at + size))
+  const computed = primitives.crc32(buffer.subarray(at + LEGACY_CRC_COVERS_FROM, at + size))
   const stored = buffer.readUInt32BE(at + LEGACY_CRC_AT)
   return stored === computed ? null : crcFault(stored, computed)
 }

@@ -2,6 +2,7 @@
 import { describeGroup } from '../admin/groups.ts'
 import { abortable } from '../base/abortable.ts'
 import { invalid } from '../base/arguments.ts'
+import { clusterIdProperty } from '../base/cluster-id.ts'
 import type { ClientContext } from '../base/context.ts'
 import { translateError } from '../errors/translate-error.ts'
 import type { Consumer, ConsumerConfig, ConsumerMessagesConfig, ConsumerRunConfig } from '../types/consumer.ts'
@@ -53,6 +54,7 @@ export function createConsumer(context: ClientContext, config: ConsumerConfig): 
     on: life.emitter.on,
     logger: () => life.logger,
     events: EVENTS,
+    ...clusterIdProperty(() => life.activeRun?.session?.clusterId),
     [Symbol.asyncIterator]: () => messages(life, {}),
     [Symbol.asyncDispose]: () => life.disconnect(),
   }

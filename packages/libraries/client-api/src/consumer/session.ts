@@ -110,6 +110,10 @@ export class Session {
     this.#core.wakeup()
   }
 
+  get clusterId(): string | null {
+    return this.#core.client.cluster.clusterId
+  }
+
   /** A fenced member keeps its old identity, because the coordinator accepts transactional offsets that have none. */
   get groupMetadata(): ConsumerGroupMetadata | null {
     if (this.#assignedAs === null) return null

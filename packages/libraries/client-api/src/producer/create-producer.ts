@@ -3,6 +3,7 @@ import { Producer as CoreProducer } from '@kavka/client'
 import type { ClientProperties } from '@kavka/client'
 import { abortable } from '../base/abortable.ts'
 import { invalid } from '../base/arguments.ts'
+import { clusterIdProperty } from '../base/cluster-id.ts'
 import type { ClientContext } from '../base/context.ts'
 import { Emitter } from '../base/emitter.ts'
 import type { Producer, ProducerConfig, ProducerEvents } from '../types/producer.ts'
@@ -71,6 +72,7 @@ export function createProducer(context: ClientContext, config: ProducerConfig): 
     events: { ...EVENTS },
     on: emitter.on,
     logger: () => logger,
+    ...clusterIdProperty(() => main.ready?.client.cluster.clusterId),
     [Symbol.asyncDispose]: disconnect,
   }
 }

@@ -4,7 +4,7 @@
  * it incorrectly.
  */
 import { failure, success } from '@kavka/kernel'
-import { compressSync, uncompressSync } from 'lz4-napi'
+import { primitives } from '../primitives/native.ts'
 import { tooLarge, undecodable } from '../record-fault.ts'
 import type { Decompressed, DecompressOptions } from './codec.ts'
 import { xxHash32 } from './xxhash32.ts'
@@ -17,8 +17,6 @@ const END_MARK = Buffer.alloc(4)
 const BLOCK_BYTES = 64 * 1024
 /** Set in the block size if the block is uncompressed. */
 const STORED_BIT = 0x8000_0000
-/** lz4-napi writes and expects the uncompressed size before each raw block. */
-const SIZE_PREFIX_BYTES = 4
 /** The maximum compression ratio of an LZ4 block. */
 const RATIO_MAX = 255
 const RATIO_SLACK_BYTES = 64
@@ -27,7 +25,7 @@ export function lz4Compress(data: Buffer): Buffer {
   const pieces: Buffer[] = [HEADER]
   for (let at = 0; at < data.length; at += BLOCK_BYTES) {
     const plain = data.subarray(at, at + BLOCK_BYTES)
-    const packed = compressSync(plain).subarray(SIZE_PREFIX_BYTES)
+    const packed = primitives.compressLz4(plain)
     const stored = packed.length >= plain.length
     const size = Buffer.allocUnsafe(4)
     size.writeUInt32LE(stored ? plain.length + STORED_BIT : packed.length)
@@ -100,11 +98,9 @@ function readBlocks(data: Buffer, header: FrameHeader, options: Lz4Options): Dec
  * capped by the maximum compression ratio, so that many tiny blocks cannot cause large allocations.
  */
 function unpackBlock(block: Buffer, blockBytesMax: number): Decompressed {
-  const prefixed = Buffer.allocUnsafe(SIZE_PREFIX_BYTES + block.length)
-  prefixed.writeUInt32LE(Math.min(blockBytesMax, block.length * RATIO_MAX + RATIO_SLACK_BYTES))
-  block.copy(prefixed, SIZE_PREFIX_BYTES)
+  const bytesMax = Math.min(blockBytesMax, block.length * RATIO_MAX + RATIO_SLACK_BYTES)
   try {
-    return success(uncompressSync(prefixed))
+    return success(primitives.decompressLz4(block, bytesMax))
   } catch (error) {
     return failure(undecodable(`Failed to decompress lz4 data: ${(error as Error).message}`))
   }

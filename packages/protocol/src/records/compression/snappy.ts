@@ -3,7 +3,7 @@
  * int32 length and raw snappy data). Some write a single raw block without framing.
  */
 import { failure, success } from '@kavka/kernel'
-import { compressSync, uncompressSync } from 'snappy'
+import { primitives } from '../primitives/native.ts'
 import { tooLarge, undecodable } from '../record-fault.ts'
 import type { Decompressed, DecompressOptions } from './codec.ts'
 
@@ -15,7 +15,7 @@ const BLOCK_BYTES = 32 * 1024
 export function snappyCompress(data: Buffer): Buffer {
   const pieces: Buffer[] = [HEADER]
   for (let at = 0; at < data.length; at += BLOCK_BYTES) {
-    const block = compressSync(data.subarray(at, at + BLOCK_BYTES))
+    const block = primitives.compressSnappy(data.subarray(at, at + BLOCK_BYTES))
     const length = Buffer.allocUnsafe(4)
     length.writeInt32BE(block.length)
     pieces.push(length, block)
@@ -59,7 +59,7 @@ function readBlock(block: Buffer, bytesMax: number): Decompressed {
   if (size === null) return failure(undecodable('Snappy block without a size'))
   if (size > bytesMax) return failure(tooLarge('snappy data exceeds the decompressed size limit'))
   try {
-    return success(uncompressSync(block, { asBuffer: true }) as Buffer)
+    return success(primitives.decompressSnappy(block, size))
   } catch (error) {
     return failure(undecodable(`Failed to decompress snappy data: ${(error as Error).message}`))
   }
