@@ -4,61 +4,37 @@
  */
 import { logEvent, Signal } from '@kavka/kernel'
 import type { TimerHandle } from '@kavka/kernel'
-import { ApiKey, errorCodesIn, fromLegacyForm } from '@kavka/protocol'
-import type { BrokerHeartbeatRequest, ElectLeadersRequest, NodeId } from '@kavka/protocol'
+import type { NodeId } from '@kavka/protocol'
 import type { SilenceEvidence } from '../liveness/evidence.ts'
 import type { ReplayObserver } from '../loader/metadata-loader.ts'
-import { changedThings } from '../audit/changed-things.ts'
-import { authorizerOf, isOfNode, servesClients } from '../metadata/access/permissions.ts'
+import { authorizerOf } from '../metadata/access/permissions.ts'
 import { BrokerSessions } from '../metadata/brokers/broker-sessions.ts'
 import { Reachability } from '../metadata/reachability.ts'
-import { UNCLEAN_LEADER_ELECTION } from '../metadata/effective-configs.ts'
 import type { ControllerSettings } from '../metadata/decision.ts'
 import { KRAFT_VERSION } from '../metadata/features/supported-features.ts'
 import type { BrokerRegistration } from '../metadata/image.ts'
 import { logIdOf } from '../metadata/log-id.ts'
 import type { IndexedImage } from '../metadata/partition-index.ts'
-import { UNCLEAN } from '../metadata/partitions/elect-leaders.ts'
-import { avoidedLeaders } from '../metadata/partitions/maintenance.ts'
 import type { BrokerChangeRecord, MetadataRecord } from '../metadata/records.ts'
-import { GRACE_MS } from '../metadata/unclean-recovery/choose-leader.ts'
-import { UncleanRecovery } from '../metadata/unclean-recovery/unclean-recovery.ts'
 import { optionalFeatures } from '../metadata/optional-features.ts'
-import { sendConverted } from '../extension-requests.ts'
 import type { ControllerReply, ControllerRequest, ControllerService } from '../ports.ts'
 import type { RoleState } from '../raft/ready.ts'
 import { VoterChanges } from '../voters/voter-changes.ts'
-import { runVoterStep } from '../voters/voter-requests.ts'
 import { BrokerWatch } from './broker-watch.ts'
-import {
-  bootstrapDuty,
-  dynamicQuorumDuty,
-  fenceDuty,
-  maintenanceElectionDuty,
-  overdueElectionDuty,
-  preferredElectionDuty,
-  silenceDuty,
-  topicDuties,
-  uncleanRecoveryDuty,
-} from './duties.ts'
-import { LeadershipHandback } from './leadership-handback.ts'
+import { bootstrapDuty, dynamicQuorumDuty, fenceDuty, silenceDuty, topicDuties } from './duties.ts'
+import { LeaderElections } from './leader-elections.ts'
 import type { ControllerMetricsView } from './metrics-view.ts'
 import { metricsView, newCounters } from './metrics-view.ts'
 import type { Operation } from './operation.ts'
 import { OperationQueue } from './operation-queue.ts'
 import { startPeriodicDuties } from './periodic-duties.ts'
+import { RequestHandler } from './request-handler.ts'
 import type { RequestServices } from './request-operations.ts'
 import { MutationQuotas } from './mutation-quotas.ts'
 import { tokenKeysOf } from './token-keys.ts'
-import { assuranceOf, decideRequest } from './request-operations.ts'
-import { causeOfRequest, metadataEvents } from './metadata-events.ts'
+import { metadataEvents } from './metadata-events.ts'
 import { DegradationWatch } from './degradation-watch.ts'
 import type { QuorumControllerDependencies } from './controller-dependencies.ts'
-
-/** A commit takes milliseconds. If it takes longer than this, the other voters are probably down. */
-const HAND_OVER_MS_MAX = 500
-/** Propagating a commit takes one round trip. This limit keeps a stalled node from delaying all responses. */
-const KNOWN_EVERYWHERE_MS_MAX = 250
 
 const PROCESS_GONE = {
   reason: 'connection-refused',
@@ -84,15 +60,12 @@ export class QuorumController implements ControllerService, ReplayObserver {
   readonly #deps: QuorumControllerDependencies
   readonly #sessions: BrokerSessions
   readonly #reachability = new Reachability()
-  readonly #recovery: UncleanRecovery
+  readonly #elections: LeaderElections
   readonly #watch: BrokerWatch
-  readonly #handback: LeadershipHandback
+  readonly #requests: RequestHandler
   readonly #services: RequestServices
   readonly #counters = newCounters()
   #activity: Activity = { kind: 'standby' }
-  #isHandingOver = false
-  /** Committed requests whose responses wait for the commit to reach all nodes. */
-  #spreadingCount = 0
   /** Notified when an operation ends. */
   readonly #operationEnds = new Signal()
 
@@ -102,15 +75,20 @@ export class QuorumController implements ControllerService, ReplayObserver {
     this.#settings = settings
     this.#deps = dependencies
     this.#sessions = new BrokerSessions({ sessionTimeoutMs: config.brokerSessionTimeoutMs })
-    this.#recovery = new UncleanRecovery({ nowMs: () => scheduler.monotonicMs(), log: (event) => logEvent(log, event) })
+    this.#elections = new LeaderElections(settings, {
+      ...dependencies,
+      counters: this.#counters,
+      image: () => this.#queue()?.speculativeImage,
+      run: (operation) => this.#run(operation),
+    })
     this.#services = {
       sessions: this.#sessions,
       reachability: this.#reachability,
-      onReachable: (brokers) => this.#onReachable(brokers),
+      onReachable: (brokers) => this.#elections.onReachable(brokers),
       onHeartbeat: (heartbeat) => {
         if (this.#activity.kind === 'active') this.#activity.degradation.heartbeat(heartbeat)
       },
-      recovery: this.#recovery,
+      recovery: this.#elections.recovery,
       scheduler: dependencies.calendar ?? scheduler,
       quorum,
       authorizer: authorizerOf(config),
@@ -122,9 +100,15 @@ export class QuorumController implements ControllerService, ReplayObserver {
       windowMs: config.controllerQuotaWindowSizeSeconds * 1_000,
     }
     this.mutations = new MutationQuotas(windows, { clock: scheduler })
-    this.#handback = new LeadershipHandback(settings, {
-      scheduler,
-      elect: (brokers) => this.#electPreferred((brokerId) => brokers.has(brokerId)),
+    this.#requests = new RequestHandler(settings.nodeId, {
+      ...dependencies,
+      services: this.#services,
+      mutations: this.mutations,
+      elections: this.#elections,
+      operationEnds: this.#operationEnds,
+      active: () => (this.#activity.kind === 'active' ? this.#activity : null),
+      isUnconfirmed: (brokerId) => this.#isUnconfirmed(brokerId),
+      run: (operation) => this.#run(operation),
     })
     this.#watch = new BrokerWatch(config, {
       sessions: this.#sessions,
@@ -148,100 +132,18 @@ export class QuorumController implements ControllerService, ReplayObserver {
     return this.#activity.kind === 'active'
   }
 
-  /**
-   * Prepares for shutdown. New requests receive `not-controller`, so that they are retried on the next controller.
-   * Pending requests are allowed to finish, because aborting them would leave their outcome unknown. Resolves when they
-   * have completed, or after 500 ms. The handover state ends when the leadership ends.
-   */
-  async handOver(): Promise<void> {
-    const { scheduler } = this.#deps
-    this.#isHandingOver = true
-    const isIdle = (): boolean => (this.#queue()?.unansweredCount ?? 0) + this.#spreadingCount === 0
-    await this.#operationEnds.until(isIdle, scheduler, HAND_OVER_MS_MAX)
+  /** See `RequestHandler.handOver`. */
+  handOver(): Promise<void> {
+    return this.#requests.handOver()
   }
 
   handle(request: ControllerRequest): Promise<ControllerReply> {
-    const extension = fromLegacyForm(request.apiKey, request.body as object, isOfNode(request))
-    if (extension !== null) return sendConverted(request, extension, (converted) => this.handle(converted))
-    const isUnclean =
-      request.apiKey === ApiKey.ElectLeaders && (request.body as ElectLeadersRequest).electionType === UNCLEAN
-    if (isUnclean && this.#awaitsReports()) return this.#handleAfterReports(request)
-    const reply = this.#handleNow(request)
-    // These elections are queued behind the request, so that they are committed together with it.
-    if (request.apiKey === ApiKey.AssignReplicasToDirs || request.apiKey === ApiKey.ReportReplicaLogs) this.#recover()
-    if (request.apiKey === ApiKey.BrokerHeartbeat) {
-      const brokerId = (request.body as BrokerHeartbeatRequest).brokerId as NodeId
-      if (this.#isUnconfirmed(brokerId)) this.#electOverdue()
-      if (this.#queue()?.speculativeImage.brokers.get(brokerId)?.fenced === true) this.#recover()
-    }
-    return reply
-  }
-
-  /** The reports of a partition that has just lost its leader are still in flight. */
-  async #handleAfterReports(request: ControllerRequest): Promise<ControllerReply> {
-    await this.#operationEnds.until(() => !this.#awaitsReports(), this.#deps.scheduler, GRACE_MS)
-    return this.#handleNow(request)
-  }
-
-  #awaitsReports(): boolean {
-    const image = this.#queue()?.speculativeImage
-    const context = { settings: this.#settings, random: this.#deps.random, rules: optionalFeatures }
-    return image !== undefined && this.#recovery.awaitsReports({ ...context, image })
+    return this.#requests.handle(request)
   }
 
   #isUnconfirmed(brokerId: NodeId): boolean {
     const broker = this.#queue()?.speculativeImage.brokers.get(brokerId)
     return broker !== undefined && this.#sessions.lastHeartbeatMs(brokerId, broker.epoch) === -Infinity
-  }
-
-  #handleNow(request: ControllerRequest): Promise<ControllerReply> {
-    const activity = this.#activity
-    if (activity.kind !== 'active' || this.#isHandingOver || this.#isOfFormerLeadership(request))
-      return Promise.resolve(this.#notController())
-    let changed: readonly string[] = []
-    const isForClients = servesClients(request)
-    return new Promise((resolve) => {
-      this.#run({
-        cause: causeOfRequest(request.apiKey),
-        assurance: assuranceOf(request.apiKey),
-        isFor: isForClients ? 'clients' : 'cluster',
-        decide: (context) => {
-          const decision = this.mutations.govern(context, request, () =>
-            decideRequest(context, request, this.#services),
-          )
-          changed = isOfNode(request) ? [] : changedThings(decision.records, context.image)
-          return decision
-        },
-        completed: (body) => {
-          this.#deps.audit.changed(request, changed)
-          this.#deps.audit.answered(request, () => request, errorCodesIn(body as object))
-          const answer = (reply: ControllerReply): void => {
-            if (isForClients) void this.#knownEverywhere().then(() => resolve(reply))
-            else resolve(reply)
-          }
-          const step = runVoterStep(request, body, activity.voters, this.#deps)
-          if (step === null) answer({ kind: 'answered', body })
-          else void step.then(answer)
-        },
-        dropped: (fate) => {
-          if (fate === 'unknown') this.#deps.audit.perhapsChanged(request, changed)
-          resolve(fate === 'unknown' ? { kind: 'unreachable' } : this.#notController())
-        },
-      })
-    })
-  }
-
-  /** Whether the request was sent in an earlier epoch. In that case, the sender has already retried or given up. */
-  #isOfFormerLeadership({ leaderEpoch }: ControllerRequest): boolean {
-    return leaderEpoch !== undefined && leaderEpoch < this.#deps.quorum.role.epoch
-  }
-
-  /** Delays a response until the committed state has reached every node that the client may contact next. */
-  async #knownEverywhere(): Promise<void> {
-    this.#spreadingCount++
-    await this.#deps.quorum.knownEverywhere(KNOWN_EVERYWHERE_MS_MAX)
-    this.#spreadingCount--
-    this.#operationEnds.notify()
   }
 
   sessionOpened(brokerId: NodeId, brokerEpoch: number): void {
@@ -266,7 +168,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
   onRoleChange(role: RoleState): void {
     this.#resign()
     // If a stopping node is re-elected, no other controller could take over, so it must accept requests.
-    this.#isHandingOver = false
+    this.#requests.isHandingOver = false
     if (role.kind === 'leader') this.#activity = { kind: 'catching-up', role }
   }
 
@@ -289,12 +191,11 @@ export class QuorumController implements ControllerService, ReplayObserver {
       isUnconfirmed: (brokerId) => this.#isUnconfirmed(brokerId),
       reachability: this.#reachability,
       isNearlyFull: (brokerId) => this.#sessions.isNearlyFull(brokerId),
-      onProposed: (records, { after }) => {
-        this.#countElections(records)
-        this.#onProposed(records, after)
-      },
+      onProposed: (records, { after }) => this.#onProposed(records, after),
       onCommitted: ({ cause }, records, before) => {
-        const events = metadataEvents(records, before, cause, (election) => this.#recovery.verdictOf(election))
+        const events = metadataEvents(records, before, cause, (election) =>
+          this.#elections.recovery.verdictOf(election),
+        )
         for (const event of events) logEvent(log, event)
       },
     })
@@ -304,7 +205,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
       onAppended: (offset, record) => {
         queue.skip(offset)
         // This node resigns after the commit, which would leave the outcome of later requests unknown.
-        if (!record.voters.some(({ id }) => id === this.#settings.nodeId)) this.#isHandingOver = true
+        if (!record.voters.some(({ id }) => id === this.#settings.nodeId)) this.#requests.isHandingOver = true
       },
     })
     const degradation = this.#watchDegradation()
@@ -319,8 +220,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
     if (quorum.state.votersRecord !== null) this.#run(dynamicQuorumDuty())
     else if (image.features.has(KRAFT_VERSION)) void voters.convert()
     this.#watch.suspectAllWithoutStream(image)
-    this.#handback.start(image)
-    this.#electOverdue()
+    this.#elections.start(image)
   }
 
   #resign(): void {
@@ -328,9 +228,8 @@ export class QuorumController implements ControllerService, ReplayObserver {
     this.#activity = { kind: 'standby' }
     if (activity.kind !== 'active') return
     for (const timer of activity.timers) timer.cancel()
-    this.#handback.stop()
+    this.#elections.stop()
     this.#reachability.reset()
-    this.#recovery.reset()
     activity.queue.close()
     this.#deps.log.info(
       { event: 'controller-resigned' },
@@ -348,11 +247,11 @@ export class QuorumController implements ControllerService, ReplayObserver {
         this.#run(fenceDuty(brokerId, brokerEpoch, this.#sessions, { reason: 'session-timeout', description }))
       },
       recover: () => {
-        this.#recovery.prune(this.#deps.loader.image)
-        this.#recover()
+        this.#elections.recovery.prune(this.#deps.loader.image)
+        this.#elections.recover()
       },
       tendTopics: () => this.#tendTopics(),
-      electPreferred: () => this.#electPreferred(() => true),
+      electPreferred: () => this.#elections.electPreferred(() => true),
     })
   }
 
@@ -362,7 +261,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
       reachability: this.#reachability,
       committedImage: () => this.#deps.loader.image,
       run: (operation) => this.#run(operation),
-      returned: (brokers) => this.#onReachable(brokers),
+      returned: (brokers) => this.#elections.onReachable(brokers),
       resign: () => void this.handOver().then(() => this.#deps.quorum.resign()),
     })
   }
@@ -372,54 +271,19 @@ export class QuorumController implements ControllerService, ReplayObserver {
     return image === undefined ? [] : this.#sessions.expired(image, this.#deps.scheduler.monotonicMs())
   }
 
-  #electPreferred(mayHave: (brokerId: NodeId) => boolean): void {
-    this.#run(preferredElectionDuty(mayHave, () => this.#electPreferred(mayHave)))
-  }
-
-  #onReachable(brokers: readonly NodeId[]): void {
-    const image = this.#queue()?.speculativeImage
-    if (image === undefined) return
-    this.#handback.becameReachable(brokers, image)
-    if (avoidedLeaders(image).length > 0) this.#run(maintenanceElectionDuty(() => this.#onReachable([])))
-  }
-
-  #electOverdue(): void {
-    this.#run(overdueElectionDuty(() => this.#electOverdue()))
-  }
-
-  #recover(): void {
-    if (this.#hasLeaderless()) this.#run(uncleanRecoveryDuty(this.#recovery, () => this.#recover()))
-  }
-
-  #hasLeaderless(): boolean {
-    return (this.#queue()?.speculativeImage.index.leaderless.size ?? 0) > 0
-  }
-
   #tendTopics(): void {
     const image = this.#queue()?.speculativeImage
     if (image !== undefined) for (const due of topicDuties(image, this.#services.scheduler)) this.#run(due)
   }
 
-  /** As in Kafka, every election outside the ISR and ELR counts as unclean. */
-  #countElections(records: readonly MetadataRecord[]): void {
-    const verdicts = records.flatMap((record) => this.#recovery.verdictOf(record) ?? [])
-    this.#counters.uncleanLeaderElections += verdicts.length
-    this.#counters.riskyLeaderElections += verdicts.filter(({ isComplete }) => !isComplete).length
-  }
-
   #onProposed(records: readonly MetadataRecord[], image: IndexedImage): void {
     for (const record of records) {
-      if (record.kind === 'broker-change' && record.fenced === true) {
-        this.#handback.fenced(record.brokerId)
+      if (record.kind === 'broker-change' && record.fenced === true)
         this.#sessions.fenced(record.brokerId, image.offset)
-      }
       if (record.kind === 'broker-change' && record.fenced === false) this.#suspectIfDead(record)
-      if (record.kind === 'partition-change' && record.isr !== null) this.#handback.isrChanged(record, image)
     }
-    // Enabling unclean election takes effect immediately instead of at the next periodic pass.
-    if (records.some(allowsUncleanElection)) this.#recover()
+    this.#elections.onProposed(records, image)
     if (records.some(({ kind }) => optionalFeatures.some(({ upkeep }) => upkeep?.wakesOn === kind))) this.#tendTopics()
-    this.#handback.arm()
   }
 
   /**
@@ -450,14 +314,4 @@ export class QuorumController implements ControllerService, ReplayObserver {
   #queue(): OperationQueue | null {
     return this.#activity.kind === 'active' ? this.#activity.queue : null
   }
-
-  /** If this node leads the quorum but is not active yet, the response names no leader, and the caller waits. */
-  #notController(): ControllerReply {
-    const { leaderId } = this.#deps.quorum.role
-    return { kind: 'not-controller', leaderId: leaderId === this.#settings.nodeId ? null : leaderId }
-  }
-}
-
-function allowsUncleanElection(record: MetadataRecord): boolean {
-  return record.kind === 'config' && record.name === UNCLEAN_LEADER_ELECTION && record.value === 'true'
 }
