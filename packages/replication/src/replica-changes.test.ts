@@ -151,7 +151,7 @@ describe('metadata', () => {
       const topics = { byId: new Map([[TOPIC_ID, topic]]), byName: new Map([[TOPIC, topic]]) }
       image = { ...image, offset: image.offset + 1, topics }
       cluster.publish({ ...image, placement: { ...image.placement, moves } })
-      return (follower!.partition(orders) as Partition).logReport.state
+      return (follower!.partition(orders) as Partition).integrity.logReport.state
     }
     const rebuilding = image.placement.moves.set(moveKey(TOPIC_ID, 0), move)
     expect(stateAfter({ isr: [nodeId(1)] }, rebuilding)).toBe(ReplicaLogState.OFFLINE)

@@ -57,7 +57,7 @@ export class DirectoryAssignments {
 
   /** Re-evaluates whether the partition's directory assignment must be reported. */
   review(partition: Partition): void {
-    if (partition.directoryClaim === null) {
+    if (partition.integrity.directoryClaim === null) {
       this.#waiting.delete(partition)
       return
     }
@@ -79,7 +79,7 @@ export class DirectoryAssignments {
     for (const partition of [...this.#waiting.values()]) {
       if (claims.length === ASSIGNMENTS_PER_REQUEST_MAX) break
       this.#waiting.delete(partition)
-      const directory = partition.directoryClaim
+      const directory = partition.integrity.directoryClaim
       if (directory !== null) claims.push({ partition, directory })
     }
     return claims
@@ -91,7 +91,10 @@ export class DirectoryAssignments {
       let topics = directories.get(directory)
       if (topics === undefined) directories.set(directory, (topics = new Map()))
       const partitions = topics.get(partition.topicId)
-      const entry = { partitionIndex: partition.partition, verifiedPartitionEpoch: partition.verifiedPartitionEpoch }
+      const entry = {
+        partitionIndex: partition.partition,
+        verifiedPartitionEpoch: partition.integrity.verifiedPartitionEpoch,
+      }
       if (partitions === undefined) topics.set(partition.topicId, [entry])
       else partitions.push(entry)
     }
@@ -148,7 +151,8 @@ export class DirectoryAssignments {
   /** Requeues assignments whose outcome is unknown. Resending them is safe. */
   #putBack(claims: readonly Claim[]): void {
     for (const { partition } of claims) {
-      if (partition.directoryClaim !== null && !this.#forgotten.has(partition)) this.#waiting.set(partition, partition)
+      if (partition.integrity.directoryClaim !== null && !this.#forgotten.has(partition))
+        this.#waiting.set(partition, partition)
     }
   }
 }

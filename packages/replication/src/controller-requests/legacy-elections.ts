@@ -51,7 +51,7 @@ export class LegacyElections {
 
   /** Re-evaluates whether the partition needs an election. */
   review(partition: Partition): void {
-    const action = partition.newDirectoryAction
+    const action = partition.integrity.newDirectoryAction
     if (action === 'have-another-elected') {
       this.#waiting.set(partition, partition)
       this.#asks.request()
@@ -74,7 +74,7 @@ export class LegacyElections {
 
   #take(): Partition[] {
     const partitions = [...this.#waiting.values()].filter(
-      (partition) => partition.newDirectoryAction === 'have-another-elected',
+      (partition) => partition.integrity.newDirectoryAction === 'have-another-elected',
     )
     for (const partition of [...this.#waiting.values()]) this.#waiting.delete(partition)
     for (const { name } of partitions)

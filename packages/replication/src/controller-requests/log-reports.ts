@@ -44,7 +44,7 @@ export class LogReports {
   /** Sends a report if the partition has no leader and the report differs from the previous one. */
   review(partition: Partition): void {
     if (partition.leaderId !== null) return this.forget(partition)
-    const text = JSON.stringify(partition.logReport)
+    const text = JSON.stringify(partition.integrity.logReport)
     if (this.#leaderless.get(partition) === text) return
     this.#leaderless.set(partition, text)
     this.#unsent.add(partition)
@@ -73,7 +73,7 @@ export class LogReports {
   }
 
   #requestFor(partitions: readonly Partition[]): ReportReplicaLogsRequest {
-    const replicaLogs = partitions.map(({ logReport }) => logReport)
+    const replicaLogs = partitions.map(({ integrity }) => integrity.logReport)
     return { brokerId: this.#localId, brokerEpoch: this.#brokerEpoch(), replicaLogs }
   }
 

@@ -54,8 +54,8 @@ export class ReassignmentChecks {
     const { registration, topicPartition, topicId } = partition
     this.#explain(partition)
     if (this.verify?.({ ...topicPartition, topicId }, verificationIdOf(registration)) !== true) return
-    if (partition.verifiedPartitionEpoch === registration.partitionEpoch) return
-    partition.verifiedPartitionEpoch = registration.partitionEpoch
+    if (partition.integrity.verifiedPartitionEpoch === registration.partitionEpoch) return
+    partition.integrity.verifiedPartitionEpoch = registration.partitionEpoch
     this.#dependencies.verified(partition)
   }
 

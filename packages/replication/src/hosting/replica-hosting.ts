@@ -177,7 +177,7 @@ export class ReplicaHosting {
   #moved(topicPartition: TopicPartition): void {
     const partition = this.#hosted.find(topicPartition)
     if (partition === null) return
-    partition.movedTo(this.#dependencies.logs.directoryIdOf(topicPartition)!)
+    partition.integrity.movedTo(this.#dependencies.logs.directoryIdOf(topicPartition)!)
     this.#reviewDirectory(partition)
   }
 
@@ -308,7 +308,7 @@ export class ReplicaHosting {
       this.#prepareEpoch(partition, registration)
     } else {
       const { errorCode, message, movedTo } = opened.error
-      if (movedTo !== undefined) partition.movedTo(movedTo)
+      if (movedTo !== undefined) partition.integrity.movedTo(movedTo)
       logger.error(
         { event: 'replica-offline', partition: partition.name, error: errorName(errorCode), errorCode },
         `The replica of partition ${partition.name} is offline (${errorName(errorCode)}): ${message}`,

@@ -284,7 +284,7 @@ test('a log that has lost its synced tail is not reported as intact for an elect
   const log = cluster.log(1)
   log.reconfigure({ ...log.config, flushMessages: 1 })
   const partition = cluster.broker(1).manager.partition(orders) as Partition
-  const before = partition.logReport
+  const before = partition.integrity.logReport
   reportCorruption(log, 'missing-tail')
-  expect([before.state, partition.logReport.state]).toEqual([ReplicaLogState.INTACT, ReplicaLogState.CORRUPT])
+  expect([before.state, partition.integrity.logReport.state]).toEqual([ReplicaLogState.INTACT, ReplicaLogState.CORRUPT])
 })

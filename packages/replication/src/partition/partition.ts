@@ -1,9 +1,8 @@
 /** One replica on this broker: its log, its role and its waiting requests. */
 import { assert } from '@kavka/kernel'
-import { directoryOf, LOST_DIRECTORY } from '@kavka/controller'
 import type { PartitionRegistration } from '@kavka/controller'
 import { ErrorCode } from '@kavka/protocol'
-import type { LeaderEpoch, NodeId, Offset, Uuid } from '@kavka/protocol'
+import type { NodeId, Offset, Uuid } from '@kavka/protocol'
 import type {
   AppendOrigin,
   CheckedRecords,
@@ -17,11 +16,7 @@ import { inMaximalIsr } from '../core/isr-state.ts'
 import type { IsrProposal, LeaderState, LeaderStep, ProposalAnswer } from '../core/leader-state.ts'
 import { applyLeaderFrame } from './follow-leader.ts'
 import type { FollowOutcome } from './follow-leader.ts'
-import { unacknowledgedCommitted, uncleanEndOffset } from '../core/followed-log.ts'
-import type { FollowedLog } from '../core/followed-log.ts'
-import { LeaderRepair } from './leader-repair.ts'
-import { LeaderVerification } from './leader-verification.ts'
-import type { VerificationState } from './leader-verification.ts'
+import { uncleanEndOffset } from '../core/followed-log.ts'
 import { leaderStateAt, NO_CHANGE } from './partition-role.ts'
 import type { RoleChange } from './partition-role.ts'
 import type { PartitionDependencies, PartitionOptions } from './partition-dependencies.ts'
@@ -30,23 +25,16 @@ import { PartitionStatus } from './partition-status.ts'
 import { RecordStore } from '../record-store.ts'
 import { PartitionWaiters } from './partition-waiters.ts'
 import type { LeaderPartitionFrame } from '../ports.ts'
-import type { NewDirectoryAction } from './legacy-new-disk.ts'
-import { logReportOf } from './log-report.ts'
-import type { LogReport } from './log-report.ts'
-import { ReplicaHealth } from './replica-health.ts'
+import { ReplicaIntegrity } from './replica-integrity.ts'
 import { TombstoneGuard } from './tombstone-guard.ts'
 
 export class Partition extends PartitionStatus implements PartitionView {
   readonly waiters = new PartitionWaiters()
   readonly records: PartitionRecords = new PartitionRecords(this)
-  /** The partition epoch in which this replica has verified its log for a reassignment, or -1. */
-  verifiedPartitionEpoch = -1
+  readonly integrity: ReplicaIntegrity<Partition>
   readonly #options: PartitionOptions
   readonly #dependencies: PartitionDependencies<Partition>
-  readonly #health: ReplicaHealth
-  readonly #verification: LeaderVerification
   readonly #tombstones: TombstoneGuard
-  #repair: LeaderRepair | null = null
   #log: PartitionLog | null = null
   #localStore: RecordStore | null = null
 
@@ -58,13 +46,8 @@ export class Partition extends PartitionStatus implements PartitionView {
     super(options, registration)
     this.#options = options
     this.#dependencies = dependencies
-    this.#health = new ReplicaHealth(options.localId, registration, options.isRebuilding)
+    this.integrity = new ReplicaIntegrity<Partition>(this, options, dependencies)
     this.#tombstones = new TombstoneGuard({ localId: options.localId, partition: this.name }, dependencies.logger)
-    this.#verification = new LeaderVerification({
-      scheduler: dependencies.scheduler,
-      isCurrent: (epoch) => this.leaderState?.leaderEpoch === epoch,
-      settled: () => dependencies.events.verified(this),
-    })
   }
 
   get hasLog(): boolean {
@@ -85,54 +68,9 @@ export class Partition extends PartitionStatus implements PartitionView {
     return this.leaderState?.highWatermark ?? this.log.highWatermark
   }
 
-  /**
-   * The directory to report to the controller (`LOST_DIRECTORY` for a corrupt log), or null if there is nothing to
-   * report.
-   */
-  get directoryClaim(): Uuid | null {
-    // An election needs the old directory in the metadata to recognize a replaced disk.
-    if (this.leaderId === null && this.#dependencies.controllersCompareLogs()) return null
-    if (this.newDirectoryAction !== 'tell') return null
-    const claim = this.#health.claim(this.registration, this.#followedEpoch())
-    // The same request reports a verification.
-    const isVerified = this.verifiedPartitionEpoch === this.registration.partitionEpoch && this.#health.isIntact
-    return claim ?? (isVerified ? this.#health.directory : null)
-  }
-
-  get newDirectoryAction(): NewDirectoryAction {
-    if (this.leaderId !== null || this.#dependencies.controllersCompareLogs()) return 'tell'
-    return this.#health.newDirectoryAction(this.registration, this.#dependencies)
-  }
-
-  get logReport(): LogReport {
-    return logReportOf(this.topicId, this.registration, this.role === 'offline' ? null : this.#log, this.#health)
-  }
-
-  /**
-   * True if this leader cannot validate sequence numbers and another ISR member is about to become leader. Validation
-   * is impossible when corruption may hide the latest batches of producers.
-   */
-  get isHandingOver(): boolean {
-    return this.log.hasProducerGap && this.isr.length > 1 && this.directoryClaim === LOST_DIRECTORY
-  }
-
   /** On a leader: the brokers whose replicas prevent the removal of expired tombstones and markers. */
   get tombstoneBlockers(): readonly NodeId[] {
     return this.leaderState === null ? [] : this.#tombstones.blockers(this.log, this.replicas)
-  }
-
-  /** The log state that this replica reports to its leader. */
-  get announcedLog(): FollowedLog {
-    return this.#health.isAwaitingResync ? unacknowledgedCommitted(this.log) : this.log
-  }
-
-  /**
-   * Returns whether this leader can serve the follower. If the follower is about to discard its log, the leader must
-   * verify its own first.
-   */
-  verificationFor(follower: NodeId): VerificationState | 'not-needed' {
-    const isLost = directoryOf(this.registration, follower) === LOST_DIRECTORY
-    return isLost ? this.#verification.state(this.log, this.leaderEpoch) : 'not-needed'
   }
 
   /** On a leader: true if the follower is in the ELR or the last known ELR, or is in the ISR or proposed for it. */
@@ -153,7 +91,7 @@ export class Partition extends PartitionStatus implements PartitionView {
     assert(this.#log === null, 'opened twice', { partition: this.name })
     this.#log = log
     this.#dependencies.lineageRules.prepareLog(this, { kind: 'opened' })
-    this.#health.opened(log, directory)
+    this.integrity.opened(log, directory)
     const known = Math.min(checkpointedHighWatermark, log.logEndOffset)
     if (known > log.highWatermark) log.updateHighWatermark(known as Offset)
     log.attachReplica({
@@ -168,26 +106,21 @@ export class Partition extends PartitionStatus implements PartitionView {
     log.onFailed((cause) => this.#dependencies.events.failed(this, cause))
     log.onCorrupt(() => {
       this.#dependencies.events.corruptionChanged(this)
-      this.#reviewRepair()
+      this.integrity.reviewRepair()
     })
-  }
-
-  /** See `ReplicaHealth.moved`. */
-  movedTo(directory: Uuid): void {
-    this.#health.moved(directory)
   }
 
   /** Applies a partition registration. Stale or repeated metadata does not undo newer state. */
   follow(registration: PartitionRegistration): RoleChange {
     this.setRegistration(registration)
-    this.#health.follow(registration, this.#followedEpoch())
+    this.integrity.follow(registration)
     if (this.current.kind === 'offline') {
-      if (!this.#health.isAwaitingResync) return NO_CHANGE
+      if (!this.integrity.isAwaitingResync) return NO_CHANGE
       this.setRole({ kind: 'follower', state: null })
     }
     if (registration.leader !== this.#options.localId) return this.#followLeader(registration)
     const change = this.#lead(registration)
-    this.#reviewRepair()
+    this.integrity.reviewRepair()
     return change
   }
 
@@ -292,7 +225,7 @@ export class Partition extends PartitionStatus implements PartitionView {
     const current = this.current
     if (current.kind !== 'follower' || current.state === null) return 'ignored'
     if (current.state.isAnswer(frame)) {
-      if (this.#health.isAwaitingResync) return this.#truncateForResync(frame)
+      if (this.integrity.isAwaitingResync) return this.integrity.truncateForResync(frame)
       if (this.log.corruption !== null) this.log.repair?.forgetMissingTail()
     }
     const before = this.log.highWatermark
@@ -324,47 +257,6 @@ export class Partition extends PartitionStatus implements PartitionView {
       if (this.#dependencies.isAlive(follower.id)) low = Math.min(low, follower.logStart)
     }
     return low
-  }
-
-  /** Truncation is safe, because the leader verifies its own log before it responds to a replica that awaits resync. */
-  #truncateForResync(frame: LeaderPartitionFrame): FollowOutcome {
-    this.#dependencies.logger.warn(
-      { partition: this.name, leader: this.leaderId },
-      'Re-replicating a corrupt log from the leader',
-    )
-    const isOnLeader = frame.errorCode === ErrorCode.NONE && frame.divergingEpoch === null
-    const isExpired = this.log.highWatermark <= Math.max(frame.logStartOffset, this.log.logStartOffset)
-    if (!this.#health.empty(isOnLeader || isExpired ? 'repair' : 'divergence')) {
-      this.takeOffline(ErrorCode.KAFKA_STORAGE_ERROR)
-      return 'ignored'
-    }
-    this.#dependencies.events.emptied(this)
-    return 'restarted'
-  }
-
-  #reviewRepair(): void {
-    if (this.#log === null || this.#log.corruption === null) return
-    const { scheduler, logger, events, readReplica, isRegistered } = this.#dependencies
-    const { topicId, partition } = this
-    this.#repair ??= new LeaderRepair(this.name, {
-      scheduler,
-      logger,
-      soleLog: () => (this.leaderState !== null && this.isr.length === 1 ? this.log : null),
-      otherReplicas: () => this.replicas.filter((id) => id !== this.#options.localId && isRegistered(id)),
-      readReplica: (replica, missing) => readReplica(replica, { topicId, partition, ...missing }),
-      readStore: (missing) => this.store.batchesFor(missing),
-      repaired: () => {
-        this.#verification.reset()
-        events.verified(this)
-        events.corruptionChanged(this)
-        this.waiters.wakeFetches()
-      },
-    })
-    this.#repair.review()
-  }
-
-  #followedEpoch(): LeaderEpoch | null {
-    return this.current.kind === 'follower' ? (this.current.state?.leaderEpoch ?? null) : null
   }
 
   #lead(registration: PartitionRegistration): RoleChange {

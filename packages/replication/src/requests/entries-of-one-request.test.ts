@@ -19,6 +19,7 @@ function partition(onAppend: () => void = () => {}) {
     leaderState: { isUnderMinIsr: false },
     role: 'leader',
     lineage: NO_LINEAGE,
+    integrity: { isHandingOver: false },
     current: { kind: 'leader' },
     log: { spaceShortage: null },
     records: { startOffset: 0 },

@@ -15,6 +15,7 @@ function write(acks: 1 | -1, durableEndOffset = 1) {
     leaderState: { isUnderMinIsr: false },
     role: 'leader',
     lineage: NO_LINEAGE,
+    integrity: { isHandingOver: false },
     current: { kind: 'leader' },
     log: { spaceShortage: null, durableEndOffset },
     records: { startOffset: 0 },

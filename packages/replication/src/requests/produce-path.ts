@@ -115,7 +115,7 @@ export class ProducePath {
     if (hasOtherTopicId(partition, entry.topicId)) return refusal(ErrorCode.UNKNOWN_TOPIC_ID, null, null)
     const { readOnlyReason } = partition.lineage
     if (readOnlyReason !== null) return refusal(ErrorCode.POLICY_VIOLATION, readOnlyReason, null)
-    if (request.origin === 'client' && partition.isHandingOver) {
+    if (request.origin === 'client' && partition.integrity.isHandingOver) {
       return refusal(
         ErrorCode.NOT_LEADER_OR_FOLLOWER,
         'The log of this leader is corrupt; leadership is moving to another in-sync replica.',

@@ -208,7 +208,7 @@ export class ServedPosition implements FollowerPositionListener, PartitionKey {
     if (this.leaderEpoch > current.state.leaderEpoch) return refused(ErrorCode.UNKNOWN_LEADER_EPOCH)
     // This broker has not yet received the reassignment that added the follower.
     if (current.state.follower(this.#owner.followerId) === null) return refused(ErrorCode.UNKNOWN_LEADER_EPOCH)
-    const verification = hosted.verificationFor(this.#owner.followerId)
+    const verification = hosted.integrity.verificationFor(this.#owner.followerId)
     if (verification === 'running') return refused(ErrorCode.REPLICA_NOT_AVAILABLE)
     if (verification === 'corrupt') return refused(ErrorCode.CORRUPT_MESSAGE)
     return this.#compare(hosted)
