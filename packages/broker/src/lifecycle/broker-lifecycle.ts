@@ -2,36 +2,27 @@
  * Manages a broker's lifecycle: registration, heartbeats, the session with the active controller, unfencing after
  * catch-up, and controlled shutdown. Every step is retried, because the controller can fail over at any time.
  */
-import { assert, exponentialBackoffMs, failure, success } from '@kavka/kernel'
-import type { Logger, Result, Scheduler, TimerHandle } from '@kavka/kernel'
+import { assert, failure, sleep, success } from '@kavka/kernel'
+import type { Logger, Result, TimerHandle } from '@kavka/kernel'
 import { nodeRequest } from '@kavka/controller'
-import type { ControllerChannel, ControllerReply, PeerReport, Vitals, VoterLease } from '@kavka/controller'
-import { ApiKey, ErrorCode, errorName } from '@kavka/protocol'
+import type { ControllerChannel, ControllerReply, PeerReport, Vitals } from '@kavka/controller'
+import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type {
   BrokerEpoch,
   BrokerHeartbeatRequest,
   BrokerHeartbeatResponse,
   BrokerRegistrationRequest,
-  BrokerRegistrationResponse,
   Encodable,
   NodeId,
   Uuid,
 } from '@kavka/protocol'
-import { currentBrokerMs } from '@kavka/coordinator'
+import { BrokerLease } from './broker-lease.ts'
+import type { BrokerLeaseDeps, BrokerLeaseOptions } from './broker-lease.ts'
+import { BrokerRegistrar, REFUSED_PAUSE_MS, RETRY_PAUSE_MS } from './broker-registrar.ts'
 import type { BrokerState } from './broker-state.ts'
-import type { MetadataFreshness } from './metadata-currency.ts'
 
 const REGISTRATION_VERSION = 4
 const HEARTBEAT_VERSION = 2
-/** Backoff while no controller is known, which usually means that an election is in progress. */
-const RETRY_PAUSE_MS = 20
-/**
- * Initial backoff, doubled on each retry. Brokers that start together with the controllers wait only for a short
- * election.
- */
-const FIRST_PAUSE_MS = 2
-/** Backoff after the controller was unreachable or rejected the request. */
-const REFUSED_PAUSE_MS = 100
 /** Heartbeat interval while waiting to be unfenced or for permission to shut down. */
 const EAGER_HEARTBEAT_MS = 25
 /**
@@ -42,15 +33,10 @@ const CONTROLLER_SILENCE_MS_MAX = 2_000
 
 /** A hold delays readiness for at most this long, because the fault may be that of the broker that cannot connect. */
 const HOLD_MS_MAX = 120_000
-const WAITING_LOG_EVERY_MS = 30_000
 
-export interface BrokerLifecycleOptions {
+export interface BrokerLifecycleOptions extends BrokerLeaseOptions {
   readonly nodeId: NodeId
   readonly heartbeatIntervalMs: number
-  /** `broker.session.timeout.ms` */
-  readonly sessionTimeoutMs: number
-  /** `replica.lag.time.max.ms` */
-  readonly replicaLagMsMax: number
   readonly requestTimeoutMs: number
   /** `initial.broker.registration.timeout.ms` */
   readonly registrationTimeoutMs: number
@@ -61,15 +47,9 @@ export interface BrokerLifecycleOptions {
   registration(): Encodable<BrokerRegistrationRequest>
 }
 
-export interface BrokerLifecycleDeps {
+export interface BrokerLifecycleDeps extends BrokerLeaseDeps {
   readonly channel: ControllerChannel
-  readonly scheduler: Scheduler
   readonly logger: Logger
-  /** The offset of the latest metadata record that this broker has applied. */
-  metadataOffset(): number
-  /** The last time at which this broker had applied all committed metadata. */
-  readonly currency: Pick<MetadataFreshness, 'asOfMs' | 'note'>
-  readonly voterLease: Pick<VoterLease, 'holds' | 'allowsEarlyFencing'>
   offlineLogDirs(): readonly Uuid[]
   cordonedLogDirs(): readonly Uuid[]
   /** Whether this broker can connect to each other broker. Null if it does not probe. */
@@ -82,6 +62,8 @@ export interface BrokerLifecycleDeps {
 export class BrokerLifecycle {
   readonly #options: BrokerLifecycleOptions
   readonly #deps: BrokerLifecycleDeps
+  readonly #lease: BrokerLease
+  readonly #registrar: BrokerRegistrar
   #state: BrokerState = 'starting'
   #brokerEpoch = -1
   #isFenced = true
@@ -90,8 +72,6 @@ export class BrokerLifecycle {
   #isHeartbeatInFlight = false
   #mustReportAgain = false
   #isRegisteringAgain = false
-  /** The last logged rejection, so that retries do not repeat it. */
-  #loggedRejection: string | null = null
   #heartbeatTimer: TimerHandle | null = null
   #session: { close(): void } | null = null
   #lastHeardMs = 0
@@ -99,18 +79,21 @@ export class BrokerLifecycle {
   #leadershipHold: string | null = null
   #vitals: Vitals | null = null
   #isDemoted = false
-  /** Successors of a demoted broker may commit without it, so it holds no lease before it has applied this offset. */
-  #leaseOffset = -1
-  /** The send time of the last successful heartbeat, from which the lease is measured. */
-  #leaseStartMs = -Infinity
-  /** The same time on the wall clock, because the monotonic clock stops while the host is suspended. */
-  #leaseStartWallMs = -Infinity
   #onUnfenced: ((result: Result<void, string>) => void) | null = null
   #onMayShutDown: (() => void) | null = null
 
   constructor(options: BrokerLifecycleOptions, deps: BrokerLifecycleDeps) {
     this.#options = options
     this.#deps = deps
+    this.#lease = new BrokerLease(options, deps)
+    this.#registrar = new BrokerRegistrar(options.nodeId, {
+      scheduler: deps.scheduler,
+      logger: deps.logger,
+      send: () => this.#send(ApiKey.BrokerRegistration, REGISTRATION_VERSION, options.registration()),
+      isStopped: () => this.#stopped,
+      registered: (brokerEpoch) => this.#registered(brokerEpoch),
+      failed: (reason) => this.#settleStart(failure(reason)),
+    })
   }
 
   get state(): BrokerState {
@@ -145,30 +128,13 @@ export class BrokerLifecycle {
     return this.#deps.scheduler.monotonicMs() - this.#servingSinceMs
   }
 
-  /**
-   * Whether this broker holds its lease. The lease starts at the earlier of two times: when a successful heartbeat was
-   * sent, and when the metadata was last fresh. The lease lasts half of the session timeout or half of
-   * `replica.lag.time.max.ms`, whichever is shorter.
-   * During the lease, the broker cannot have been replaced because of missed heartbeats. A leader that was elected for
-   * another reason (preferred leader election) cannot have committed anything without this broker. The other half of
-   * the timeout is a margin for clock drift and for a response from a deposed controller.
-   * A broker that can be fenced before its session timeout must also hold its `VoterLease`.
-   */
+  /** Whether this broker serves clients and holds its `BrokerLease`. */
   get isCurrentBroker(): boolean {
-    if (this.#deps.metadataOffset() < this.#leaseOffset) return false
-    const { sessionTimeoutMs, replicaLagMsMax } = this.#options
-    const leaseMs = currentBrokerMs({ brokerSessionTimeoutMs: sessionTimeoutMs, replicaLagTimeMaxMs: replicaLagMsMax })
-    const { scheduler, currency } = this.#deps
-    const silenceMs = scheduler.monotonicMs() - Math.min(this.#leaseStartMs, currency.asOfMs)
-    const isSilent = Math.max(silenceMs, scheduler.wallMs() - this.#leaseStartWallMs) >= leaseMs
-    return !this.#isFenced && !this.#wantsShutDown && !isSilent && this.#deps.voterLease.holds(this.#leaseStartMs)
+    return !this.#isFenced && !this.#wantsShutDown && this.#lease.holds
   }
 
-  /** Whether this broker may have been fenced as silent although its session has not timed out. */
   get mayBeFencedEarly(): boolean {
-    const { voterLease, scheduler } = this.#deps
-    if (!voterLease.allowsEarlyFencing || (!this.#isFenced && voterLease.holds(this.#leaseStartMs))) return false
-    return scheduler.monotonicMs() - this.#leaseStartMs < this.#options.sessionTimeoutMs
+    return this.#lease.mayBeFencedEarly(this.#isFenced)
   }
 
   /** Registers the broker. Resolves when it is unfenced, or with the reason for a permanent failure. */
@@ -176,7 +142,7 @@ export class BrokerLifecycle {
     assert(this.#brokerEpoch === -1, 'a broker starts once')
     return new Promise((resolve) => {
       this.#onUnfenced = resolve
-      void this.#register(this.#deps.scheduler.monotonicMs() + this.#options.registrationTimeoutMs)
+      void this.#registrar.register(this.#deps.scheduler.monotonicMs() + this.#options.registrationTimeoutMs)
     })
   }
 
@@ -231,59 +197,11 @@ export class BrokerLifecycle {
     this.#settleStart(failure('the broker was stopped'))
   }
 
-  async #register(deadlineMs: number): Promise<void> {
-    let logAtMs = this.#deps.scheduler.monotonicMs() + WAITING_LOG_EVERY_MS
-    for (let attempt = 0; !this.#stopped; attempt++) {
-      const electionPauseMs = exponentialBackoffMs(attempt, FIRST_PAUSE_MS, RETRY_PAUSE_MS)
-      const reply = await this.#send(ApiKey.BrokerRegistration, REGISTRATION_VERSION, this.#options.registration())
-      if (this.#stopped) return
-      const refusal = this.#registrationRejection(reply, electionPauseMs)
-      if (refusal === null) return this.#registered((reply as { body: BrokerRegistrationResponse }).body.brokerEpoch)
-      if (refusal.kind === 'final') return this.#settleStart(failure(refusal.reason))
-      if (this.#brokerEpoch < 0 && this.#deps.scheduler.monotonicMs() > deadlineMs) {
-        return this.#settleStart(
-          failure(
-            `Failed to register with the controller within initial.broker.registration.timeout.ms: ${refusal.reason}`,
-          ),
-        )
-      }
-      if (this.#deps.scheduler.monotonicMs() >= logAtMs) {
-        logAtMs = this.#deps.scheduler.monotonicMs() + WAITING_LOG_EVERY_MS
-        this.#deps.logger.warn(`Waiting to register with the controller: ${refusal.reason}`)
-      }
-      await this.#pause(refusal.pauseMs)
-    }
-  }
-
-  #registrationRejection(reply: ControllerReply, electionPauseMs: number): Refusal | null {
-    if (reply.kind === 'not-controller')
-      return { kind: 'retry', reason: 'no active controller', pauseMs: electionPauseMs }
-    if (reply.kind === 'unreachable')
-      return { kind: 'retry', reason: 'the controller cannot be reached', pauseMs: REFUSED_PAUSE_MS }
-    const errorCode = (reply.body as Partial<BrokerRegistrationResponse>).errorCode ?? ErrorCode.NONE
-    if (errorCode === ErrorCode.NONE) return null
-    const reason = this.#reasonOf(errorCode)
-    if (errorCode === ErrorCode.INCONSISTENT_CLUSTER_ID) return { kind: 'final', reason }
-    if (this.#loggedRejection !== reason)
-      this.#deps.logger.warn({ reason }, 'The controller rejected the broker registration; retrying')
-    this.#loggedRejection = reason
-    return { kind: 'retry', reason, pauseMs: REFUSED_PAUSE_MS }
-  }
-
-  #reasonOf(errorCode: number): string {
-    if (errorCode === ErrorCode.DUPLICATE_BROKER_REGISTRATION)
-      return `another broker with node.id=${this.#options.nodeId} is running at a different address, or stopped only recently (DUPLICATE_BROKER_REGISTRATION)`
-    if (errorCode === ErrorCode.POLICY_VIOLATION)
-      return `this broker is decommissioned. Stop it, or run \`kavka broker recommission ${this.#options.nodeId}\` to use it again (POLICY_VIOLATION)`
-    return `the controller returned ${errorName(errorCode)}`
-  }
-
   #registered(brokerEpoch: number): void {
     this.#brokerEpoch = brokerEpoch
     this.#deps.registered(this.brokerEpoch)
     this.#isFenced = true
     this.#isRegisteringAgain = false
-    this.#loggedRejection = null
     this.#deps.logger.info(
       { brokerEpoch },
       `Successfully registered broker ${this.#options.nodeId} with broker epoch ${brokerEpoch}`,
@@ -302,7 +220,7 @@ export class BrokerLifecycle {
     const session = { brokerId: this.#options.nodeId, brokerEpoch: this.#brokerEpoch }
     this.#session = this.#deps.channel.openSession(session, () => {
       this.#session = null
-      void this.#pause(RETRY_PAUSE_MS).then(() => this.#reopenSession(session.brokerEpoch))
+      void sleep(this.#deps.scheduler, RETRY_PAUSE_MS).then(() => this.#reopenSession(session.brokerEpoch))
     })
   }
 
@@ -350,7 +268,7 @@ export class BrokerLifecycle {
       peers: this.#deps.peers(),
       isNearlyFull: this.#deps.isNearlyFull(),
       vitals: this.#vitals,
-      leaseOffset: this.#leaseOffset,
+      leaseOffset: this.#lease.offset,
     }
   }
 
@@ -367,12 +285,10 @@ export class BrokerLifecycle {
       return this.#registerAgain()
     if (errorCode !== ErrorCode.NONE) return this.#heartbeatFailed(REFUSED_PAUSE_MS)
     this.#lastHeardMs = this.#deps.scheduler.monotonicMs()
-    this.#leaseStartMs = sentMs
-    this.#leaseStartWallMs = sentWallMs
     this.#leadershipHold = body.leadershipHold ?? null
     const { demotedOffset = -1 } = body
     this.#isDemoted = demotedOffset >= 0
-    this.#leaseOffset = Math.max(this.#leaseOffset, demotedOffset)
+    this.#lease.renew(sentMs, sentWallMs, demotedOffset)
     this.#learn(body, reportedOffset)
   }
 
@@ -415,7 +331,7 @@ export class BrokerLifecycle {
     this.#session?.close()
     this.#session = null
     this.#isFenced = true
-    void this.#pause(RETRY_PAUSE_MS).then(() => this.#register(Infinity))
+    void sleep(this.#deps.scheduler, RETRY_PAUSE_MS).then(() => this.#registrar.register(Infinity))
   }
 
   #send(apiKey: number, apiVersion: number, body: unknown): Promise<ControllerReply> {
@@ -423,18 +339,8 @@ export class BrokerLifecycle {
     return this.#deps.channel.request(nodeRequest(nodeId, { apiKey, apiVersion, body }), requestTimeoutMs)
   }
 
-  #pause(delayMs: number): Promise<void> {
-    return new Promise((resolve) => {
-      this.#deps.scheduler.after(delayMs, resolve)
-    })
-  }
-
   #settleStart(result: Result<void, string>): void {
     this.#onUnfenced?.(result)
     this.#onUnfenced = null
   }
 }
-
-type Refusal =
-  | { readonly kind: 'final'; readonly reason: string }
-  | { readonly kind: 'retry'; readonly reason: string; readonly pauseMs: number }
