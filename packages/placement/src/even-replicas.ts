@@ -86,7 +86,8 @@ function sampleOf(layout: Layout, from: Load, to: Load, isMovable: IsMovable): P
   const sample: Placed[] = []
   for (const placed of from.partitions) {
     examined.push(placed)
-    if (isMovable(placed, from) && layout.canMove(placed, from, to) && sample.push(placed) === CANDIDATES_MAX) break
+    if (isMovable(placed, from) && layout.canMove(placed, from, to)) sample.push(placed)
+    if (sample.length === CANDIDATES_MAX) break
   }
   if (sample.length < CANDIDATES_MAX) return sample
   for (const placed of examined) if (from.partitions.delete(placed)) from.partitions.add(placed)

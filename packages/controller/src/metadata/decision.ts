@@ -112,13 +112,22 @@ export function withoutRecords<Response>(decision: Decision<Response>): Decision
 /** Returns the duplicate keys. Most requests reject duplicates. */
 export function repeatedAmong<K>(keys: readonly K[]): ReadonlySet<K> {
   const seen = new Set<K>()
-  return new Set(keys.filter((key) => seen.size === seen.add(key).size))
+  const repeated = new Set<K>()
+  for (const key of keys) {
+    if (seen.has(key)) repeated.add(key)
+    else seen.add(key)
+  }
+  return repeated
 }
 
 /** Removes duplicates. As in Kafka, an item requested twice appears once in the response. */
 export function distinct<T>(items: readonly T[], keyOf: (item: T) => string): readonly T[] {
-  const seen = new Set<string>()
-  return items.filter((item) => seen.size !== seen.add(keyOf(item)).size)
+  const firstByKey = new Map<string, T>()
+  for (const item of items) {
+    const key = keyOf(item)
+    if (!firstByKey.has(key)) firstByKey.set(key, item)
+  }
+  return [...firstByKey.values()]
 }
 
 /** The records and result for one item of a batched request. On success, the error is NONE with a null message. */

@@ -157,7 +157,9 @@ export class Tiering {
       tier.followerDeletion.retry()
       if ((checked.has(tier.tierId) && tier.problem === null) || (tier.state?.manifestVersion ?? 0) === 0) continue
       checked.add(tier.tierId)
-      void this.#run(tier, async () => void ((await tier.follow()) && this.#shared.add(tier.tierId)))
+      void this.#run(tier, async () => {
+        if (await tier.follow()) this.#shared.add(tier.tierId)
+      })
     }
     void this.#eraser.erase()
   }

@@ -58,7 +58,9 @@ export class DecayingHistogram {
   quantiles(wanted: readonly number[]): readonly number[] {
     if (this.count === 0) return wanted.map(() => 0)
     const weights = new Float64Array(BUCKETS)
-    this.#octaves.forEach((octave, index) => octave !== undefined && weights.set(octave, index * BUCKETS_PER_OCTAVE))
+    this.#octaves.forEach((octave, index) => {
+      if (octave !== undefined) weights.set(octave, index * BUCKETS_PER_OCTAVE)
+    })
     weights[0]! += this.#zeroWeight
     let total = 0
     for (let bucket = 0; bucket < BUCKETS; bucket++) total += weights[bucket]!

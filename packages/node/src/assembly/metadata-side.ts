@@ -164,7 +164,9 @@ function joinedNoter(settings: NodeSettings, quorum: QuorumDriver, { fs }: Pick<
   let noted: VotersRecord | null = null
   return () => {
     const record = quorum.committedVoters
-    if (record !== null && record !== noted) noteJoined(settings, (noted = record), fs)
+    if (record === null || record === noted) return
+    noted = record
+    noteJoined(settings, record, fs)
   }
 }
 

@@ -8,7 +8,9 @@ export class DepartedNames {
   #names: Set<string> | null = new Set()
 
   add(name: string): void {
-    if (this.#names !== null && this.#names.add(name).size > DEPARTED_NAMES_MAX) this.#names = null
+    if (this.#names === null) return
+    this.#names.add(name)
+    if (this.#names.size > DEPARTED_NAMES_MAX) this.#names = null
   }
 
   mayInclude(name: string): boolean {

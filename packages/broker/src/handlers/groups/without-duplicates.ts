@@ -25,5 +25,7 @@ export function* withoutDuplicates(groups: readonly RequestGroup[]): Iterable<Re
 }
 
 function isNew<Item>(seen: Set<Item>, item: Item): boolean {
-  return seen.size < seen.add(item).size
+  if (seen.has(item)) return false
+  seen.add(item)
+  return true
 }

@@ -100,7 +100,8 @@ class OffsetLookup {
     const answered = new Set<number>()
     for (const asked of topic.partitions) {
       const { partitionIndex } = asked
-      if (answered.size === answered.add(partitionIndex).size) continue
+      if (answered.has(partitionIndex)) continue
+      answered.add(partitionIndex)
       await this.#slicer.yieldIfExpired()
       if (found.kind === 'refused') answers.push({ partitionIndex, errorCode: found.errorCode })
       else if (duplicates.has(`${topic.name}-${partitionIndex}`))

@@ -80,10 +80,15 @@ function mostIsolated(suspects: readonly Suspect[]): Suspect {
   const most = Math.max(...suspects.map(lostPeers))
   const ends = suspects.filter((one) => lostPeers(one) === most)
   // Demoting either end of a link helps, so the cheapest is chosen. A demoted controller would cost an election.
-  const likely = [ends.filter(reachesNoFollower), ends.filter(isFollower)].find(({ length }) => length > 0) ?? ends
-  return (
-    ends.find(({ broker }) => broker.isDemoted) ?? likely.findLast(({ broker }) => !broker.isController) ?? likely[0]!
-  )
+  const demoted = ends.find(({ broker }) => broker.isDemoted)
+  if (demoted !== undefined) return demoted
+  const likely = likelyCauses(ends)
+  return likely.findLast(({ broker }) => !broker.isController) ?? likely[0]!
+}
+
+function likelyCauses(ends: readonly Suspect[]): readonly Suspect[] {
+  if (ends.some(reachesNoFollower)) return ends.filter(reachesNoFollower)
+  return ends.some(isFollower) ? ends.filter(isFollower) : ends
 }
 
 /** The port of such a leader may be closed. Otherwise it is known to work, and its follower is the likelier cause. */

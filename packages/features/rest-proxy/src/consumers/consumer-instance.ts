@@ -81,9 +81,17 @@ export class ConsumerInstance {
       this.#failure = null
       if (failure !== null && operation.name === 'poll') throw failure
       const { settle, ...reply } = await this.#perform(operation, client, signal)
-      if (settle === undefined) finish()
-      else return { ...reply, settle: (isDelivered) => (settle(isDelivered), finish()) }
-      return reply
+      if (settle === undefined) {
+        finish()
+        return reply
+      }
+      return {
+        ...reply,
+        settle: (isDelivered) => {
+          settle(isDelivered)
+          finish()
+        },
+      }
     } catch (error) {
       finish()
       throw error

@@ -160,9 +160,9 @@ export class Jobs {
         sessionId,
         acknowledgements,
       })
-      errors.forEach(
-        (message, index) => message !== null && failed.push({ receipt: ofSession[index]!.receipt, message }),
-      )
+      for (const [index, message] of errors.entries()) {
+        if (message !== null) failed.push({ receipt: ofSession[index]!.receipt, message })
+      }
     }
     if (failed[0] === undefined) return jsonAnswer({ failed }, JSON_TYPE)
     const message = `${failed.length} of ${items.length} acknowledgements failed, and their jobs may be delivered again: ${failed[0].message}`

@@ -49,7 +49,9 @@ function* importedTypes(references: readonly ResolvedReference[]): Steps<Map<str
   const schemas = new Set(references.map(({ schema }) => schema))
   for (const schema of schemas) {
     assert(schema instanceof AvroSchema, 'an Avro schema references only Avro schemas')
-    yield* mapAll(schema.defined, ([name, type]) => types.has(name) || types.set(name, type))
+    yield* mapAll(schema.defined, ([name, type]) => {
+      if (!types.has(name)) types.set(name, type)
+    })
     for (const reference of schema.references) schemas.add(reference.schema)
   }
   return types

@@ -112,7 +112,9 @@ export class SchemaDocument {
   #externalResource(address: string, uri: string): Resource | undefined {
     if (this.#external === undefined) {
       const external = new Map<string, Resource>()
-      const add = (key: string, resource: Resource): unknown => external.has(key) || external.set(key, resource)
+      const add = (key: string, resource: Resource): void => {
+        if (!external.has(key)) external.set(key, resource)
+      }
       const documents = new Set<SchemaDocument>([this])
       for (const document of documents) {
         for (const [name, referenced] of document.#references) {

@@ -229,7 +229,9 @@ class Linker {
     const { fullName, fields, fieldsByName } = type
     const sorted = yield* sortedBy(node.fields, ({ number }) => number)
     yield* mapAll(sorted, (each) => this.#addField(type, this.#linkField(each, fullName, features, null)))
-    yield* mapAll(fields.values(), (field) => fieldsByName.has(field.name) || fieldsByName.set(field.name, field))
+    yield* mapAll(fields.values(), (field) => {
+      if (!fieldsByName.has(field.name)) fieldsByName.set(field.name, field)
+    })
     if (type.isMapEntry) checkMapEntry(type)
     if (!this.#isStored) yield* checkMessage(node, type)
   }
