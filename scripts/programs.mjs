@@ -22,6 +22,7 @@ export const programs = {
       'scenarios/alerts/main.ts',
       'checks the alert rules with Prometheus under real faults (about 10 minutes)',
     ],
+    ['compose', 'scenarios/compose/main.ts', 'builds the image and runs kavka chaos --compose (needs root)'],
     ['kill', 'scenarios/kill/main.ts', 'kills random nodes under load and reports each write outage'],
     ['link-from-kafka', 'scenarios/link-from-kafka/main.ts', 'migrates from Apache Kafka 4.3 and 2.1 and returns'],
     [

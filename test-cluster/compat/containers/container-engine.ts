@@ -6,6 +6,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { eventually } from '../../support/process/eventually.ts'
 import { ensureDebianPackages } from '../debian.ts'
 
 const cacheRoot = fileURLToPath(new URL('../../../.cache', import.meta.url))
@@ -75,6 +76,14 @@ export function removeAll(): void {
   ask('podman', 'rm', '--all', '--force', '--volumes', '--time', '0')
   ask('podman', 'volume', 'prune', '--force')
   ask('podman', 'network', 'prune', '--force')
+}
+
+export async function untilHealthy(name: string): Promise<void> {
+  await eventually(() => ask('podman', 'healthcheck', 'run', name).status === 0, {
+    what: `${name} is healthy`,
+    withinMs: 60_000,
+    everyMs: 500,
+  })
 }
 
 function outputOf(command: 'podman' | 'podman-compose', args: readonly string[]): string {

@@ -1,19 +1,17 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
 import { freePorts } from '@kavka/testkit'
-import { eventually } from '../../support/process/eventually.ts'
 import { WriteLoad } from '../../support/load/write-load.ts'
 import { same } from '../check.ts'
 import type { CompatSuite } from '../check.ts'
-import { ask, compose, installEngine, podman, removeAll } from './container-engine.ts'
+import { ask, compose, installEngine, podman, removeAll, untilHealthy } from './container-engine.ts'
 import { IMAGE, buildImage } from './images.ts'
 import { kafkaComposeFile } from './kafka-compose-file.ts'
+import { OUR_BROKERS, ourComposeFile } from './our-compose-file.ts'
+import { securedNodes } from './secured-node.ts'
 import { systemdService } from './systemd-service.ts'
-
-const ourComposeFile = fileURLToPath(new URL('../../../deploy/compose.yaml', import.meta.url))
 
 /** Tests the image and the Compose files with Podman. */
 export const containersSuite: CompatSuite = {
@@ -31,6 +29,7 @@ export const containersSuite: CompatSuite = {
       run: clean(oneNode),
     },
     { name: 'the image with KAFKA_KAVKA_PROCESSES=2: both brokers serve and stop cleanly', run: clean(twoProcesses) },
+    { name: 'the image with the TLS and SASL variables of Confluent and Bitnami', run: clean(securedNodes) },
     {
       name: 'deploy/compose.yaml: three nodes (Prometheus and Grafana have no images here)',
       run: clean(ourThreeNodes),
@@ -90,7 +89,7 @@ async function oneNode(): Promise<void> {
       IMAGE,
     )
   run()
-  await healthy('one')
+  await untilHealthy('one')
   same(podman('exec', 'one', 'id', '-u').trim(), '1000', 'user')
   const heapBytes = Number(podman('exec', 'one', 'node', '-p', 'v8.getHeapStatistics().heap_size_limit'))
   same(
@@ -105,12 +104,12 @@ async function oneNode(): Promise<void> {
   )
   podman('kill', '--signal', 'KILL', 'one')
   podman('start', 'one')
-  await healthy('one')
+  await untilHealthy('one')
   podman('stop', '--time', '30', 'one')
   same(podman('inspect', 'one', '--format', '{{.State.ExitCode}}').trim(), '0', 'exit code of a node that was stopped')
   podman('rm', 'one')
   run()
-  await healthy('one')
+  await untilHealthy('one')
   same(
     podman('exec', 'one', '/opt/kafka/bin/kafka-topics.sh', '--bootstrap-server', address, '--list').trim(),
     'greetings',
@@ -130,7 +129,7 @@ async function twoProcesses(): Promise<void> {
     ...variables.flatMap((variable) => ['--env', variable]),
   ]
   podman('run', '--detach', '--name', 'host', '--read-only', '--tmpfs', '/tmp', ...options, IMAGE)
-  await healthy('host')
+  await untilHealthy('host')
   const load = await WriteLoad.start({
     bootstrap: `localhost:${first}`,
     topic: 'orders',
@@ -152,16 +151,7 @@ async function twoProcesses(): Promise<void> {
 
 async function ourThreeNodes(): Promise<void> {
   const ports = await freePorts(3)
-  const text = [9092, 9093, 9094].reduce(
-    (file, port, index) => file.replaceAll(new RegExp(String.raw`\b${port}\b`, 'g'), String(ports[index])),
-    // The console's host ports may be in use on this machine.
-    readFileSync(ourComposeFile, 'utf8').replaceAll(/:809\d:8080/g, '::8080'),
-  )
-  await threeNodes(text.replace('image: kavka', `image: ${IMAGE}`).replace(/ {4}build:\n( {6}.*\n)+/, ''), ports, [
-    'kafka-1',
-    'kafka-2',
-    'kafka-3',
-  ])
+  await threeNodes(ourComposeFile(ports), ports, OUR_BROKERS)
 }
 
 async function kafkasThreeNodes(): Promise<void> {
@@ -190,12 +180,4 @@ async function threeNodes(text: string, ports: readonly number[], services: read
   } finally {
     rmSync(folder, { recursive: true })
   }
-}
-
-async function healthy(name: string): Promise<void> {
-  await eventually(() => ask('podman', 'healthcheck', 'run', name).status === 0, {
-    what: `${name} is healthy`,
-    withinMs: 60_000,
-    everyMs: 500,
-  })
 }

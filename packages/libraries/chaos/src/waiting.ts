@@ -1,4 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { isRetriable } from '@kavka/client'
+
+const RETRY_MS_MAX = 30_000
+const RETRY_EVERY_MS = 500
 
 /** Resolves early if the signal aborts. */
 export async function pauseMs(milliseconds: number, signal?: AbortSignal): Promise<void> {
@@ -21,5 +25,17 @@ export async function untilNone(
     signal?.throwIfAborted()
     const found = await problems()
     if (found.length === 0 || performance.now() >= deadlineMs) return found
+  }
+}
+
+/** Repeats a step of the test itself, so that one slow or lost connection does not end a run. */
+export async function retried<Result>(attempt: () => Promise<Result>, mayRetry = isRetriable): Promise<Result> {
+  const deadlineMs = performance.now() + RETRY_MS_MAX
+  for (; ; await pauseMs(RETRY_EVERY_MS)) {
+    try {
+      return await attempt()
+    } catch (error) {
+      if (!mayRetry(error) || performance.now() >= deadlineMs) throw error
+    }
   }
 }

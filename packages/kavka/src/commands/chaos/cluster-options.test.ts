@@ -14,6 +14,8 @@ function parse(line: string): ClusterTestOptions {
 
 test.each([
   ['', ['kill', 'pause', 'restart']],
+  ['--kubernetes kafka -n test', ['kill', 'pause', 'restart']],
+  ['--compose a.yaml -b a --faults pause', ['pause']],
   [DEPLOYED, ['restart']],
   [`${DEPLOYED} --kill-command {host}`, ['kill', 'restart']],
   [`${DEPLOYED} --nemesis kill`, ['kill']],
@@ -39,6 +41,11 @@ test.each([
   [`${DEPLOYED} --kill-command all`, '--kill-command must contain {node}'],
   [`${DEPLOYED} --watch`, '--watch injects no faults'],
   [`${DEPLOYED} --faults kill-all`, 'only one node is down at a time'],
+  ['--kubernetes a --compose b', '--kubernetes cannot be combined with --compose'],
+  ['--compose a --kill-command {node}', '--compose cannot be combined with --kill-command'],
+  ['--compose a --faults kill-all', 'only one node is down at a time'],
+  ['--namespace a', '--namespace requires --kubernetes'],
+  ['--kubernetes a --context=', '--context is empty'],
   ['--faults flood', "unknown fault 'flood'"],
   ['--duration 2h', 'between 1ms and 1h'],
   ['--partitions x', 'must be a whole number'],

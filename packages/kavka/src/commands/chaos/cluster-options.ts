@@ -10,6 +10,10 @@ import { parseDuration } from '../../units.ts'
 import { UsageError } from '../../usage-error.ts'
 
 export interface ClusterTestOptions extends ClientOptions, NodeCommands {
+  readonly kubernetes?: string
+  readonly namespace?: string
+  readonly context?: string
+  readonly compose?: string
   readonly duration?: number
   readonly faults?: string
   readonly seed?: number
@@ -44,6 +48,10 @@ export function addClusterTestOptions(command: Command): Command {
   command.options.find(({ long }) => long === '--brokers')!.description =
     'test the deployed cluster at host[:port],… (default: start three temporary nodes)'
   command
+    .option('--kubernetes <release>', "test this release of Kavka's Helm chart")
+    .option('-n, --namespace <name>', 'namespace of the release (default: the current namespace)')
+    .option('--context <name>', 'kubeconfig context of the release (default: the current context)')
+    .option('--compose <file>', 'test the running containers of this Compose file, with Docker or Podman')
     .option(
       '--stop-command <command>',
       'shell command that stops a node; {node} is its ID and {host} its advertised host',
@@ -160,13 +168,31 @@ function addAliases(command: Command): Command {
 }
 
 /** `KAVKA_BROKERS` and the current profile alone never select a cluster for faults. */
-export function isDeployed({ brokers, profile, commandConfig }: ClusterTestOptions): boolean {
-  return brokers !== undefined || profile !== undefined || commandConfig !== undefined
+export function isDeployed(options: ClusterTestOptions): boolean {
+  return isDiscovered(options) || (options.brokers ?? options.profile ?? options.commandConfig) !== undefined
+}
+
+function isDiscovered({ kubernetes, compose }: ClusterTestOptions): boolean {
+  return (kubernetes ?? compose) !== undefined
+}
+
+/** An empty value, as from an unset shell variable, must not select a default cluster. */
+function checkTarget(options: ClusterTestOptions, commandFlags: readonly string[]): void {
+  for (const name of ['brokers', 'kubernetes', 'namespace', 'context', 'compose'] as const)
+    if (options[name]?.trim() === '') throw new UsageError(`kavka: --${name} is empty`)
+  for (const name of ['namespace', 'context'] as const)
+    if (options[name] && !options.kubernetes) throw new UsageError(`kavka: --${name} requires --kubernetes`)
+  const [first, second] = [
+    options.kubernetes && '--kubernetes',
+    options.compose && '--compose',
+    commandFlags[0],
+  ].filter(Boolean)
+  if (second !== undefined) throw new UsageError(`kavka: ${first} cannot be combined with ${second}`)
 }
 
 export function chosenNemeses(options: ClusterTestOptions): readonly Nemesis[] | 'watch' {
   const given = NODE_ACTIONS.filter((action) => options[`${action}Command`]).map((action) => `--${action}-command`)
-  if (options.brokers?.trim() === '') throw new UsageError('kavka: --brokers is empty')
+  checkTarget(options, given)
   if (!isDeployed(options) && (given.length > 0 || options.watch === true || options.property !== undefined))
     throw new UsageError(`kavka: ${given[0] ?? (options.watch ? '--watch' : '--property')} requires --brokers`)
   if (options.watch === true) {
@@ -176,7 +202,7 @@ export function chosenNemeses(options: ClusterTestOptions): readonly Nemesis[] |
   const names = options.faults?.split(',').map((name) => name.trim()) ?? defaultFaults(options)
   if (names.length === 0)
     throw new UsageError(
-      'kavka: a deployed cluster requires --stop-command and --start-command, or --watch if you inject the faults yourself',
+      'kavka: a deployed cluster requires --stop-command and --start-command, or --watch if you inject the faults yourself. For containers, use --kubernetes or --compose',
     )
   const all = Object.values(processNemeses)
   return [...new Set(names)].map((name) => {
@@ -191,6 +217,7 @@ export function chosenNemeses(options: ClusterTestOptions): readonly Nemesis[] |
 }
 
 function defaultFaults(options: ClusterTestOptions): string[] {
+  if (isDiscovered(options)) return ['kill', 'pause', 'restart']
   if (!isDeployed(options)) return IS_WINDOWS ? ['kill'] : ['kill', 'pause', 'restart']
   const commands = { kill: options.killCommand, pause: options.pauseCommand, restart: options.stopCommand }
   return Object.entries(commands).flatMap(([name, command]) => (command ? [name] : []))
@@ -199,6 +226,7 @@ function defaultFaults(options: ClusterTestOptions): string[] {
 function checkCommands({ name, target }: Nemesis, options: ClusterTestOptions): void {
   if (target === 'all-nodes')
     throw new UsageError(`kavka: ${name} is not allowed on a deployed cluster, where only one node is down at a time`)
+  if (isDiscovered(options)) return
   const down = name === 'kill' && !options.stopCommand ? 'kill' : 'stop'
   const needed = name === 'pause' ? (['pause', 'resume'] as const) : ([down, 'start'] as const)
   const missing = needed.find((action) => !options[`${action}Command`])

@@ -1,24 +1,35 @@
 import { randomBytes, randomInt } from 'node:crypto'
 import { accessSync, constants } from 'node:fs'
 import type { Command } from 'commander'
-import { errorText, EXIT_CODES, ExternalCluster, runChaos, verdictOf, verdictText, writeReport } from '@kavka/chaos'
-import type { ChaosCluster, ChaosOptions, Outcome } from '@kavka/chaos'
+import {
+  errorText,
+  EXIT_CODES,
+  ExternalCluster,
+  pauseMs,
+  runChaos,
+  verdictOf,
+  verdictText,
+  writeReport,
+} from '@kavka/chaos'
+import type { ChaosCluster, ChaosOptions, DiscoveredDeployment, Outcome } from '@kavka/chaos'
 import { makeDirectory, visibleText } from '@kavka/kernel'
 import { stopSignal } from '../../node/stop-signal.ts'
 import { confirm } from '../../output/confirm.ts'
 import { print } from '../../output/print.ts'
 import { clientCommand, pairsOf } from '../../session/client-options.ts'
-import { clientPropertiesOf } from '../../session/client-properties.ts'
-import { withClient } from '../../session/session.ts'
 import { addClusterTestOptions, chosenNemeses, DURATION_MS_MAX, isDeployed, PARTITIONS_MAX } from './cluster-options.ts'
 import type { ClusterTestOptions } from './cluster-options.ts'
-import { commandLines, outageWarnings, planText } from './plan-text.ts'
+import { connectDeployed, findDeployment } from './deployed-cluster.ts'
+import { commandLines, deploymentLines, planText } from './plan-text.ts'
 import { TemporaryCluster } from './temporary-cluster.ts'
 
 /** With the start and the final read, a run takes about a minute. */
 const DURATION_MS = 50_000
 /** Long enough for the failover of a paused node, and short enough for several faults per run. */
 const TEMPORARY_HOLD_MS = [4000, 7000] as const
+const SIGNALS = ['SIGHUP', 'SIGINT', 'SIGTERM']
+/** How long a second Ctrl-C waits for a paused node to resume. */
+const RESUME_MS_MAX = 10_000
 
 /** `kavka chaos [cluster]`: checks that a cluster keeps its guarantees under faults. */
 export function addClusterTestCommand(chaos: Command): void {
@@ -49,18 +60,29 @@ async function testCluster(options: ClusterTestOptions): Promise<Outcome> {
   const deleting = Object.keys(topicConfigs).find((key) => /^(retention\.|cleanup\.policy)/.test(key))
   if (deleting !== undefined)
     throw new Error(`--topic-config cannot set ${deleting}, because deleted records would count as lost`)
-  const warnings = isDeployed(options) ? await withClient(options, outageWarnings) : []
+  const deployment = await findDeployment(options, nemeses)
+  return runTest(options, { nemeses, topicConfigs }, deployment).finally(() => deployment?.close?.())
+}
+
+async function runTest(
+  options: ClusterTestOptions,
+  { nemeses, topicConfigs }: Required<Pick<ChaosOptions, 'nemeses' | 'topicConfigs'>>,
+  deployment: DiscoveredDeployment | null,
+): Promise<Outcome> {
+  // Port-forwards end in an exit handler, which the default action of a signal would skip.
+  for (const signal of SIGNALS) process.on(signal, exit)
   checkWritable(options.report)
-  const cluster = isDeployed(options)
-    ? await ExternalCluster.connect(clientPropertiesOf(options), options)
-    : await TemporaryCluster.create(options.report)
+  const { cluster, warnings } = isDeployed(options)
+    ? await connectDeployed(options, deployment)
+    : { cluster: await TemporaryCluster.create(options.report), warnings: [] }
+  for (const signal of SIGNALS) process.off(signal, exit)
   try {
     const faultsMin = options.duration === undefined && nemeses !== 'watch' ? nemeses.length : 0
     const run = { ...runOptionsOf(options, cluster), nemeses, faultsMin, topicConfigs, signal: interruption(cluster) }
     if (cluster instanceof TemporaryCluster) await cluster.start(run.log)
     let plan = ''
     const approve: ChaosOptions['approve'] = async (limits) => {
-      plan = planText({ ...run, ...limits }, cluster)
+      plan = [...deploymentLines(deployment), planText({ ...run, ...limits }, cluster)].join('\n')
       // Commands can contain credentials, so the report leaves them out.
       note(['', plan, ...commandLines(options), ...warnings, ''].join('\n'))
       if (cluster.isManaged || nemeses === 'watch') return
@@ -83,6 +105,7 @@ async function testCluster(options: ClusterTestOptions): Promise<Outcome> {
     )
     return verdict.outcome
   } finally {
+    noteNodesDown(cluster)
     await cluster.dispose()
   }
 }
@@ -109,20 +132,30 @@ function interruption(cluster: ChaosCluster): AbortSignal {
   const controller = new AbortController()
   // Closing the terminal after Ctrl-C must not skip the start of a node.
   let isHangUp = false
-  for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM']) process.on(signal, () => (isHangUp = signal === 'SIGHUP'))
-  const exitNow = (): void => {
+  for (const signal of SIGNALS) process.on(signal, () => (isHangUp = signal === 'SIGHUP'))
+  const exitNow = async (): Promise<void> => {
     if (isHangUp) return
     if (cluster instanceof ExternalCluster) {
       note('Exiting without clean-up. Delete the topics and groups of the plan yourself.')
-      for (const command of cluster.pendingCommands()) note(`A node may still be down. Run: ${command}`)
+      await Promise.race([cluster.resumePaused(), pauseMs(RESUME_MS_MAX)])
     }
-    process.exit(EXIT_CODES.inconclusive)
+    noteNodesDown(cluster)
+    exit()
   }
-  void stopSignal(exitNow).then(() => {
+  void stopSignal(() => void exitNow()).then(() => {
     note('Finishing. Press Ctrl-C again to exit without clean-up.')
     controller.abort(new Error('The test was interrupted'))
   })
   return controller.signal
+}
+
+function exit(): never {
+  process.exit(EXIT_CODES.inconclusive)
+}
+
+function noteNodesDown(cluster: ChaosCluster): void {
+  if (!(cluster instanceof ExternalCluster)) return
+  for (const command of cluster.pendingCommands()) note(`A node may still be down. Run: ${command}`)
 }
 
 function checkWritable(directory: string): void {

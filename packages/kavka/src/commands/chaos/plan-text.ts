@@ -1,5 +1,5 @@
 /** Describes a chaos test before it changes anything. */
-import type { ChaosCluster, ChaosOptions, RunLimits } from '@kavka/chaos'
+import type { ChaosCluster, ChaosOptions, DiscoveredDeployment, RunLimits } from '@kavka/chaos'
 import { ClientError, describeQuorum, describeTopicSetting } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { formatDuration } from '@kavka/kernel'
@@ -34,6 +34,11 @@ export function planText(run: ChaosOptions & RunLimits, { nodes, isManaged, clie
       nemeses === 'watch' ? pause : `${pause}; the test stops if recovery takes over ${formatDuration(recoveryMsMax)}`,
     ),
   ].join('\n')
+}
+
+export function deploymentLines(deployment: DiscoveredDeployment | null): string[] {
+  if (deployment === null) return []
+  return [line('Target', `${deployment.description}${deployment.connect ? ', through kubectl port-forward' : ''}`)]
 }
 
 export function commandLines(options: ClusterTestOptions): string[] {

@@ -69,3 +69,48 @@ function longestGap(returnedMs: readonly number[], fromMs: number, toMs: number)
   // If no acknowledgment follows, the gap extends to the end of the window.
   return previous === null ? toMs - fromMs : Math.max(longest, previous < toMs ? toMs - previous : 0)
 }
+
+export interface Stall extends FaultWindow {
+  readonly key: string
+}
+
+/**
+ * Returns the periods of over `stallMsMin` in which a partition acknowledged no write although no fault was active.
+ * Overlapping stalls of several partitions are one outage, for which the longest stands.
+ */
+export function stallsBetweenFaults(
+  history: History,
+  run: FaultWindow,
+  faults: readonly FaultWindow[],
+  stallMsMin: number,
+): Stall[] {
+  const quiet = [run.fromMs, ...faults.map(({ toMs }) => toMs)].map((fromMs, index) => ({
+    fromMs,
+    toMs: faults[index]?.fromMs ?? run.toMs,
+  }))
+  const all = [...Map.groupBy(operations(history, 'send'), ({ key }) => key)].flatMap(([key, sends]) => {
+    const times = sends.flatMap((send) => (send.outcome === 'ok' ? send.returnedMs : [])).toSorted((a, b) => a - b)
+    return quiet.flatMap(({ fromMs, toMs }) =>
+      [fromMs, ...times.filter((time) => time > fromMs && time < toMs)]
+        .map((time, index, starts) => ({ key, fromMs: time, toMs: starts[index + 1] ?? toMs }))
+        .filter((gap) => lengthOf(gap) > stallMsMin),
+    )
+  })
+  const stalls: Stall[] = []
+  for (const stall of all.toSorted((a, b) => lengthOf(b) - lengthOf(a)))
+    if (!stalls.some(({ fromMs, toMs }) => fromMs < stall.toMs && stall.fromMs < toMs)) stalls.push(stall)
+  return stalls.toSorted((a, b) => a.fromMs - b.fromMs)
+}
+
+/** K-AVAIL: the same limit applies while no fault is active. */
+export function stalledTooLong(stalls: readonly Stall[], gapMsMax: number): string[] {
+  return stalls
+    .filter((stall) => lengthOf(stall) > gapMsMax)
+    .map(
+      (stall) => `without a fault: no write to ${stall.key} for ${lengthOf(stall).toFixed(0)} ms (bound ${gapMsMax})`,
+    )
+}
+
+function lengthOf({ fromMs, toMs }: FaultWindow): number {
+  return toMs - fromMs
+}

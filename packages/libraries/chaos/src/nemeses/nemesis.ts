@@ -21,6 +21,8 @@ export interface Fault {
   readonly mayEnd?: readonly number[]
   /** Nodes whose process, disk or clock this fault controls. */
   readonly holds?: readonly number[]
+  /** True if the test cannot hold the fault. Waiting would count a part of the recovery as the fault. */
+  readonly endsItself?: boolean
   /**
    * Restarts processes and restores links. Resolves when the nodes are serving, which may be before replicas have
    * caught up.

@@ -1,7 +1,7 @@
 /** The nemeses that need no privileges. */
 import type { ChaosNode } from '../cluster/chaos-cluster.ts'
 import { anyNode, describeNode, someLeader } from './nemesis.ts'
-import type { Nemesis } from './nemesis.ts'
+import type { Fault, Nemesis } from './nemesis.ts'
 
 const kill: Nemesis = {
   name: 'kill',
@@ -12,7 +12,7 @@ const kill: Nemesis = {
     const victim = stage.random.below(4) === 0 ? anyNode(stage) : someLeader(stage)
     const description = `kill of ${describeNode(stage, victim)}`
     await victim.kill()
-    return { description, mayEnd: [victim.nodeId], holds: [victim.nodeId], heal: () => victim.start() }
+    return outageOf(victim, description)
   },
 }
 
@@ -50,7 +50,7 @@ const restart: Nemesis = {
     const victim = someLeader(stage)
     const description = `restart of ${describeNode(stage, victim)}`
     await victim.terminate()
-    return { description, mayEnd: [victim.nodeId], holds: [victim.nodeId], heal: () => victim.start() }
+    return outageOf(victim, description)
   },
 }
 
@@ -70,6 +70,11 @@ const rollingRestart: Nemesis = {
 }
 
 export const processNemeses = { kill, killAll, pause, restart, rollingRestart }
+
+function outageOf(node: ChaosNode, description: string): Fault {
+  const ids = [node.nodeId]
+  return { description, mayEnd: ids, holds: ids, endsItself: node.restartsItself === true, heal: () => node.start() }
+}
 
 export async function startAll(nodes: readonly ChaosNode[]): Promise<void> {
   await Promise.all(nodes.map((node) => node.start()))

@@ -8,7 +8,16 @@ function pageOf(nemeses: readonly string[], more: Partial<ChaosResult> = {}): st
   const times = { fromMs: 0, healedMs: 1, inSyncMs: 2, recoveredMs: 3 }
   const fault = { names: [], reach: 'minority', description: '', isRecovered: true, ...times } as const
   const faults = nemeses.map((nemesis) => ({ ...fault, nemesis }))
-  const run = { seed: 1, startedMs: 0, endedMs: 1000, history: [], results: [], obstacles: [], isReadBack: true }
+  const run = {
+    seed: 1,
+    startedMs: 0,
+    endedMs: 1000,
+    history: [],
+    stalls: [],
+    results: [],
+    obstacles: [],
+    isReadBack: true,
+  }
   return reportHtml({ ...run, errors: new Map(), faults, ...more }, 'plan', Date.UTC(2027, 0, 3, 18, 50))
 }
 

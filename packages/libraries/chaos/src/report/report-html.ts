@@ -2,12 +2,13 @@ import type { ChaosResult } from '../run/chaos-result.ts'
 import { detailsText } from './details-text.ts'
 import { escapeHtml, htmlFinding, htmlPage, htmlTable } from './html-page.ts'
 import { timelineSvg } from './timeline-svg.ts'
-import { FAULT_COLUMNS, faultRow, headlineOf, verdictOf } from './verdict.ts'
+import { FAULT_COLUMNS, faultRows, headlineOf, verdictOf } from './verdict.ts'
 import type { Verdict } from './verdict.ts'
 import { mainFailureOf } from './violation-fixes.ts'
 
 export function reportHtml(result: ChaosResult, plan: string, dateMs: number): string {
   const verdict = verdictOf(result)
+  const rows = faultRows(verdict)
   const { acknowledged, lost, duplicated, reordered, unknown, rejected } = verdict.records
   const body = [
     ...failureHtml(verdict),
@@ -17,7 +18,7 @@ export function reportHtml(result: ChaosResult, plan: string, dateMs: number): s
       [[acknowledged, lost ?? 'unknown', duplicated, reordered, unknown, rejected].map(String)],
     ),
     '<h2>Faults</h2>',
-    verdict.faults.length === 0 ? '<p>None.</p>' : htmlTable(FAULT_COLUMNS, verdict.faults.map(faultRow)),
+    rows.length === 0 ? '<p>None.</p>' : htmlTable(FAULT_COLUMNS, rows),
     '<h2>Timeline</h2>',
     timelineSvg(result),
     '<h2>Run</h2>',

@@ -1,4 +1,4 @@
-import { FAULT_COLUMNS, faultRow, headlineOf } from './verdict.ts'
+import { FAULT_COLUMNS, faultRows, headlineOf } from './verdict.ts'
 import type { Verdict } from './verdict.ts'
 import { mainFailureOf } from './violation-fixes.ts'
 
@@ -26,21 +26,16 @@ export function verdictText(verdict: Verdict): string {
   ].join('\n')
 }
 
-function faultLines({ faults }: Verdict): string[] {
-  if (faults.length === 0) return []
-  const worst = faults.toSorted((a, b) => b.writePauseMs - a.writePauseMs).slice(0, FAULTS_MAX)
-  const rows = [
-    FAULT_COLUMNS.map((head) => head.toUpperCase()),
-    ...faults.map(faultRow).filter((_, index) => worst.includes(faults[index]!)),
-  ]
+function faultLines(verdict: Verdict): string[] {
+  const count = verdict.faults.length + verdict.stalls.length
+  if (count === 0) return []
+  const rows = [FAULT_COLUMNS.map((head) => head.toUpperCase()), ...faultRows(verdict, FAULTS_MAX)]
   const widths = FAULT_COLUMNS.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)))
   return [
     ...rows.map((row) =>
       row.map((cell, column) => (column === 0 ? cell.padEnd(widths[0]!) : cell.padStart(widths[column]!))).join('  '),
     ),
-    ...(faults.length > FAULTS_MAX
-      ? [`These are the longest pauses. The report lists all ${faults.length} faults.`]
-      : []),
+    ...(count > FAULTS_MAX ? [`These are the longest pauses. The report lists all ${count}.`] : []),
     '',
   ]
 }

@@ -11,6 +11,7 @@ const run: ChaosResult = {
   endedMs: 1000,
   history: [],
   faults: [],
+  stalls: [],
   results: [],
   obstacles: [],
   isReadBack: true,

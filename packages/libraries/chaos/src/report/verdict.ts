@@ -16,7 +16,7 @@ export interface FaultSummary {
   readonly durationMs: number
   readonly writePauseMs: number
   readonly readPauseMs: number
-  /** From the end of the fault. Null if the cluster did not recover. */
+  /** From the end of the fault until all replicas are in sync. Null if the cluster did not recover. */
   readonly recoveryMs: number | null
 }
 
@@ -29,6 +29,8 @@ export interface Verdict {
     readonly lost: number | null
   }
   readonly faults: readonly FaultSummary[]
+  /** The pauses of writes while no fault was active. */
+  readonly stalls: readonly Pick<FaultSummary, 'atMs' | 'writePauseMs' | 'readPauseMs'>[]
   readonly violations: readonly (CheckResult & { readonly description: string })[]
   readonly passedChecks: readonly string[]
   readonly obstacles: readonly string[]
@@ -65,14 +67,21 @@ export function verdictOf(result: ChaosResult): Verdict {
       duplicated: found('duplicate'),
       reordered: found('nonmonotonic-send', 'K-LIN'),
     },
-    faults: result.faults.map(({ nemesis, description, fromMs, healedMs, recoveredMs: toMs, isRecovered }) => ({
-      fault: nemesis,
-      description,
-      atMs: Math.round(fromMs - startedMs),
-      durationMs: Math.round(healedMs - fromMs),
-      writePauseMs: Math.round(longestUnavailability(history, { fromMs, toMs })?.gapMs ?? 0),
-      readPauseMs: Math.round(longestReadPauseMs(history, { fromMs, toMs })),
-      recoveryMs: isRecovered ? Math.round(toMs - healedMs) : null,
+    faults: result.faults.map(
+      ({ nemesis, description, fromMs, healedMs, inSyncMs, recoveredMs: toMs, isRecovered }) => ({
+        fault: nemesis,
+        description,
+        atMs: Math.round(fromMs - startedMs),
+        durationMs: Math.round(healedMs - fromMs),
+        writePauseMs: Math.round(longestUnavailability(history, { fromMs, toMs })?.gapMs ?? 0),
+        readPauseMs: Math.round(longestReadPauseMs(history, { fromMs, toMs })),
+        recoveryMs: isRecovered ? Math.round(inSyncMs - healedMs) : null,
+      }),
+    ),
+    stalls: result.stalls.map((stall) => ({
+      atMs: Math.round(stall.fromMs - startedMs),
+      writePauseMs: Math.round(stall.toMs - stall.fromMs),
+      readPauseMs: Math.round(longestReadPauseMs(history, stall)),
     })),
     violations: results
       .filter(({ count }) => count > 0)
@@ -104,7 +113,23 @@ export function headlineOf({
 
 export const FAULT_COLUMNS = ['Fault', 'At', 'Lasted', 'Writes paused', 'Reads paused', 'Recovery']
 
-export function faultRow(
+/** Returns the rows of the faults and stalls in order of time. `rowsMax` keeps those with the longest pauses. */
+export function faultRows({ faults, stalls }: Verdict, rowsMax = Infinity): string[][] {
+  return [
+    ...faults.map((fault, index) => ({ ...fault, row: faultRow(fault, index) })),
+    ...stalls.map((stall) => ({ ...stall, row: stallRow(stall) })),
+  ]
+    .toSorted((a, b) => b.writePauseMs - a.writePauseMs)
+    .slice(0, rowsMax)
+    .toSorted((a, b) => a.atMs - b.atMs)
+    .map(({ row }) => row)
+}
+
+function stallRow({ atMs, writePauseMs, readPauseMs }: Verdict['stalls'][number]): string[] {
+  return ['stall without a fault', formatAsSeconds(atMs), '-', ...[writePauseMs, readPauseMs].map(formatAsSeconds), '-']
+}
+
+function faultRow(
   { fault, description, atMs, durationMs, writePauseMs, readPauseMs, recoveryMs }: FaultSummary,
   index: number,
 ): string[] {

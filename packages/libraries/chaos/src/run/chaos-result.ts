@@ -1,3 +1,4 @@
+import type { Stall } from '../checkers/availability.ts'
 import type { CheckResult } from '../checkers/checker.ts'
 import type { History } from '../history/operation.ts'
 import type { Outcome } from '../outcome.ts'
@@ -9,6 +10,8 @@ export interface ChaosResult {
   readonly endedMs: number
   readonly history: History
   readonly faults: readonly FaultRecord[]
+  /** The pauses of writes while no fault was active. */
+  readonly stalls: readonly Stall[]
   readonly results: readonly CheckResult[]
   /** The reasons why the run is incomplete. They are no evidence against the cluster. */
   readonly obstacles: readonly string[]

@@ -1,22 +1,23 @@
 import { seededRandom } from '@kavka/kernel'
 import { listed } from '@kavka/operations'
 import { historyCheckers } from '../checkers/all-checkers.ts'
-import { unavailableTooLong } from '../checkers/availability.ts'
 import { resultOf, runCheckers } from '../checkers/checker.ts'
 import type { CheckResult } from '../checkers/checker.ts'
 import type { ChaosCluster } from '../cluster/chaos-cluster.ts'
 import { ClusterAccess } from '../cluster/cluster-access.ts'
-import { healthProblems } from '../cluster/cluster-health.ts'
+import { asProblems, nodeProblems, replicaProblems } from '../cluster/cluster-health.ts'
 import { readProfile } from '../cluster/cluster-profile.ts'
 import type { ClusterProfile } from '../cluster/cluster-profile.ts'
 import { removeResources, resourcesOf } from '../cluster/test-resources.ts'
 import { errorText } from '../error-text.ts'
 import { Transfers } from '../transfers/transfers.ts'
-import { untilNone } from '../waiting.ts'
+import { retried, untilNone } from '../waiting.ts'
 import { Workload } from '../workload/workload.ts'
 import type { ChaosResult } from './chaos-result.ts'
+import { windowOf } from './fault-record.ts'
 import type { FaultRecord } from './fault-record.ts'
 import { FaultSeries } from './fault-series.ts'
+import { judgeAvailability } from './judge-availability.ts'
 import { inSyncMinOf, limitsOf } from './run-options.ts'
 import type { ChaosOptions, RunLimits } from './run-options.ts'
 import { watchDisruptions } from './watch-disruptions.ts'
@@ -31,10 +32,10 @@ const CLEAN_UP_MS_MAX = 15_000
 
 /** Starts the workload, injects faults and checks the history. Rejects if the run cannot start or is interrupted. */
 export async function runChaos(options: ChaosOptions, cluster: ChaosCluster): Promise<ChaosResult> {
-  const access = new ClusterAccess(cluster.clientProperties)
+  const access = new ClusterAccess(cluster)
   try {
-    const profile = await readProfile(access.admin, options.topic)
-    if (!cluster.isManaged) await checkReady(access, profile, options.topic)
+    const profile = await retried(() => readProfile(access.admin, options.topic))
+    if (!cluster.isManaged) await checkReady(cluster, access, profile, options.topic)
     const limits = limitsOf(options, profile)
     await options.approve?.(limits)
     options.signal?.throwIfAborted()
@@ -44,10 +45,19 @@ export async function runChaos(options: ChaosOptions, cluster: ChaosCluster): Pr
   }
 }
 
-async function checkReady({ admin }: ClusterAccess, profile: ClusterProfile, prefix: string): Promise<void> {
-  const problems = await healthProblems(admin, profile)
+async function checkReady(
+  cluster: ChaosCluster,
+  { admin }: ClusterAccess,
+  profile: ClusterProfile,
+  prefix: string,
+): Promise<void> {
+  const problems = await retried(async () => {
+    const lagging = await replicaProblems(admin, profile)
+    return lagging.length > 0 ? lagging : nodeProblems(admin, profile)
+  }).catch(asProblems)
+  problems.push(...((await cluster.notReady?.()) ?? []))
   if (problems.length > 0) throw new Error(`The cluster is not healthy, so nothing was changed: ${listed(problems)}`)
-  const taken = await resourcesOf(admin, prefix)
+  const taken = await retried(() => resourcesOf(admin, prefix))
   if (taken.length > 0) throw new Error(`The prefix ${prefix} is in use, so nothing was changed: ${listed(taken)}`)
   // A missing permission must not look like an outage later.
   for (const type of ['group', 'transaction'] as const)
@@ -104,6 +114,7 @@ class ChaosRun {
     this.#transfers = await Transfers.start(
       {
         clientProperties: access.properties,
+        clientDeps: { connect: access.connect },
         sessionMs: profile.classicSessionMs,
         prefix: topic,
         replicationFactor,
@@ -151,13 +162,14 @@ class ChaosRun {
   }
 
   async #judge(transfers: Transfers, faults: readonly FaultRecord[], startedMs: number): Promise<ChaosResult> {
-    const { seed, nemeses, log, gapMsMax, replicationFactor } = this.#options
+    const { seed, nemeses, log } = this.#options
     const workload = this.#workload
     const stalls = faults.every(({ isRecovered }) => isRecovered) ? this.#outages : this.#incomplete
     if (nemeses === 'watch' && faults.at(-1)?.isRecovered === false)
       this.#obstacles.push(`The cluster had not recovered when the watch ended: ${faults.at(-1)!.description}`)
     log('Waiting until the groups consume every partition')
     stalls.push(...(await this.#untilOwned()))
+    if (this.#incomplete.length === 0) await this.#untilWritten()
     const endedMs = performance.now()
     log('Reading all records back')
     const audits: CheckResult[] = []
@@ -166,20 +178,10 @@ class ChaosRun {
     )
     const history = workload.history.history()
     const inSyncMin = inSyncMinOf(this.#options)
-    const windows = faults.map(({ description: name, reach, isRecovered, fromMs, recoveredMs: toMs }) => ({
-      name,
-      reach,
-      isRecovered,
-      fromMs,
-      toMs,
-    }))
-    const bounded = windows.filter(({ reach }) => reach === 'minority' && replicationFactor > inSyncMin)
+    const availability = judgeAvailability({ history, faults, startedMs, endedMs }, this.#options)
     const context = {
       // A watch does not know when the user's faults begin and end.
-      faults:
-        nemeses === 'watch'
-          ? [{ fromMs: startedMs, toMs: Infinity }]
-          : windows.map((one) => (one.isRecovered ? one : { ...one, toMs: Infinity })),
+      faults: nemeses === 'watch' ? [{ fromMs: startedMs, toMs: Infinity }] : faults.map(windowOf),
       lagMsMax: LAG_MS_MAX,
       inSyncMin,
       unread: workload.unread,
@@ -187,7 +189,7 @@ class ChaosRun {
     const results = [
       ...runCheckers(historyCheckers, history, context),
       ...audits,
-      resultOf('K-AVAIL', [...unavailableTooLong(history, bounded, gapMsMax), ...this.#outages]),
+      resultOf('K-AVAIL', [...availability.violations, ...this.#outages]),
       ...(this.#cluster.isManaged
         ? [resultOf('K-CLEAN', [...this.#series.unexpectedExits, ...this.#cluster.problems()])]
         : []),
@@ -199,6 +201,7 @@ class ChaosRun {
       endedMs,
       history,
       faults,
+      stalls: availability.stalls,
       results,
       obstacles: this.#obstacles,
       isReadBack: workload.unread.size === 0,
@@ -215,6 +218,13 @@ class ChaosRun {
       withinMs: memberExpiryMs + 4 * heartbeatMs + REBALANCE_MS_MAX,
       signal: nemeses === 'watch' ? undefined : signal,
     })
+  }
+
+  /** An outage that has just begun must not pass because the run ends before its limit. */
+  async #untilWritten(): Promise<void> {
+    const { gapMsMax: withinMs, nemeses, signal } = this.#options
+    const sinceMs = performance.now()
+    if (nemeses !== 'watch') await untilNone(() => this.#workload.unwritten(sinceMs), { withinMs, signal })
   }
 
   /** Adds its findings as it proceeds, so that they survive a later failure. */

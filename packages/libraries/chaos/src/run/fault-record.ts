@@ -1,3 +1,4 @@
+import type { FaultWindow } from '../checkers/checker.ts'
 import type { Reach } from '../nemeses/nemesis.ts'
 
 /** A completed fault, with the times of injection, healing and recovery. */
@@ -14,6 +15,11 @@ export interface FaultRecord {
   readonly healedMs: number
   /** When every replica was in sync again. */
   readonly inSyncMs: number
-  /** The time by which clients had also written to every partition again. */
+  /** The time by which clients had also written to every partition again, and all nodes were ready. */
   readonly recoveredMs: number
+}
+
+/** The period in which a fault can affect clients. */
+export function windowOf({ fromMs, recoveredMs, isRecovered }: FaultRecord): FaultWindow {
+  return { fromMs, toMs: isRecovered ? recoveredMs : Infinity }
 }

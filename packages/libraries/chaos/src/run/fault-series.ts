@@ -2,7 +2,7 @@ import { formatDuration, seededRandom } from '@kavka/kernel'
 import type { Random } from '@kavka/kernel'
 import { listed } from '@kavka/operations'
 import type { ChaosCluster } from '../cluster/chaos-cluster.ts'
-import { healthProblems } from '../cluster/cluster-health.ts'
+import { asProblems, nodeProblems, replicaProblems } from '../cluster/cluster-health.ts'
 import { Deck } from '../nemeses/deck.ts'
 import type { Fault, Nemesis } from '../nemeses/nemesis.ts'
 import { pauseMs, untilNone } from '../waiting.ts'
@@ -12,6 +12,7 @@ import type { ChaosOptions, RunLimits } from './run-options.ts'
 
 /** The name under which overlapping faults are counted. */
 const TWO_AT_ONCE = 'two at once'
+const NOTICE_EVERY_MS = 15_000
 
 /** Injects a fault, heals it, waits for recovery, and repeats. */
 export class FaultSeries {
@@ -51,22 +52,36 @@ export class FaultSeries {
     } while (performance.now() < untilMs || this.faults.length < (this.#options.faultsMin ?? 0))
   }
 
-  /** Waits for full recovery. Resolves to the time at which all replicas of the test topic were in sync. */
+  /** Waits for full recovery. Resolves to the time since which no replica was seen out of sync. */
   async untilRecovered(when: string, mayEnd: readonly number[] = []): Promise<number> {
-    const { recoveryMsMax, signal } = this.#options
+    const { recoveryMsMax, signal, log } = this.#options
     const [workload, cluster] = [this.#workload, this.#cluster]
     const sinceMs = performance.now()
     let inSyncMs: number | null = null
+    let noticeDueMs = sinceMs + NOTICE_EVERY_MS
+    const poll = async (): Promise<readonly string[]> => {
+      const { access, profile } = workload.context
+      // The time is taken before any request, so that a slow connection does not count as recovery.
+      inSyncMs ??= performance.now()
+      let lagging = workload.outOfSync()
+      if (lagging.length === 0 && !cluster.isManaged) lagging = await replicaProblems(access.monitor, profile)
+      // The ISR can still shrink after a short fault has ended.
+      if (lagging.length > 0) inSyncMs = null
+      const own = [...lagging, ...workload.unwritten(sinceMs)]
+      if (own.length > 0 || cluster.isManaged) return own
+      return [...(await nodeProblems(access.monitor, profile)), ...((await cluster.notReady?.()) ?? [])]
+    }
     const problems = await untilNone(
       async () => {
         workload.assertAlive()
         // If the fault is allowed to crash a node, that node can still exit shortly after the fault is healed.
         for (const node of cluster.nodes) if (!node.isRunning && mayEnd.includes(node.nodeId)) await node.start()
-        if (workload.outOfSync().length === 0) inSyncMs ??= performance.now()
-        const own = [...workload.outOfSync(), ...workload.unwritten(sinceMs)]
-        return own.length > 0 || cluster.isManaged
-          ? own
-          : healthProblems(workload.context.access.admin, workload.context.profile)
+        const found = await poll().catch(asProblems)
+        if (found.length > 0 && performance.now() >= noticeDueMs) {
+          noticeDueMs = performance.now() + NOTICE_EVERY_MS
+          log(`   waiting: ${found[0]}`)
+        }
+        return found
       },
       { withinMs: recoveryMsMax, everyMs: cluster.isManaged ? 50 : 250, signal },
     )
@@ -91,7 +106,7 @@ export class FaultSeries {
         for (const nemesis of nemeses) {
           faults.push(await this.#strike(nemesis, faults))
           log(`${this.faults.length + 1}. ${faults.at(-1)!.description}`)
-          await pauseMs(this.#hold(), signal)
+          if (faults.at(-1)!.endsItself !== true) await pauseMs(this.#hold(), signal)
           signal?.throwIfAborted()
         }
         await this.#restartExited(`during the ${describe()}`, mayEnd())

@@ -7,7 +7,7 @@ import type { ClusterView } from '../workload/cluster-view.ts'
 export interface RunLimits {
   /** The minimum and maximum duration of a fault. */
   readonly holdMs: readonly [min: number, max: number]
-  /** The longest allowed gap between acknowledged writes during a fault that leaves a majority available. */
+  /** The longest allowed gap between acknowledged writes, unless a fault takes a majority down. */
   readonly gapMsMax: number
   readonly recoveryMsMax: number
 }
@@ -47,6 +47,9 @@ export function limitsOf(options: ChaosOptions, { brokerSessionMs, replicaLagMs 
   }
 }
 
-export function inSyncMinOf({ topicConfigs, replicationFactor }: ChaosOptions): number {
+export function inSyncMinOf({
+  topicConfigs,
+  replicationFactor,
+}: Pick<ChaosOptions, 'topicConfigs' | 'replicationFactor'>): number {
   return Number(topicConfigs?.['min.insync.replicas'] ?? Math.min(2, replicationFactor))
 }

@@ -3,7 +3,7 @@
  * transaction. It sometimes aborts, or crashes mid-transaction and restarts with the same transactional ID.
  */
 import { Consumer, Producer } from '@kavka/client'
-import type { ClientProperties, ConsumerRecord } from '@kavka/client'
+import type { ClientDeps, ClientProperties, ConsumerRecord } from '@kavka/client'
 import { pauseMs } from '../waiting.ts'
 import { decodeOrder, encode } from './transfer.ts'
 import type { AttemptOutcome, Posting } from './transfer.ts'
@@ -23,6 +23,7 @@ const TIMES = {
 export interface MoverOptions {
   readonly name: string
   readonly clientProperties: ClientProperties
+  readonly clientDeps?: ClientDeps | undefined
   readonly group: string
   readonly sessionMs: number
   readonly input: string
@@ -79,24 +80,30 @@ export class Mover {
   }
 
   async #begin(): Promise<Life> {
-    const { name, clientProperties, group, sessionMs, input } = this.#options
+    const { name, clientProperties, clientDeps, group, sessionMs, input } = this.#options
     const common = { ...clientProperties, 'client.id': name }
-    const producer = new Producer({
-      ...common,
-      'transactional.id': name,
-      'linger.ms': 0,
-      ...only(TIMES, ['transaction', 'request', 'default', 'delivery']),
-    })
-    const consumer = new Consumer({
-      ...common,
-      'group.id': group,
-      'session.timeout.ms': sessionMs,
-      'enable.auto.commit': false,
-      'auto.offset.reset': 'earliest',
-      'isolation.level': 'read_committed',
-      'max.poll.records': 20,
-      ...only(TIMES, ['request', 'default']),
-    })
+    const producer = new Producer(
+      {
+        ...common,
+        'transactional.id': name,
+        'linger.ms': 0,
+        ...only(TIMES, ['transaction', 'request', 'default', 'delivery']),
+      },
+      clientDeps,
+    )
+    const consumer = new Consumer(
+      {
+        ...common,
+        'group.id': group,
+        'session.timeout.ms': sessionMs,
+        'enable.auto.commit': false,
+        'auto.offset.reset': 'earliest',
+        'isolation.level': 'read_committed',
+        'max.poll.records': 20,
+        ...only(TIMES, ['request', 'default']),
+      },
+      clientDeps,
+    )
     // `abort` must reach the producer while it waits for its coordinator.
     const life = (this.#life = { consumer, producer })
     await producer.initTransactions()

@@ -1,6 +1,6 @@
 /** An exactly-once bank transfer workload: an order producer, transactional movers, readers, and a final audit. */
 import { Consumer, fetchCommitted, KafkaClient, offsetsAt, OffsetTime, Producer } from '@kavka/client'
-import type { ClientProperties, ConsumerRecord } from '@kavka/client'
+import type { ClientDeps, ClientProperties, ConsumerRecord } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
 import type { CheckResult } from '../checkers/checker.ts'
 import { resultOf } from '../checkers/checker.ts'
@@ -22,6 +22,7 @@ const FINAL_MS_MAX = 90_000
 
 export interface TransferOptions {
   readonly clientProperties: ClientProperties
+  readonly clientDeps?: ClientDeps
   readonly sessionMs?: number
   /** The prefix of the topics, the group and the transactional IDs. */
   readonly prefix: string
@@ -57,6 +58,7 @@ export class Transfers {
           {
             name: `${options.prefix}-mover-${index}`,
             clientProperties: options.clientProperties,
+            clientDeps: options.clientDeps,
             group: this.#group,
             sessionMs: options.sessionMs ?? SHORT_SESSION_MS,
             input: this.#input,
@@ -75,7 +77,7 @@ export class Transfers {
   ): Promise<Transfers> {
     const transfers = new Transfers(options, deps)
     const { clientProperties, replicationFactor } = options
-    const client = new KafkaClient({ ...clientProperties, 'request.timeout.ms': 30_000 })
+    const client = new KafkaClient({ ...clientProperties, 'request.timeout.ms': 30_000 }, options.clientDeps)
     try {
       for (const [name, partitions, configs] of [
         [transfers.#input, INPUT_PARTITIONS, {}],
@@ -133,7 +135,7 @@ export class Transfers {
 
   /** Waits until no transaction is open, then audits the postings. */
   async judge(): Promise<CheckResult[]> {
-    const client = new KafkaClient(this.#options.clientProperties)
+    const client = new KafkaClient(this.#options.clientProperties, this.#options.clientDeps)
     const output = partitionsOf(this.#output, OUTPUT_PARTITIONS)
     try {
       const untilMs = performance.now() + FINAL_MS_MAX
@@ -207,7 +209,10 @@ export class Transfers {
   }
 
   async #order(): Promise<void> {
-    const producer = new Producer({ ...this.#options.clientProperties, 'client.id': 'orders', 'linger.ms': 0 })
+    const producer = new Producer(
+      { ...this.#options.clientProperties, 'client.id': 'orders', 'linger.ms': 0 },
+      this.#options.clientDeps,
+    )
     while (!this.#stopped) {
       const [from, to] = [this.#account(), this.#account()]
       const order = {
@@ -239,12 +244,15 @@ export class Transfers {
   }
 
   #reader(): Consumer {
-    return new Consumer({
-      ...this.#options.clientProperties,
-      'client.id': 'auditor',
-      'auto.offset.reset': 'earliest',
-      'isolation.level': 'read_committed',
-    })
+    return new Consumer(
+      {
+        ...this.#options.clientProperties,
+        'client.id': 'auditor',
+        'auto.offset.reset': 'earliest',
+        'isolation.level': 'read_committed',
+      },
+      this.#options.clientDeps,
+    )
   }
 
   #account(): number {

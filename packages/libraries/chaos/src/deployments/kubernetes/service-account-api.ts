@@ -1,0 +1,89 @@
+/** Calls the Kubernetes API from inside a pod, because Kavka's image has no `kubectl`. */
+import { randomBytes } from 'node:crypto'
+import { existsSync, readFileSync } from 'node:fs'
+import type { IncomingMessage } from 'node:http'
+import { request } from 'node:https'
+import { homedir } from 'node:os'
+import { join } from 'node:path'
+import { addAbortSignal } from 'node:stream'
+import type { Readable } from 'node:stream'
+import { text } from 'node:stream/consumers'
+import { errorText } from '../../error-text.ts'
+import { TOOL_MS_MAX } from '../run-tool.ts'
+import { untilExecEnds } from './exec-stream.ts'
+import { CONTAINER } from './pod-api.ts'
+import type { Pod, PodApi } from './pod-api.ts'
+
+const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount'
+
+/** As in `kubectl`, a kubeconfig takes precedence: a CI runner in one cluster can test another. */
+export function usesServiceAccount(): boolean {
+  const hasKubeconfig = Boolean(process.env['KUBECONFIG']) || existsSync(join(homedir(), '.kube', 'config'))
+  return !hasKubeconfig && process.env['KUBERNETES_SERVICE_HOST'] !== undefined
+}
+
+export function serviceAccountApi(namespace = accountFile('namespace')): PodApi {
+  const pods = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods`
+  return {
+    namespace,
+    context: null,
+    forwards: null,
+    async list(selector) {
+      const body = await call('GET', `${pods}?labelSelector=${encodeURIComponent(selector)}`)
+      return (JSON.parse(await text(body)) as { items: Pod[] }).items
+    },
+    async delete(pod) {
+      await text(await call('DELETE', `${pods}/${pod}`))
+    },
+    async exec(pod, command) {
+      const words = command.map((word) => `command=${encodeURIComponent(word)}`).join('&')
+      const stream = await call('GET', `${pods}/${pod}/exec?container=${CONTAINER}&stderr=true&${words}`, {
+        connection: 'Upgrade',
+        upgrade: 'websocket',
+        'sec-websocket-version': '13',
+        'sec-websocket-key': randomBytes(16).toString('base64'),
+        'sec-websocket-protocol': 'v4.channel.k8s.io',
+      })
+      await untilExecEnds(stream, pod)
+    },
+  }
+}
+
+function accountFile(name: string): string {
+  if (existsSync(join(ACCOUNT, name))) return readFileSync(join(ACCOUNT, name), 'utf8').trim()
+  throw new Error(
+    "This pod has no service account token. Run the test from your own computer, or as the chart's chaos job",
+  )
+}
+
+/** Resolves to the body of the response, or to the socket after an upgrade. */
+function call(method: string, path: string, extraHeaders: Readonly<Record<string, string>> = {}): Promise<Readable> {
+  const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = process.env
+  // The kubelet rotates the token.
+  const headers = { ...extraHeaders, authorization: `Bearer ${accountFile('token')}` }
+  const signal = AbortSignal.timeout(TOOL_MS_MAX)
+  return new Promise((resolve, reject) => {
+    const fail = (reason: unknown): void => {
+      const why = signal.aborted ? 'timed out' : errorText(reason)
+      reject(new Error(`The Kubernetes request ${method} ${path.split('?')[0]} failed: ${why}`))
+    }
+    request({ host, port, method, path, headers, signal, ca: accountFile('ca.crt'), agent: false })
+      .on('error', fail)
+      .on('upgrade', (_, socket, head) => {
+        socket.unshift(head)
+        resolve(addAbortSignal(signal, socket))
+      })
+      .on('response', (response) =>
+        response.statusCode! < 300 ? resolve(response) : void reasonOf(response).then(fail),
+      )
+      .end()
+  })
+}
+
+async function reasonOf(response: IncomingMessage): Promise<string> {
+  try {
+    return (JSON.parse(await text(response)) as { message: string }).message
+  } catch {
+    return `HTTP status ${response.statusCode}`
+  }
+}
