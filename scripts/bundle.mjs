@@ -79,7 +79,12 @@ if ((await buildWeb()) || !isOfCommit || !Object.keys(BUNDLES).every(isBundleNew
   const notices = await Promise.all(Object.entries(BUNDLES).map(([name, entry]) => bundle(name, entry)))
   const ofWeb = readFileSync(join(directory, 'console/licenses.txt'), 'utf8')
   writeFileSync(join(directory, 'THIRD-PARTY-NOTICES.txt'), noticesText([...notices, ofWeb]))
-  writeFileSync(bundleFile('kavka-testing'), "module.exports = require('./kavka.cjs').loadTesting()\n")
+  // import() finds only the CommonJS exports that the source text names.
+  const names = '{ startCluster, startSandbox }'
+  writeFileSync(
+    bundleFile('kavka-testing'),
+    `const ${names} = require('./kavka.cjs').loadTesting()\nmodule.exports = ${names}\n`,
+  )
   await buildClientPackage()
   writeFileSync(commitFile, commit ?? '')
 }
