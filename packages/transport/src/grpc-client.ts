@@ -76,7 +76,8 @@ export interface DialDeps {
  */
 export function dial(address: NodeAddress, deps: DialDeps, lost: (reason: string) => void): NodeConnection {
   const dialing = new Dialing(address, deps, lost)
-  const client = new Client(targetOf(address), dialing.credentials(deps.credentialsOf(address)), channelOptions)
+  const tracked = dialing.credentials(deps.credentialsOf(address), () => client.close())
+  const client: Client = new Client(targetOf(address), tracked, channelOptions)
   return {
     client,
     close: () => {
@@ -105,7 +106,7 @@ class Dialing {
     this.#watch = new ConnectionWatch({}, { scheduler, lost })
   }
 
-  credentials(base: ChannelCredentials): ChannelCredentials {
+  credentials(base: ChannelCredentials, closeChannel: () => void): ChannelCredentials {
     const noting = Object.create(base) as ChannelCredentials
     noting._createSecureConnector = (...parameters) => {
       const connector = withoutAddressAsName(base._createSecureConnector(...parameters))
@@ -115,6 +116,12 @@ class Dialing {
           return connector.connect(socket)
         },
         waitForReady: async () => {
+          // grpc-js delivers a resolved IP address one tick after the first call, even if the channel was closed in
+          // between. That reopens the channel, which would then retry every second until the process exits.
+          if (this.#closed) {
+            closeChannel()
+            throw new Error('the channel is closed')
+          }
           await this.#checkReachability()
           await connector.waitForReady()
         },
@@ -135,7 +142,6 @@ class Dialing {
   async #checkReachability(): Promise<void> {
     const attempt = checkReachability(this.#address, { scheduler: this.#scheduler })
     this.#checks.add(attempt)
-    if (this.#closed) attempt.cancel()
     try {
       await attempt.answered
       this.#watch.handshaking()
