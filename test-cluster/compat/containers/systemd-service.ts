@@ -35,10 +35,36 @@ export async function systemdService(): Promise<void> {
   await ready()
   inMachine('systemctl', 'stop', 'kavka')
   same([property('Result'), property('ExecMainStatus')], ['success', '0'], 'how it ended')
+  await useConfiguredPaths()
   await runTwoProcesses()
   inMachine('kavka', 'install-service', '--uninstall')
   same(succeeds('systemctl', 'cat', 'kavka'), false, 'the service is gone')
   same(succeeds('test', '-s', FILE), true, 'its settings stay')
+}
+
+/** A second disk, a bucket that a variable names, and a file in a home directory. Then the disk is missing. */
+async function useConfiguredPaths(): Promise<void> {
+  const variables = [
+    'KAFKA_LOG_DIRS=/var/lib/kavka,/mnt/disk2/kavka',
+    'KAFKA_KAVKA_BUCKET_URL=/srv/shared/bucket',
+    'KAFKA_CONFIG_PROVIDERS=file',
+    'KAFKA_CONFIG_PROVIDERS_FILE_CLASS=org.apache.kafka.common.config.provider.FileConfigProvider',
+    'KAFKA_NUM_PARTITIONS=${file:/home/values:count}',
+  ]
+  inMachine('sh', '-c', 'printf "%s\\n" "$@" >/etc/default/kavka', '-', ...variables)
+  inMachine('sh', '-ec', 'mkdir /mnt/disk2; mount -t tmpfs disk2 /mnt/disk2; umask 077; echo count=2 >/home/values')
+  const { stderr } = ask('podman', 'exec', 'machine', 'kavka', 'install-service')
+  same(stderr.includes('cannot read /home/values'), true, `an unreadable file is rejected: ${stderr}`)
+  inMachine('chmod', 'a+r', '/home/values')
+  inMachine('kavka', 'install-service')
+  await ready()
+  inMachine('test', '-s', '/mnt/disk2/kavka/meta.properties')
+  inMachine('runuser', '-u', 'kavka', '--', 'touch', `/proc/${property('MainPID')}/root/srv/shared/bucket/written`)
+  inMachine('sh', '-ec', 'systemctl stop kavka; umount /mnt/disk2; systemctl start kavka')
+  await ready()
+  inMachine('kavka', 'topic', 'create', 'on-the-first-disk')
+  inMachine('kavka', 'produce', 'on-the-first-disk', 'record')
+  inMachine('sh', '-ec', 'systemctl stop kavka; rm /etc/default/kavka')
 }
 
 /** The unit's sandbox must allow the child processes, and its stop signal must end all of them cleanly. */

@@ -1,6 +1,7 @@
 /** Host operations for installing a service: users, directories and systemd. */
 import { spawnSync } from 'node:child_process'
 import { existsSync, statSync } from 'node:fs'
+import { dirname, isAbsolute } from 'node:path'
 import { makeDirectory } from '@kavka/kernel'
 import { UsageError } from '../usage-error.ts'
 
@@ -41,8 +42,33 @@ function userNamed(name: string): ServiceUser | null {
   return { uid: Number(uid), gid: Number(gid) }
 }
 
+/** A failed disk causes only a warning, because the node serves from its other disks. */
+export function giveDirectories(paths: readonly string[], user: ServiceUser): void {
+  const problems: string[] = []
+  for (const path of paths) {
+    try {
+      giveDirectory(path, user)
+    } catch (error) {
+      problems.push(`kavka: cannot prepare the data directory ${path}: ${(error as Error).message}`)
+    }
+  }
+  if (problems.length === paths.length) throw new UsageError(problems.join('\n'))
+  for (const problem of problems) process.stderr.write(`${problem}\n`)
+}
+
+/** An existing bucket keeps its owner, because the nodes on other hosts may have other user IDs. */
+export function prepareBucket(path: string, name: string, user: ServiceUser): void {
+  if (!existsSync(path)) giveDirectory(path, user)
+  if (!canAccess(name, user, path, 'W_OK'))
+    throw new UsageError(
+      `kavka: user ${name} cannot write to ${path} (kavka.bucket.url); give the service user of every host write access to it`,
+    )
+}
+
 /** Creates the directory. If another user owns it, changes the owner recursively. */
-export function giveDirectory(path: string, { uid, gid }: ServiceUser): void {
+function giveDirectory(path: string, { uid, gid }: ServiceUser): void {
+  // New parents belong to root, and the user must be able to enter them.
+  makeDirectory(dirname(path), 0o755)
   makeDirectory(path, 0o750)
   if (statSync(path).uid !== uid) run('chown', '-R', `${uid}:${gid}`, path)
 }
@@ -51,6 +77,7 @@ export interface NeededFiles {
   readonly nodeProgram: string
   readonly kavkaProgram: string
   readonly propertiesFile: string
+  readonly readFiles: readonly string[]
 }
 
 /**
@@ -60,20 +87,32 @@ export interface NeededFiles {
 export function checkReach(
   name: string,
   { uid, gid }: ServiceUser,
-  { nodeProgram, kavkaProgram, propertiesFile }: NeededFiles,
+  { nodeProgram, kavkaProgram, propertiesFile, readFiles }: NeededFiles,
 ): void {
-  const succeeds = (...args: string[]): boolean =>
-    spawnSync(nodeProgram, args, { uid, gid, cwd: '/', env: {} }).status === 0
-  if (!succeeds(kavkaProgram, '--version')) {
+  if (spawnSync(nodeProgram, [kavkaProgram, '--version'], { uid, gid, cwd: '/', env: {} }).status !== 0) {
     throw new UsageError(
       `kavka: user ${name} cannot run ${nodeProgram} ${kavkaProgram}: install Node.js and kavka in a world-readable location, or choose another --user`,
     )
   }
-  if (!succeeds('-e', 'fs.readFileSync(process.argv[1])', propertiesFile)) {
-    throw new UsageError(
-      `kavka: user ${name} cannot read ${propertiesFile}; run: sudo chgrp ${name} ${propertiesFile} && sudo chmod g+r ${propertiesFile}`,
-    )
+  // A missing file may appear when the service starts, as with systemd's LoadCredential.
+  for (const file of [propertiesFile, ...readFiles].filter((one) => existsSync(one))) {
+    if (!isAbsolute(file)) throw new UsageError(`kavka: ${file} is a relative path; a service needs an absolute path`)
+    if (/^(\/var)?\/tmp\//.test(file))
+      throw new UsageError(
+        `kavka: the service cannot read ${file}, because it has private temporary directories; move the file to /etc/kavka`,
+      )
+    if (!canAccess(name, { uid, gid }, file, 'R_OK'))
+      throw new UsageError(
+        `kavka: user ${name} cannot read ${file}; let the user enter its directory, and run: sudo chgrp ${name} ${file} && sudo chmod g+r ${file}`,
+      )
   }
+}
+
+/** Like the service, the check has the user's supplementary groups, such as ssl-cert. */
+function canAccess(name: string, { uid, gid }: ServiceUser, path: string, mode: 'R_OK' | 'W_OK'): boolean {
+  const script = `process.initgroups(process.argv[1], ${gid}); process.setgid(${gid}); process.setuid(${uid})
+    fs.accessSync(process.argv[2], fs.constants.${mode})`
+  return spawnSync(process.execPath, ['-e', script, name, path], { cwd: '/', env: {} }).status === 0
 }
 
 export function systemctl(...args: string[]): void {

@@ -1,6 +1,11 @@
 /** The text of a systemd unit for one node. */
+import { existsSync, realpathSync } from 'node:fs'
+import type { ServicePaths } from './service-paths.ts'
 
-export interface ServiceUnit {
+/** The directories that ProtectHome hides. */
+const HOME = /^\/(home|root|run\/user)(\/|$)/
+
+export interface ServiceUnit extends ServicePaths {
   /** The service name: `kavka` for `kavka.service`. */
   readonly name: string
   readonly user: string
@@ -8,25 +13,21 @@ export interface ServiceUnit {
   /** Path of the program that runs as the `kavka` command. */
   readonly kavkaProgram: string
   readonly propertiesFile: string
-  readonly dataDirectories: readonly string[]
 }
 
-export function textOfUnit({
-  name,
-  user,
-  nodeProgram,
-  kavkaProgram,
-  propertiesFile,
-  dataDirectories,
-}: ServiceUnit): string {
-  const isAtHome = [nodeProgram, kavkaProgram, propertiesFile, ...dataDirectories].some((path) =>
-    /^\/(home|root)\//.test(path),
+export function textOfUnit(unit: ServiceUnit): string {
+  const { name, user, nodeProgram, kavkaProgram, propertiesFile, dataDirectories, bucketDirectory, readFiles } = unit
+  const writable = [...dataDirectories, ...(bucketDirectory === null ? [] : [bucketDirectory])]
+  const isAtHome = [nodeProgram, kavkaProgram, propertiesFile, ...readFiles, ...writable].some(
+    (one) => HOME.test(one) || (existsSync(one) && HOME.test(realpathSync(one))),
   )
   return `# Generated and overwritten by \`kavka install-service\`. Use \`systemctl edit ${name}\` for your own settings.
 [Unit]
 Description=Kavka, an event-streaming node for Kafka clients
 Wants=network-online.target
 After=network-online.target
+# Wait for disks that are still being mounted, but do not require them.
+After=${[...new Set(writable.flatMap(mountUnitsOf))].join(' ')}
 
 [Service]
 Type=exec
@@ -44,9 +45,10 @@ LimitNOFILE=1000000
 LimitCORE=0
 UMask=0027
 
-# Only log.dirs is writable: run \`kavka install-service\` again after changing it.
+# Only the data directories and the bucket are writable. With the prefix -, the node starts even if a disk is missing.
+# Run \`kavka install-service\` again after you change a path in the configuration or replace a disk.
 ProtectSystem=strict
-ReadWritePaths=${dataDirectories.map(path).join(' ')}
+ReadWritePaths=${writable.map((directory) => path(`-${directory}`)).join(' ')}
 ProtectHome=${isAtHome ? 'read-only' : 'yes'}
 PrivateTmp=yes
 PrivateDevices=yes
@@ -72,6 +74,15 @@ SystemCallErrorNumber=EPERM
 [Install]
 WantedBy=multi-user.target
 `
+}
+
+/** Names a unit for the directory and each parent, like `systemd-escape --path`. The units need not exist. */
+function mountUnitsOf(directory: string): string[] {
+  const parts = directory
+    .split('/')
+    .filter((part) => part !== '')
+    .map((part) => part.replaceAll(/[^\w:.]/gu, (one) => Buffer.from(one).toString('hex').replaceAll(/../g, '\\x$&')))
+  return parts.map((_, index) => `${parts.slice(0, index + 1).join('-')}.mount`)
 }
 
 /** In ExecStart, systemd also expands `$` variables. */

@@ -1,11 +1,12 @@
 /** Installs and removes the systemd service of a node. */
-import { existsSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, isAbsolute, resolve } from 'node:path'
+import { existsSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, resolve } from 'node:path'
 import { makeDirectory } from '@kavka/kernel'
-import { readNodeSettings } from '../node/node-settings.ts'
 import { UsageError } from '../usage-error.ts'
 import { FIRST_PROPERTIES, SERVICE_PROPERTIES_FILE } from './first-properties.ts'
-import { checkReach, ensureUser, giveDirectory, requireSystemd, systemctl } from './service-host.ts'
+import { checkReach, ensureUser, giveDirectories, prepareBucket, requireSystemd, systemctl } from './service-host.ts'
+import { parseEnvironmentFile, servicePathsOf } from './service-paths.ts'
+import type { ServicePaths } from './service-paths.ts'
 import { textOfUnit } from './service-unit.ts'
 import type { ServiceUnit } from './service-unit.ts'
 
@@ -15,11 +16,10 @@ export interface ServiceOptions {
   readonly user: string
 }
 
-/** Directories that are cleared at boot or are private to each service. */
-const TEMPORARY_DIRECTORY = /^\/(tmp|var\/tmp|run|dev\/shm)(\/|$)/
+const FIRST_PATHS: ServicePaths = { dataDirectories: ['/var/lib/kavka'], bucketDirectory: null, readFiles: [] }
 
 export function unitTextFor(options: ServiceOptions): string {
-  return textOfUnit(unitFor(options, existsSync(fileOf(options)) ? directoriesIn(fileOf(options)) : ['/var/lib/kavka']))
+  return textOfUnit(unitFor(options, existsSync(fileOf(options)) ? pathsOf(options) : FIRST_PATHS))
 }
 
 export function installService(options: ServiceOptions): string {
@@ -29,10 +29,11 @@ export function installService(options: ServiceOptions): string {
     makeDirectory(dirname(file))
     writeFileSync(file, FIRST_PROPERTIES)
   }
-  const unit = unitFor(options, directoriesIn(file))
+  const unit = unitFor(options, pathsOf(options))
   const user = ensureUser(options.user)
   checkReach(options.user, user, unit)
-  for (const directory of unit.dataDirectories) giveDirectory(directory, user)
+  if (unit.bucketDirectory !== null) prepareBucket(unit.bucketDirectory, options.user, user)
+  giveDirectories(unit.dataDirectories, user)
   writeFileSync(unitFile(options.name), textOfUnit(unit))
   systemctl('daemon-reload')
   systemctl('enable', options.name)
@@ -55,27 +56,28 @@ export function uninstallService({ name }: ServiceOptions): string {
   return `Removed ${name}.service. Its settings and data were kept.\n`
 }
 
-function unitFor({ name, user, ...options }: ServiceOptions, dataDirectories: readonly string[]): ServiceUnit {
+function unitFor({ name, user, ...options }: ServiceOptions, paths: ServicePaths): ServiceUnit {
   const kavkaProgram = realpathSync(process.argv[1]!)
   if (kavkaProgram.includes('/_npx/'))
     throw new UsageError(
       'kavka: cannot install a service from the temporary npx cache: install Kavka first, with npm install --global and the path of its package',
     )
-  return { name, user, nodeProgram: process.execPath, kavkaProgram, propertiesFile: fileOf(options), dataDirectories }
+  return { name, user, nodeProgram: process.execPath, kavkaProgram, propertiesFile: fileOf(options), ...paths }
 }
 
-function directoriesIn(file: string): readonly string[] {
-  const { layout } = readNodeSettings({ file, environment: {}, overrides: [] })
-  const directories = [...new Set([...layout.dataDirectories, layout.metadataDirectory])]
-  for (const path of directories) {
-    const set = `kavka: log.dirs in ${file} contains ${path}`
-    if (!isAbsolute(path)) throw new UsageError(`${set}, which is a relative path; a service needs an absolute path`)
-    if (TEMPORARY_DIRECTORY.test(path))
-      throw new UsageError(
-        `${set}, which is cleared at boot; use a persistent directory, such as log.dirs=/var/lib/kavka`,
-      )
+function pathsOf(options: ServiceOptions): ServicePaths {
+  return servicePathsOf(fileOf(options), variablesIn(`/etc/default/${options.name}`))
+}
+
+/** The file is optional, and `--print` may run as a user who cannot read it. */
+function variablesIn(file: string): Record<string, string> {
+  try {
+    return parseEnvironmentFile(readFileSync(file, 'utf8'))
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException
+    if (code !== 'ENOENT') process.stderr.write(`kavka: cannot read ${file} (${code}), so the unit ignores its paths\n`)
+    return {}
   }
-  return directories
 }
 
 function fileOf({ file }: Pick<ServiceOptions, 'file'>): string {
