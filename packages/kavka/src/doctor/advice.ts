@@ -4,6 +4,8 @@ import type { BrokerAddress } from '@kavka/client'
 import type { NamedListener, AdvertisedNode } from './probe.ts'
 
 const LOOPBACK = /^(localhost|127\.[\d.]+|::1)$/i
+/** POD.SERVICE.NAMESPACE.svc, followed by the cluster's domain. */
+const KUBERNETES_POD = /^([^.]+-\d+)\.[^.]+\.([^.]+)\.svc(\.|$)/
 
 /** Matches errors that already include a fix. */
 const INCLUDES_ADVICE = /certificate|TLS|security\.protocol|sasl\.|credentials|password|controller listener/
@@ -24,6 +26,14 @@ export function unreachableAdvertisedAddress(
 ): Finding {
   const advertised = `node ${nodeId} advertises ${addressText(address)}, which fails from this host: ${reason}`
   if (INCLUDES_ADVICE.test(reason)) return problem(address, `${advertised}.`)
+  const [, pod, namespace] = KUBERNETES_POD.exec(address.host) ?? []
+  if (pod !== undefined) {
+    const forward = LOOPBACK.test(by.host) ? ', and a port-forward carries only the bootstrap connection' : ''
+    return problem(
+      address,
+      `${advertised}. This address works only inside Kubernetes${forward}. For clients outside, set the Helm values external.enabled and external.addresses, and connect to those addresses. If this host is inside, check \`kubectl -n ${namespace} get pod ${pod}\`.`,
+    )
+  }
   const reachable = `advertised.listeners=PLAINTEXT://${addressText({ host: by.host, port: address.port })}`
   if (LOOPBACK.test(address.host) && !LOOPBACK.test(by.host)) {
     return problem(

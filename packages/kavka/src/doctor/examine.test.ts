@@ -60,6 +60,17 @@ test('reports an advertised address that resolves only inside containers', async
   )
 })
 
+test.each([
+  ['localhost:9092', 'svc.cluster.local', true],
+  ['127.0.0.1:19092', 'svc.example', true],
+  ['shop:30092', 'svc', false],
+])('advises Helm values if %s lists a pod in %s', async (first, domain, isForwarded) => {
+  const [problem] = await problemsOf(first, { [first]: { nodeId: 1, advertises: [`k-1.k-nodes.web.${domain}:9092`] } })
+  expect(problem).toMatch(/external\.addresses.*kubectl -n web get pod k-1/)
+  expect(problem).not.toContain('advertised.listeners')
+  expect(problem!.includes('port-forward')).toBe(isForwarded)
+})
+
 test('reports localhost advertised to remote clients', async () => {
   const [problem] = await problemsOf('shop:9092', { 'shop:9092': { nodeId: 1, advertises: ['localhost:9092'] } })
   expect(problem).toMatch(
