@@ -24,6 +24,11 @@ export const programs = {
     ],
     ['compose', 'scenarios/compose/main.ts', 'builds the image and runs kavka chaos --compose (needs root)'],
     ['kill', 'scenarios/kill/main.ts', 'kills random nodes under load and reports each write outage'],
+    [
+      'kubernetes',
+      'scenarios/kubernetes/main.ts',
+      'repairs Helm mistakes and runs chaos tests on a private Kubernetes',
+    ],
     ['link-from-kafka', 'scenarios/link-from-kafka/main.ts', 'migrates from Apache Kafka 4.3 and 2.1 and returns'],
     [
       'link-sequences',

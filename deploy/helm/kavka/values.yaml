@@ -26,6 +26,20 @@ validation:
   # Set it to false if the same upgrade creates a Secret or a volume that the nodes use, because the Job would wait for it.
   enabled: true
 
+# The Jobs that restart the pods in an upgrade or a rollback. They use the labels, annotations and resources of `scaling`.
+rollout:
+  # If false, Kubernetes restarts the pods. It can stop a pod while another one is down.
+  enabled: true
+
+# A suspended CronJob that runs `kavka chaos`. Start it with `kubectl create job chaos --from=cronjob/NAME-chaos`.
+# It uses testClientConfig, and the labels and annotations of `scaling`.
+chaos:
+  enabled: false
+  # Further options, such as [--duration, 10m].
+  args: []
+  # By default, the Job requests 250m CPU and 256Mi, and is limited to 1Gi.
+  resources: {}
+
 image:
   repository: kavka
   # Defaults to the chart's version.
@@ -40,6 +54,7 @@ config: {}
 #  log.retention.hours: 72
 #  kavka.backup.enable: true   # needs `bucket`
 
+# Kubernetes cannot change these values in a StatefulSet. An upgrade that changes them fails, and prints the procedure.
 storage:
   size: 100Gi
   # Defaults to the cluster's default StorageClass.
@@ -113,6 +128,10 @@ metrics:
   serviceMonitor:
     enabled: false
     interval: 15s
+    # Applies with kavka.http.tls. By default, Prometheus does not verify the certificate, like the probes.
+    tlsConfig: {}
+    #  serverName: kafka-kavka
+    #  ca: {secret: {name: kafka-tls, key: ca.pem}}
     labels: {}
   alerts:
     enabled: false

@@ -8,6 +8,8 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { eventually } from '../../support/process/eventually.ts'
+import { saveImage } from '../containers/images.ts'
+import type { ImageOptions } from '../containers/images.ts'
 import { buildKavkaImage, buildPauseImage, tools, toolsPath } from './tools.ts'
 
 export class Kubernetes {
@@ -21,10 +23,11 @@ export class Kubernetes {
   readonly #ended: Promise<unknown>
   #output = ''
 
-  /** The node also ends if this process is killed, because its standard input then closes. */
-  constructor() {
+  /** The node also ends if this process is killed, because its standard input then closes. kubeadm's TTL is 30 s. */
+  constructor(dnsTtlSeconds = 30) {
+    const env = { ...this.#environment, DNS_TTL: String(dnsTtlSeconds) }
     const script = fileURLToPath(new URL('node.sh', import.meta.url))
-    this.#node = spawn('bash', [script, this.#work, tools], { env: this.#environment, detached: true })
+    this.#node = spawn('bash', [script, this.#work, tools], { env, detached: true })
     for (const stream of [this.#node.stdout!, this.#node.stderr!])
       stream.on('data', (chunk: Buffer) => (this.#output += chunk.toString()))
     this.#ended = once(this.#node, 'exit')
@@ -43,6 +46,14 @@ export class Kubernetes {
   async stop(): Promise<void> {
     this.#node.stdin!.end()
     await this.#ended
+  }
+
+  importDockerfileImage(name: string, options: ImageOptions = {}): Promise<void> {
+    return this.#import((directory) => {
+      const archive = join(directory, 'image.tar')
+      saveImage(name, archive, options)
+      return archive
+    })
   }
 
   importKavkaImage(checkout: string, name: string): Promise<void> {

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Runs a single-node Kubernetes in private network, mount, PID and cgroup namespaces, until standard input ends.
-# Usage, as root: node.sh WORK TOOLS. It deletes WORK at the end. No route leads out of the namespaces.
+# Usage, as root: DNS_TTL=SECONDS node.sh WORK TOOLS. It deletes WORK at the end. No route leads out of the namespaces.
 set -euo pipefail
 WORK=$1; TOOLS=$2; NODE=10.200.0.1
 cd "$WORK"
@@ -78,22 +78,22 @@ END
  evictionHard: {memory.available: 100Mi}, volumePluginDir: /var/lib/volume-plugins,
  authentication: {x509: {clientCAFile: $WORK/pki/crt}}, authorization: {mode: AlwaysAllow}}
 END
-  # The TTL and the cache of 30 s are those of kubeadm.
   cat >Corefile <<END
 .:53 {
+  bind $NODE
   errors
   kubernetes cluster.local in-addr.arpa {
     kubeconfig $KUBECONFIG local
     pods insecure
-    ttl 30
+    ttl $DNS_TTL
   }
-  cache 30
+  cache $DNS_TTL
 }
 END
 }
 
 start_components() {
-  start etcd --data-dir /var/lib/etcd
+  start etcd --data-dir /run/etcd
   start containerd --config containerd.toml
   start kube-apiserver --etcd-servers http://127.0.0.1:2379 --advertise-address $NODE --service-cluster-ip-range 10.96.0.0/16 \
     --tls-cert-file pki/crt --tls-private-key-file pki/key --token-auth-file pki/tokens --authorization-mode RBAC \

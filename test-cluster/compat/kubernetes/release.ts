@@ -1,6 +1,8 @@
 /** One Helm release of the chart, in a namespace that enforces the restricted Pod Security Standard. */
+import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { eventually } from '../../support/process/eventually.ts'
+import { buildOf, repository } from '../../support/process/released-build.ts'
 import { same } from '../check.ts'
 import { chart } from '../helm/helm.ts'
 import type { Kubernetes } from './kubernetes.ts'
@@ -9,12 +11,16 @@ export const NAME = 'kafka-kavka'
 export const IMAGE_TAG = 'current'
 /** Lets five pods and a Job fit on a host with two cores. */
 export const SMALL = 'resources.requests.cpu=250m'
-const KAVKA = fileURLToPath(new URL('../../../packages/kavka/bin/kavka.cjs', import.meta.url))
+/** 0.5.0, the last release whose chart left the restarts to Kubernetes. */
+export const UNGUARDED_RELEASE = '999d13e7'
+export const KAVKA = fileURLToPath(new URL('../../../packages/kavka/bin/kavka.cjs', import.meta.url))
 const TIMEOUT = '--timeout=10m'
 
 export interface Pod {
-  readonly metadata: { readonly name: string; readonly uid: string }
+  readonly metadata: { readonly name: string; readonly uid: string; readonly deletionTimestamp?: string }
+  readonly spec: { readonly containers: readonly { readonly image: string }[] }
   readonly status: {
+    readonly podIP?: string
     readonly conditions?: readonly { readonly type: string; readonly status: string }[]
     readonly containerStatuses?: readonly { readonly restartCount: number }[]
   }
@@ -25,9 +31,12 @@ export class Release {
   readonly namespace: string
   /** Options that `kavka` needs for a secured cluster. */
   clientOptions: readonly string[] = []
+  readonly #settings: readonly string[]
   #volumeCount = 0
 
-  constructor(kubernetes: Kubernetes, namespace: string) {
+  /** `settings` apply to every installation. */
+  constructor(kubernetes: Kubernetes, namespace: string, settings: readonly string[] = []) {
+    this.#settings = settings
     this.kubernetes = kubernetes
     this.namespace = namespace
   }
@@ -46,6 +55,7 @@ export class Release {
         metadata: { name: this.namespace },
         provisioner: 'kubernetes.io/no-provisioner',
         volumeBindingMode: 'WaitForFirstConsumer',
+        allowVolumeExpansion: true,
       },
     )
   }
@@ -59,7 +69,7 @@ export class Release {
       metadata: { name: `${this.namespace}-${this.#volumeCount++}` },
       spec: {
         storageClassName: this.namespace,
-        capacity: { storage: '100Gi' },
+        capacity: { storage: '500Gi' },
         accessModes: ['ReadWriteOnce'],
         local: { path: this.kubernetes.directory() },
         nodeAffinity: { required: { nodeSelectorTerms: [anyHost] } },
@@ -68,11 +78,30 @@ export class Release {
     await this.kubernetes.create(...volumes)
   }
 
-  /** Each setting is an argument of `--set`. */
+  /** Each setting is an argument of `--set`, or an option of Helm. */
   async install(settings: readonly string[] = [], from = chart): Promise<void> {
-    const all = [`image.tag=${IMAGE_TAG}`, `storage.className=${this.namespace}`, ...settings]
-    await this.helm('install', 'kafka', from, ...setOptions(all), '--wait', '--wait-for-jobs', TIMEOUT)
+    await this.startInstall([...settings, '--wait', '--wait-for-jobs', TIMEOUT], from)
     await this.rolledOut()
+  }
+
+  async startInstall(settings: readonly string[], from = chart): Promise<void> {
+    const all = [`image.tag=${IMAGE_TAG}`, `storage.className=${this.namespace}`, ...this.#settings, ...settings]
+    await this.helm('install', 'kafka', from, ...setOptions(all))
+  }
+
+  /** Installs the chart and the image of the commit. Returns the path of that chart. */
+  async installEarlier(commit: string, settings: readonly string[] = []): Promise<string> {
+    const checkout = join(dirname(buildOf(commit, console.log)), '../../..')
+    const from = join(checkout, 'deploy/helm/kavka')
+    await this.kubernetes.importKavkaImage(checkout, `kavka:at-${commit}`)
+    await this.install([`image.tag=at-${commit}`, ...settings], from)
+    return from
+  }
+
+  /** Deletes the namespace without waiting for a controlled shutdown. */
+  async discard(): Promise<void> {
+    await this.kubectl('delete', 'namespace', this.namespace, '--wait=false')
+    await this.kubectl('delete', 'pods', '--all', '--grace-period=1', '--wait=false')
   }
 
   async upgrade(...settings: readonly string[]): Promise<void> {
@@ -104,6 +133,10 @@ export class Release {
   async pods(): Promise<readonly Pod[]> {
     const listed = await this.kubectl('get', 'pods', '--selector=app.kubernetes.io/name=kavka', '--output=json')
     return (JSON.parse(listed) as { items: Pod[] }).items
+  }
+
+  async images(): Promise<readonly string[]> {
+    return [...new Set((await this.pods()).map(({ spec }) => spec.containers[0]!.image))]
   }
 
   /** Changes if any pod is replaced. */
@@ -158,6 +191,12 @@ export class Release {
     return this.kubernetes.run(['helm', '--namespace', this.namespace, ...args])
   }
 
+  /** Runs commands as a user would type them, with this namespace as the default. */
+  async shell(script: string, directory = repository): Promise<string> {
+    await this.kubernetes.run(['kubectl', 'config', 'set-context', '--current', `--namespace=${this.namespace}`])
+    return this.kubernetes.run(['bash', '-ec', `cd "$0"\n${script}`, directory])
+  }
+
   /** The pods and the end of their logs, for the report of a failure. */
   async describe(): Promise<string> {
     const logs = ['logs', '--selector=app.kubernetes.io/instance=kafka', '--prefix', '--tail=10', '--ignore-errors']
@@ -174,5 +213,5 @@ export function isReady({ status }: Pod): boolean {
 }
 
 function setOptions(settings: readonly string[]): string[] {
-  return settings.flatMap((setting) => ['--set', setting])
+  return settings.flatMap((setting) => (setting.startsWith('--') ? [setting] : ['--set', setting]))
 }

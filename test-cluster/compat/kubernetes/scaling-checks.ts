@@ -1,10 +1,11 @@
 /** Changes of the cluster's size, which the chart's Jobs apply, and upgrades from earlier releases. */
 import { writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { eventually } from '../../support/process/eventually.ts'
-import { buildOf, LATEST_RELEASE, STATIC_QUORUM_RELEASE } from '../../support/process/released-build.ts'
+import { LATEST_RELEASE, STATIC_QUORUM_RELEASE } from '../../support/process/released-build.ts'
 import { same } from '../check.ts'
-import { IMAGE_TAG, NAME, SMALL } from './release.ts'
+import { exampleValues, secure } from './manual-examples.ts'
+import { IMAGE_TAG, KAVKA, NAME, SMALL } from './release.ts'
 import type { Release } from './release.ts'
 import { underLoad } from './under-load.ts'
 
@@ -127,8 +128,40 @@ export async function scaleSecured(release: Release): Promise<void> {
   await release.kavka('topic', 'create', 'single')
 }
 
+/** The check does a cloud provider's part: it gives each load balancer an address, which kube-proxy then routes. */
+export async function scaleExternal(release: Release): Promise<void> {
+  const ips = ['10.96.0.200', '10.96.0.201', '10.96.0.202']
+  await release.install([
+    await secure(
+      release,
+      ips.map((ip) => `IP:${ip}`),
+    ),
+    exampleValues(release, 'Connect clients from outside Kubernetes'),
+    `external.addresses={${ips.map((ip) => `${ip}:9094`).join()}}`,
+    'config.authorizer\\.class\\.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'config.super\\.users=User:admin',
+    'nodes=1,controllers=1',
+  ])
+  await release.kavka('topic', 'create', 'first', '--partitions', '6')
+  await release.upgrade('nodes=3', 'controllers=3')
+  for (const [id, ip] of ips.entries()) {
+    const patch = JSON.stringify({ status: { loadBalancer: { ingress: [{ ip }] } } })
+    await release.kubectl('patch', `service/${NAME}-${id}`, '--subresource=status', `--patch=${patch}`)
+  }
+  await release.expectSize([0, 1, 2], 3)
+  for (const command of [['produce', 'first', 'record'], ['doctor']])
+    await release.kubernetes.run([
+      process.execPath,
+      KAVKA,
+      ...command,
+      '--brokers',
+      `${ips[0]}:9094`,
+      ...release.clientOptions,
+    ])
+}
+
 export async function upgradeLatestRelease(release: Release): Promise<void> {
-  await installEarlier(release, LATEST_RELEASE, [])
+  await release.installEarlier(LATEST_RELEASE)
   // The new chart must also validate settings with the earlier image.
   await expectRefusal(release, ['config.num\\.partitions=many'], 'The new configuration is invalid')
   await underLoad(release, 'upgrade from the latest release', () => release.upgrade(`image.tag=${IMAGE_TAG}`))
@@ -136,7 +169,7 @@ export async function upgradeLatestRelease(release: Release): Promise<void> {
 }
 
 export async function upgradeStaticQuorum(release: Release): Promise<void> {
-  await installEarlier(release, STATIC_QUORUM_RELEASE, [SMALL, 'nodes=4'])
+  await release.installEarlier(STATIC_QUORUM_RELEASE, [SMALL, 'nodes=4'])
   await release.kavka('topic', 'create', 'first', '--partitions', '8')
   const clusterId = await release.clusterId()
   await expectRefusal(release, [`image.tag=${IMAGE_TAG}`, 'nodes=3'], '0.3.0')
@@ -152,12 +185,6 @@ export async function upgradeStaticQuorum(release: Release): Promise<void> {
     withinMs: 120_000,
     everyMs: 1_000,
   })
-}
-
-async function installEarlier(release: Release, commit: string, settings: readonly string[]): Promise<void> {
-  const checkout = join(dirname(buildOf(commit, console.log)), '../../..')
-  await release.kubernetes.importKavkaImage(checkout, `kavka:at-${commit}`)
-  await release.install([`image.tag=at-${commit}`, ...settings], join(checkout, 'deploy/helm/kavka'))
 }
 
 async function expectRefusal(release: Release, settings: readonly string[], words: string): Promise<void> {

@@ -1,10 +1,10 @@
-import { fileURLToPath } from 'node:url'
 import type { CompatCheck, CompatSuite } from '../check.ts'
 import { pythonWith } from '../python-environment.ts'
 import { Kubernetes } from './kubernetes.ts'
 import {
   installAndUninstall,
   lostVolume,
+  rollBackBlockedUpgrade,
   mistypedSetting,
   rollingRestart,
   withoutMajority,
@@ -14,14 +14,13 @@ import {
   changeProcesses,
   changeVoters,
   growAndShrink,
+  scaleExternal,
   scaleSecured,
   timeOut,
   upgradeLatestRelease,
   upgradeStaticQuorum,
 } from './scaling-checks.ts'
 import { installTools } from './tools.ts'
-
-const repository = fileURLToPath(new URL('../../..', import.meta.url))
 
 let kubernetes: Kubernetes | null = null
 
@@ -35,7 +34,7 @@ export const kubernetesSuite: CompatSuite = {
     pythonWith('confluent-kafka')
     kubernetes = new Kubernetes()
     await kubernetes.ready()
-    await kubernetes.importKavkaImage(repository, `kavka:${IMAGE_TAG}`)
+    await kubernetes.importDockerfileImage(`kavka:${IMAGE_TAG}`)
   },
   dispose: async () => await kubernetes?.stop(),
   checks: [
@@ -49,6 +48,8 @@ export const kubernetesSuite: CompatSuite = {
     check('voters', '1, 3, 5 and 3 controllers survive lost volumes', 7, changeVoters),
     check('processes', '1, 2 and 1 processes per pod lose no record', 3, changeProcesses),
     check('secured', 'a cluster with SASL scales with testClientConfig', 3, scaleSecured),
+    check('external', 'a cluster with TLS, ACLs and external listeners scales', 3, scaleExternal),
+    check('blocked', 'an upgrade that has timed out rolls back to the chart of 0.5.0', 3, rollBackBlockedUpgrade),
     check('upgrade', 'the latest release upgrades and rolls back', 3, upgradeLatestRelease),
     check('static', 'the last release with a static quorum upgrades and scales', 5, upgradeStaticQuorum),
   ],

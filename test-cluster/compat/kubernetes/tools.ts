@@ -24,8 +24,8 @@ export function installTools(): void {
     throw new Error('The Kubernetes suite must run as root, on a Debian host with cgroup v1.')
   mkdirSync(tools, { recursive: true })
   ensureDebianPackages(
-    ['iptables', 'iproute2', 'debootstrap', 'openssl'],
-    ['sh', '-c', 'iptables -V && ip -V && debootstrap --version && openssl version'],
+    ['iptables', 'iproute2', 'debootstrap', 'openssl', 'curl'],
+    ['sh', '-c', 'iptables -V && ip -V && debootstrap --version && openssl version && curl -V'],
   )
   if (!existsSync(join(tools, 'conda/bin/coredns')))
     run(tools, 'micromamba', 'create', '--yes', '--prefix', join(tools, 'conda'), '--channel', 'conda-forge', ...CONDA)
@@ -46,7 +46,7 @@ export function buildPauseImage(directory: string): string {
   })
 }
 
-/** Follows the steps of deploy/container/Dockerfile for a built checkout, and returns the path of the archive. */
+/** Follows the steps of deploy/container/Dockerfile for an earlier release, and returns the path of the archive. */
 export function buildKavkaImage(directory: string, checkout: string, name: string): string {
   const root = join(directory, 'root')
   cpSync(process.execPath, join(root, 'usr/local/bin/node'), { dereference: true })

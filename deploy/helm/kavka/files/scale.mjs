@@ -6,34 +6,28 @@
 //   isDynamic          the voters are stored in the metadata log
 //   pending            a change of size has started; it lists the steps that `after` must run
 import { spawnSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
-import { request } from 'node:https'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { kubernetes, podPath, problemOf, STATEFUL_SET } from './kubernetes-api.mjs'
 
-const { NAME, NAMESPACE, BROKERS, CLIENT_CONFIG, SERVICE_ACCOUNT } = process.env
+const { NAME, NAMESPACE, BROKERS, CLIENT_CONFIG } = process.env
 const nodes = Number(process.env.NODES)
 const controllers = Number(process.env.CONTROLLERS)
 const processes = Number(process.env.PROCESSES)
 /** 0 if the chart must leave the replication factor alone. */
 const replicationFactor = Number(process.env.REPLICATION_FACTOR)
-const STATEFUL_SET = `/apis/apps/v1/namespaces/${NAMESPACE}/statefulsets/${NAME}`
 const STATE = `/api/v1/namespaces/${NAMESPACE}/configmaps/${NAME}-state`
 /** The distance between the broker IDs of one pod (kavka.processes). */
 const ID_STEP = 1_000
 const POLL_MS = 1_000
 const VOTER_ATTEMPTS = 5
-/** Covers the restart of an API server. */
-const API_RETRY_MS_MAX = 120_000
-const API_BACKOFF_MS_MAX = 10_000
 
 /** The last description of what the Job waits for, or null if it is not waiting. */
 let waitingFor = null
-let wasAuthorized = false
 
 try {
   await { record, before, after }[process.argv[2]]()
-} catch ({ message }) {
-  console.error(message)
+} catch ({ message, isRevoked }) {
+  console.error(isRevoked ? abandonedMessage(message) : message)
   process.exitCode = 1
 }
 
@@ -56,6 +50,8 @@ async function before() {
     if (stored === null && set.status.readyReplicas > 0) await writeState(set, state)
     return console.log('The size of the cluster does not change.')
   }
+  if (!set.status.readyReplicas)
+    console.log('No pod is ready. If scaling fails, first repair the cluster with an upgrade that keeps its size.')
   const brokers = query('broker', 'list')
   state = { pending: {}, ...state }
   await writeState(set, state)
@@ -77,8 +73,15 @@ async function before() {
 
 /** Puts the new nodes to use. If a step fails, the next upgrade repeats all steps. */
 async function after() {
-  const { pending, ...state } = (await readState()) ?? {}
-  if (pending === undefined) return console.log('The size of the cluster has not changed.')
+  const stored = await readState()
+  const { pending, ...state } = stored ?? {}
+  if (pending === undefined) {
+    // A repaired installation has no state yet, and a recreated StatefulSet does not own the state yet.
+    const set = await kubernetes('GET', STATEFUL_SET)
+    if (set !== null && (stored !== null || set.status.readyReplicas > 0))
+      await writeState(set, stored ?? { staticControllers: controllersOf(set) })
+    return console.log('The size of the cluster has not changed.')
+  }
   const set = await statefulSetWhen(`${nodes} nodes are updated and ready`, ({ metadata, spec, status }) => {
     if (spec.replicas !== nodes) throw new Error(`Stopping, because the StatefulSet now has ${spec.replicas} replicas.`)
     const counts = [status.replicas, status.updatedReplicas, status.readyReplicas]
@@ -209,19 +212,11 @@ async function statefulSetWhen(condition, holds) {
 async function unreadyPods() {
   const lines = []
   for (const name of idsBelow(nodes || 0).map((ordinal) => `${NAME}-${ordinal}`)) {
-    const pod = await kubernetes('GET', `/api/v1/namespaces/${NAMESPACE}/pods/${name}`)
-    const problem = pod === null ? 'does not exist' : problemOf(pod.status)
+    const pod = await kubernetes('GET', podPath(name))
+    const problem = problemOf(pod)
     if (problem !== null) lines.push(`Pod ${name} ${problem}`)
   }
   return lines.join('\n')
-}
-
-function problemOf({ phase, conditions = [], initContainerStatuses = [], containerStatuses = [] }) {
-  if (conditions.some(({ type, status }) => type === 'Ready' && status === 'True')) return null
-  const unscheduled = conditions.find(({ type, status }) => type === 'PodScheduled' && status === 'False')
-  const waiting = [...initContainerStatuses, ...containerStatuses].find(({ state }) => state?.waiting)?.state.waiting
-  const { reason, message } = unscheduled ?? waiting ?? { reason: 'not ready' }
-  return `is ${phase}: ${reason}${message ? ` (${message})` : ''}`
 }
 
 async function readState() {
@@ -239,56 +234,9 @@ function writeState({ metadata: { name, uid } }, state) {
   })
 }
 
-/** Returns null if the object to get does not exist. Both methods are idempotent, so they can be retried. */
-async function kubernetes(method, path, body) {
-  const deadlineMs = Date.now() + API_RETRY_MS_MAX
-  for (let attempt = 0; ; attempt++) {
-    const { status, text, retryAfterMs } = await send(method, path, body).catch(({ message }) => ({ text: message }))
-    if (status === 404 && method === 'GET') return null
-    if (status < 300) {
-      wasAuthorized = true
-      return JSON.parse(text)
-    }
-    if ((status === 401 || status === 403) && wasAuthorized)
-      throw new Error(abandonedMessage(`${method} ${path} returned ${status}`))
-    const failure =
-      status === undefined
-        ? `Failed to reach the Kubernetes API: ${text}`
-        : `${method} ${path} returned ${status}: ${text}`
-    const isTransient = status === undefined || status === 429 || status >= 500
-    if (!isTransient || Date.now() >= deadlineMs) throw new Error(failure)
-    console.log(`${failure.trim()}; retrying`)
-    await sleep(Math.min(API_BACKOFF_MS_MAX, retryAfterMs || 250 * 2 ** attempt))
-  }
-}
-
 /** When Helm gives up on a hook, it deletes the Job's service account and role, but leaves the Job running. */
 function abandonedMessage(failure) {
   if (waitingFor === null)
     return `The Job has lost its permissions (${failure}), as it does when Helm times out. Repeat the upgrade with a longer --timeout.`
   return `The upgrade ended, probably by Helm's --timeout, while these pods were not ready:\n${waitingFor}\nFix the cause and repeat the upgrade, or run helm rollback.`
-}
-
-async function send(method, path, body) {
-  const options = {
-    host: process.env.KUBERNETES_SERVICE_HOST,
-    port: process.env.KUBERNETES_SERVICE_PORT,
-    method,
-    path,
-    ca: readFileSync(`${SERVICE_ACCOUNT}/ca.crt`),
-    headers: {
-      authorization: `Bearer ${readFileSync(`${SERVICE_ACCOUNT}/token`, 'utf8')}`,
-      'content-type': 'application/apply-patch+yaml',
-    },
-    // A kept connection would expire unnoticed while a command blocks the event loop.
-    agent: false,
-    signal: AbortSignal.timeout(30_000),
-  }
-  const response = await new Promise((resolve, reject) => {
-    request(options, resolve)
-      .on('error', reject)
-      .end(body && JSON.stringify(body))
-  })
-  const text = Buffer.concat(await response.toArray()).toString()
-  return { status: response.statusCode, text, retryAfterMs: Number(response.headers['retry-after']) * 1_000 }
 }

@@ -1,4 +1,4 @@
-{{/* The start of the pod template of every Job. The caller adds the rest of `spec`. */}}
+{{/* The start of the pod template of every Job. The caller adds the rest of `spec`, and may pass `gracePeriodSeconds`. */}}
 {{- define "kavka.jobPod" -}}
 {{- $scaling := .Values.scaling | default dict -}}
 metadata:
@@ -13,8 +13,8 @@ metadata:
 spec:
   restartPolicy: Never
   enableServiceLinks: false
-  # The command is process 1 and ignores SIGTERM. It can be killed at any point.
-  terminationGracePeriodSeconds: 1
+  # A script of the chart is process 1 and ignores SIGTERM. It can be killed at any point.
+  terminationGracePeriodSeconds: {{ .gracePeriodSeconds | default 1 }}
   {{- with .Values.image.pullSecrets }}
   imagePullSecrets: {{- toYaml . | nindent 4 }}
   {{- end }}
@@ -33,17 +33,58 @@ spec:
       type: RuntimeDefault
 {{- end }}
 
-{{/* The fields that the containers of all Jobs share. */}}
+{{/* The fields that the containers of all Jobs share. The caller may pass `resources`. */}}
 {{- define "kavka.jobContainer" -}}
 image: {{ include "kavka.image" . }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
 resources:
   {{- $default := dict "requests" (dict "cpu" "100m" "memory" "128Mi") "limits" (dict "cpu" "1" "memory" "512Mi") }}
-  {{- toYaml ((.Values.scaling | default dict).resources | default $default) | nindent 2 }}
+  {{- toYaml (coalesce .resources (.Values.scaling | default dict).resources $default) | nindent 2 }}
 securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
   capabilities:
     drop: [ALL]
+{{- end }}
+
+{{/* The variables of files/kubernetes-api.mjs. */}}
+{{- define "kavka.jobEnv" -}}
+- {name: NAME, value: {{ include "kavka.name" . | quote }}}
+- {name: NAMESPACE, value: {{ quote .Release.Namespace }}}
+- {name: SERVICE_ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
+{{- end }}
+
+{{/*
+The service account of a Job, with its permissions and its script.
+Takes `root`, `name`, `rules` (the name of a template), and optionally `annotations` and `script` (a name in files/).
+*/}}
+{{- define "kavka.jobSupport" -}}
+{{- $metadata := dict "name" .name "labels" (include "kavka.labels" .root | fromYaml) -}}
+{{- with .annotations }}{{ $_ := set $metadata "annotations" . }}{{ end -}}
+apiVersion: v1
+kind: ServiceAccount
+metadata: {{- toYaml $metadata | nindent 2 }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {{- toYaml $metadata | nindent 2 }}
+rules: {{- include .rules .root }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {{- toYaml $metadata | nindent 2 }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ .name }}}
+subjects:
+  - {kind: ServiceAccount, name: {{ .name }}, namespace: {{ .root.Release.Namespace }}}
+{{- with .script }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {{- toYaml $metadata | nindent 2 }}
+data:
+  {{- range list . "kubernetes-api.mjs" }}
+  {{ . }}: | {{- $.root.Files.Get (print "files/" .) | trim | nindent 4 }}
+  {{- end }}
+{{- end }}
 {{- end }}

@@ -24,3 +24,10 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- define "kavka.domain" -}}
 {{ include "kavka.name" . }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
+
+{{/* A JSON list with the names of the nodes' pods. */}}
+{{- define "kavka.podNames" -}}
+{{- $names := list -}}
+{{- range until (int .Values.nodes) }}{{ $names = append $names (printf "%s-%d" (include "kavka.name" $) .) }}{{ end -}}
+{{ toJson $names }}
+{{- end }}

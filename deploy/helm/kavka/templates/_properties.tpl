@@ -143,3 +143,10 @@ node-properties.mjs: | {{- .Files.Get "files/node-properties.mjs" | trim | ninde
   value: {{ join "," .Values.external.addresses }}
 {{- end }}
 {{- end }}
+
+{{/* The scheme of the nodes' HTTP ports: http or https. As in a node, a variable overrides the properties file. */}}
+{{- define "kavka.httpScheme" -}}
+{{- $tls := get .Values.config "kavka.http.tls" -}}
+{{- range .Values.env }}{{ if and .value (regexMatch "^KAFKA_(CFG_)?KAVKA_HTTP_TLS$" .name) }}{{ $tls = .value }}{{ end }}{{ end -}}
+{{ ternary "https" "http" (eq (toString $tls | trim | lower) "true") }}
+{{- end }}

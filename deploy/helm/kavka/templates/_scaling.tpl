@@ -20,19 +20,8 @@ dynamic settings, so that a single node keeps serving while the cluster grows.
 {{- print $properties (.Files.Get "files/node-properties.mjs") | sha256sum -}}
 {{- end }}
 
-{{/* The script and the permissions of a Job. Takes `root`, `name` and `annotations`. */}}
-{{- define "kavka.scaleSupport" -}}
-{{- $name := include "kavka.name" .root -}}
-{{- $metadata := dict "name" .name "labels" (include "kavka.labels" .root | fromYaml) -}}
-{{- with .annotations }}{{ $_ := set $metadata "annotations" . }}{{ end -}}
-apiVersion: v1
-kind: ServiceAccount
-metadata: {{- toYaml $metadata | nindent 2 }}
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: Role
-metadata: {{- toYaml $metadata | nindent 2 }}
-rules:
+{{- define "kavka.scaleRules" -}}
+{{- $name := include "kavka.name" . }}
   - apiGroups: [apps]
     resources: [statefulsets]
     resourceNames: [{{ $name }}]
@@ -44,25 +33,13 @@ rules:
   # The Job names the pods that it waits for.
   - apiGroups: [""]
     resources: [pods]
-    resourceNames:
-      {{- range until (int .root.Values.nodes) }}
-      - {{ $name }}-{{ . }}
-      {{- end }}
+    resourceNames: {{ include "kavka.podNames" . }}
     verbs: [get]
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: RoleBinding
-metadata: {{- toYaml $metadata | nindent 2 }}
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ .name }}}
-subjects:
-  - {kind: ServiceAccount, name: {{ .name }}, namespace: {{ .root.Release.Namespace }}}
----
-apiVersion: v1
-kind: ConfigMap
-metadata: {{- toYaml $metadata | nindent 2 }}
-data:
-  scale.mjs: |
-{{ .root.Files.Get "files/scale.mjs" | trim | indent 4 }}
+{{- end }}
+
+{{/* The script and the permissions of a Job. Takes `root`, `name` and `annotations`. */}}
+{{- define "kavka.scaleSupport" -}}
+{{ include "kavka.jobSupport" (set (set . "script" "scale.mjs") "rules" "kavka.scaleRules") }}
 {{- end }}
 
 {{/* The pod template of a Job. Takes `root`, `step`, and `support`, the name of its script and service account. */}}
@@ -84,9 +61,7 @@ data:
       {{- include "kavka.jobContainer" . | nindent 6 }}
       command: [node, /etc/kavka/scale/scale.mjs, {{ $step }}]
       env:
-        - {name: NAME, value: {{ quote $name }}}
-        - {name: NAMESPACE, value: {{ quote .Release.Namespace }}}
-        - {name: SERVICE_ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
+        {{- include "kavka.jobEnv" . | nindent 8 }}
         {{- if ne $step "record" }}
         - {name: NODES, value: {{ quote .Values.nodes }}}
         - {name: CONTROLLERS, value: {{ quote .Values.controllers }}}

@@ -16,6 +16,10 @@ spec:
   endpoints:
     - port: http
       interval: {{ .Values.metrics.serviceMonitor.interval }}
+      {{- if eq (include "kavka.httpScheme" .) "https" }}
+      scheme: https
+      tlsConfig: {{- .Values.metrics.serviceMonitor.tlsConfig | default (dict "insecureSkipVerify" true) | toYaml | nindent 8 }}
+      {{- end }}
       # The default `instance` is the pod's IP address, which changes with every restart.
       relabelings:
         - {action: replace, sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}

@@ -4,8 +4,9 @@
 {{- if gt (int .Values.controllers) (int .Values.nodes) }}
 {{- fail "controllers must not exceed nodes: every controller is one of the nodes" }}
 {{- end }}
+{{- include "kavka.checkStorage" . }}
 {{- $brokers := include "kavka.brokersOfPod" . | fromJsonArray }}
-{{- $scheme := ternary ", scheme: HTTPS" "" (eq (toString (get .Values.config "kavka.http.tls")) "true") }}
+{{- $scheme := ternary ", scheme: HTTPS" "" (eq (include "kavka.httpScheme" .) "https") }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -18,8 +19,8 @@ metadata:
 spec:
   replicas: {{ .Values.nodes }}
   serviceName: {{ include "kavka.name" . }}-nodes
-  # The first start needs a majority of the controllers, so pods start in parallel.
-  # Updates still restart one node at a time, and wait until its replicas are in sync.
+  # No pod is ready without a majority of the controllers, so pods start in parallel.
+  # updateStrategy must stay unset, because files/rollout.mjs changes it during an upgrade.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {{- include "kavka.selector" . | nindent 6 }}
@@ -36,6 +37,8 @@ spec:
       automountServiceAccountToken: false
       # A Service named kafka would inject variables that look like Kafka settings.
       enableServiceLinks: false
+      # `kavka chaos` kills and pauses the node from inside its container, which is impossible for process 1.
+      shareProcessNamespace: true
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ . }}
@@ -177,14 +180,4 @@ spec:
                   name: kube-root-ca.crt
                   items: [{key: ca.crt, path: ca.crt}]
         {{- end }}
-  volumeClaimTemplates:
-    - metadata:
-        name: data
-      spec:
-        accessModes: {{- toYaml .Values.storage.accessModes | nindent 10 }}
-        {{- with .Values.storage.className }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources:
-          requests:
-            storage: {{ .Values.storage.size }}
+  volumeClaimTemplates: {{- include "kavka.claimTemplates" . | nindent 4 }}

@@ -27,7 +27,6 @@ spec:
             matchLabels:
               app.kubernetes.io/name: kavka
               app.kubernetes.io/instance: shop
-
 ---
 # Source: kavka/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -46,7 +45,6 @@ spec:
     matchLabels:
       app.kubernetes.io/name: kavka
       app.kubernetes.io/instance: shop
-
 ---
 # Source: kavka/templates/scaling.yaml
 apiVersion: v1
@@ -84,6 +82,8 @@ metadata:
     app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: kavka-0.6.0
+  annotations:
+    checksum/values: 5b07b7dd7979480c46240532f2cecf248df259354a6cac4f396e577fce9ffcee
 data:
   controllers: "3"
   server.properties: |
@@ -194,7 +194,6 @@ data:
           .end()
       })
     }
-
 ---
 # Source: kavka/templates/scaling.yaml
 apiVersion: v1
@@ -217,34 +216,28 @@ data:
     //   isDynamic          the voters are stored in the metadata log
     //   pending            a change of size has started; it lists the steps that `after` must run
     import { spawnSync } from 'node:child_process'
-    import { readFileSync } from 'node:fs'
-    import { request } from 'node:https'
     import { setTimeout as sleep } from 'node:timers/promises'
+    import { kubernetes, podPath, problemOf, STATEFUL_SET } from './kubernetes-api.mjs'
     
-    const { NAME, NAMESPACE, BROKERS, CLIENT_CONFIG, SERVICE_ACCOUNT } = process.env
+    const { NAME, NAMESPACE, BROKERS, CLIENT_CONFIG } = process.env
     const nodes = Number(process.env.NODES)
     const controllers = Number(process.env.CONTROLLERS)
     const processes = Number(process.env.PROCESSES)
     /** 0 if the chart must leave the replication factor alone. */
     const replicationFactor = Number(process.env.REPLICATION_FACTOR)
-    const STATEFUL_SET = `/apis/apps/v1/namespaces/${NAMESPACE}/statefulsets/${NAME}`
     const STATE = `/api/v1/namespaces/${NAMESPACE}/configmaps/${NAME}-state`
     /** The distance between the broker IDs of one pod (kavka.processes). */
     const ID_STEP = 1_000
     const POLL_MS = 1_000
     const VOTER_ATTEMPTS = 5
-    /** Covers the restart of an API server. */
-    const API_RETRY_MS_MAX = 120_000
-    const API_BACKOFF_MS_MAX = 10_000
     
     /** The last description of what the Job waits for, or null if it is not waiting. */
     let waitingFor = null
-    let wasAuthorized = false
     
     try {
       await { record, before, after }[process.argv[2]]()
-    } catch ({ message }) {
-      console.error(message)
+    } catch ({ message, isRevoked }) {
+      console.error(isRevoked ? abandonedMessage(message) : message)
       process.exitCode = 1
     }
     
@@ -267,6 +260,8 @@ data:
         if (stored === null && set.status.readyReplicas > 0) await writeState(set, state)
         return console.log('The size of the cluster does not change.')
       }
+      if (!set.status.readyReplicas)
+        console.log('No pod is ready. If scaling fails, first repair the cluster with an upgrade that keeps its size.')
       const brokers = query('broker', 'list')
       state = { pending: {}, ...state }
       await writeState(set, state)
@@ -288,8 +283,15 @@ data:
     
     /** Puts the new nodes to use. If a step fails, the next upgrade repeats all steps. */
     async function after() {
-      const { pending, ...state } = (await readState()) ?? {}
-      if (pending === undefined) return console.log('The size of the cluster has not changed.')
+      const stored = await readState()
+      const { pending, ...state } = stored ?? {}
+      if (pending === undefined) {
+        // A repaired installation has no state yet, and a recreated StatefulSet does not own the state yet.
+        const set = await kubernetes('GET', STATEFUL_SET)
+        if (set !== null && (stored !== null || set.status.readyReplicas > 0))
+          await writeState(set, stored ?? { staticControllers: controllersOf(set) })
+        return console.log('The size of the cluster has not changed.')
+      }
       const set = await statefulSetWhen(`${nodes} nodes are updated and ready`, ({ metadata, spec, status }) => {
         if (spec.replicas !== nodes) throw new Error(`Stopping, because the StatefulSet now has ${spec.replicas} replicas.`)
         const counts = [status.replicas, status.updatedReplicas, status.readyReplicas]
@@ -420,19 +422,11 @@ data:
     async function unreadyPods() {
       const lines = []
       for (const name of idsBelow(nodes || 0).map((ordinal) => `${NAME}-${ordinal}`)) {
-        const pod = await kubernetes('GET', `/api/v1/namespaces/${NAMESPACE}/pods/${name}`)
-        const problem = pod === null ? 'does not exist' : problemOf(pod.status)
+        const pod = await kubernetes('GET', podPath(name))
+        const problem = problemOf(pod)
         if (problem !== null) lines.push(`Pod ${name} ${problem}`)
       }
       return lines.join('\n')
-    }
-    
-    function problemOf({ phase, conditions = [], initContainerStatuses = [], containerStatuses = [] }) {
-      if (conditions.some(({ type, status }) => type === 'Ready' && status === 'True')) return null
-      const unscheduled = conditions.find(({ type, status }) => type === 'PodScheduled' && status === 'False')
-      const waiting = [...initContainerStatuses, ...containerStatuses].find(({ state }) => state?.waiting)?.state.waiting
-      const { reason, message } = unscheduled ?? waiting ?? { reason: 'not ready' }
-      return `is ${phase}: ${reason}${message ? ` (${message})` : ''}`
     }
     
     async function readState() {
@@ -450,37 +444,74 @@ data:
       })
     }
     
-    /** Returns null if the object to get does not exist. Both methods are idempotent, so they can be retried. */
-    async function kubernetes(method, path, body) {
-      const deadlineMs = Date.now() + API_RETRY_MS_MAX
-      for (let attempt = 0; ; attempt++) {
-        const { status, text, retryAfterMs } = await send(method, path, body).catch(({ message }) => ({ text: message }))
-        if (status === 404 && method === 'GET') return null
-        if (status < 300) {
-          wasAuthorized = true
-          return JSON.parse(text)
-        }
-        if ((status === 401 || status === 403) && wasAuthorized)
-          throw new Error(abandonedMessage(`${method} ${path} returned ${status}`))
-        const failure =
-          status === undefined
-            ? `Failed to reach the Kubernetes API: ${text}`
-            : `${method} ${path} returned ${status}: ${text}`
-        const isTransient = status === undefined || status === 429 || status >= 500
-        if (!isTransient || Date.now() >= deadlineMs) throw new Error(failure)
-        console.log(`${failure.trim()}; retrying`)
-        await sleep(Math.min(API_BACKOFF_MS_MAX, retryAfterMs || 250 * 2 ** attempt))
-      }
-    }
-    
     /** When Helm gives up on a hook, it deletes the Job's service account and role, but leaves the Job running. */
     function abandonedMessage(failure) {
       if (waitingFor === null)
         return `The Job has lost its permissions (${failure}), as it does when Helm times out. Repeat the upgrade with a longer --timeout.`
       return `The upgrade ended, probably by Helm's --timeout, while these pods were not ready:\n${waitingFor}\nFix the cause and repeat the upgrade, or run helm rollback.`
     }
+  kubernetes-api.mjs: |
+    // The Kubernetes client of the chart's Jobs.
+    import { readFileSync } from 'node:fs'
+    import { request } from 'node:https'
+    import { setTimeout as sleep } from 'node:timers/promises'
+    
+    const { NAME, NAMESPACE, SERVICE_ACCOUNT } = process.env
+    export const STATEFUL_SET = `/apis/apps/v1/namespaces/${NAMESPACE}/statefulsets/${NAME}`
+    /** Covers the restart of an API server. */
+    const API_RETRY_MS_MAX = 120_000
+    const API_BACKOFF_MS_MAX = 10_000
+    
+    let wasAuthorized = false
+    
+    export function podPath(name) {
+      return `/api/v1/namespaces/${NAMESPACE}/pods/${name}`
+    }
+    
+    /** Returns null if the pod is ready. A terminating pod keeps its Ready condition for a while. */
+    export function problemOf(pod) {
+      if (pod === null) return 'does not exist'
+      if (pod.metadata.deletionTimestamp) return 'is terminating'
+      const { phase, conditions = [], initContainerStatuses = [], containerStatuses = [] } = pod.status
+      if (conditions.some(({ type, status }) => type === 'Ready' && status === 'True')) return null
+      const unscheduled = conditions.find(({ type, status }) => type === 'PodScheduled' && status === 'False')
+      const waiting = [...initContainerStatuses, ...containerStatuses].find(({ state }) => state?.waiting)?.state.waiting
+      const { reason, message } = unscheduled ?? waiting ?? { reason: 'not ready' }
+      return `is ${phase}: ${reason}${message ? ` (${message})` : ''}`
+    }
+    
+    /**
+     * Sends an idempotent request, with retries. Returns null if the object to get or delete does not exist.
+     * A PATCH with a whole object is a server-side apply. Any other PATCH is a merge patch.
+     * An error has the HTTP `status`, or `isRevoked` if the Job has lost its permissions.
+     */
+    export async function kubernetes(method, path, body) {
+      const deadlineMs = Date.now() + API_RETRY_MS_MAX
+      for (let attempt = 0; ; attempt++) {
+        const { status, text, retryAfterMs } = await send(method, path, body).catch(({ message }) => ({ text: message }))
+        if (status === 404 && method !== 'PATCH') return null
+        // The precondition has failed: the name now belongs to a newer object.
+        if (status === 409 && method === 'DELETE') return null
+        if (status < 300) {
+          wasAuthorized = true
+          return JSON.parse(text)
+        }
+        if ((status === 401 || status === 403) && wasAuthorized)
+          throw Object.assign(new Error(`${method} ${path} returned ${status}`), { isRevoked: true })
+        const failure =
+          status === undefined
+            ? `Failed to reach the Kubernetes API: ${text}`
+            : `${method} ${path} returned ${status}: ${text}`
+        const isTransient = status === undefined || status === 429 || status >= 500
+        if (!isTransient || Date.now() >= deadlineMs) throw Object.assign(new Error(failure), { status })
+        console.log(`${failure.trim()}; retrying`)
+        await sleep(Math.min(API_BACKOFF_MS_MAX, retryAfterMs || 250 * 2 ** attempt))
+      }
+    }
     
     async function send(method, path, body) {
+      const patchType = body?.kind ? 'application/apply-patch+yaml' : 'application/merge-patch+json'
+      const content = body ? JSON.stringify(body) : ''
       const options = {
         host: process.env.KUBERNETES_SERVICE_HOST,
         port: process.env.KUBERNETES_SERVICE_PORT,
@@ -489,16 +520,15 @@ data:
         ca: readFileSync(`${SERVICE_ACCOUNT}/ca.crt`),
         headers: {
           authorization: `Bearer ${readFileSync(`${SERVICE_ACCOUNT}/token`, 'utf8')}`,
-          'content-type': 'application/apply-patch+yaml',
+          'content-type': method === 'PATCH' ? patchType : 'application/json',
+          'content-length': Buffer.byteLength(content),
         },
         // A kept connection would expire unnoticed while a command blocks the event loop.
         agent: false,
         signal: AbortSignal.timeout(30_000),
       }
       const response = await new Promise((resolve, reject) => {
-        request(options, resolve)
-          .on('error', reject)
-          .end(body && JSON.stringify(body))
+        request(options, resolve).on('error', reject).end(content)
       })
       const text = Buffer.concat(await response.toArray()).toString()
       return { status: response.statusCode, text, retryAfterMs: Number(response.headers['retry-after']) * 1_000 }
@@ -540,7 +570,6 @@ subjects:
   - kind: ServiceAccount
     name: shop-kavka
     namespace: streams
-
 ---
 # Source: kavka/templates/scaling.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -565,10 +594,7 @@ rules:
   # The Job names the pods that it waits for.
   - apiGroups: [""]
     resources: [pods]
-    resourceNames:
-      - shop-kavka-0
-      - shop-kavka-1
-      - shop-kavka-2
+    resourceNames: ["shop-kavka-0","shop-kavka-1","shop-kavka-2"]
     verbs: [get]
 ---
 # Source: kavka/templates/scaling.yaml
@@ -628,7 +654,6 @@ spec:
     app.kubernetes.io/instance: shop
   ports:
     - {name: kafka, port: 9092, targetPort: kafka}
-
 ---
 # Source: kavka/templates/statefulset.yaml
 apiVersion: apps/v1
@@ -648,8 +673,8 @@ metadata:
 spec:
   replicas: 3
   serviceName: shop-kavka-nodes
-  # The first start needs a majority of the controllers, so pods start in parallel.
-  # Updates still restart one node at a time, and wait until its replicas are in sync.
+  # No pod is ready without a majority of the controllers, so pods start in parallel.
+  # updateStrategy must stay unset, because files/rollout.mjs changes it during an upgrade.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
@@ -667,6 +692,8 @@ spec:
       automountServiceAccountToken: false
       # A Service named kafka would inject variables that look like Kafka settings.
       enableServiceLinks: false
+      # `kavka chaos` kills and pauses the node from inside its container, which is impossible for process 1.
+      shareProcessNamespace: true
       terminationGracePeriodSeconds: 180
       affinity:
         podAntiAffinity:
@@ -788,7 +815,6 @@ spec:
         resources:
           requests:
             storage: 100Gi
-
 ---
 # Source: kavka/templates/scaling.yaml
 # Records that the cluster exists. It is not a hook, because `helm install` would wait for it.
@@ -796,7 +822,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   # The pod template of a Job is immutable, and tools that use `helm template` render this Job every time.
-  name: shop-kavka-record-597aa
+  name: shop-kavka-record-673ac
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
@@ -813,7 +839,7 @@ spec:
     spec:
       restartPolicy: Never
       enableServiceLinks: false
-      # The command is process 1 and ignores SIGTERM. It can be killed at any point.
+      # A script of the chart is process 1 and ignores SIGTERM. It can be killed at any point.
       terminationGracePeriodSeconds: 1
       securityContext:
         runAsNonRoot: true
@@ -855,6 +881,38 @@ spec:
         - name: tmp
           emptyDir: {}
 ---
+# Source: kavka/templates/rollout.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  annotations:
+    helm.sh/hook: pre-upgrade,pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-weight: "1"
+  labels:
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: kavka
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
+  name: shop-kavka-prepare
+---
+# Source: kavka/templates/rollout.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  annotations:
+    helm.sh/hook: post-upgrade,post-rollback
+    helm.sh/hook-delete-policy: before-hook-creation
+    helm.sh/hook-weight: "-3"
+  labels:
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: kavka
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
+  name: shop-kavka-restart
+---
 # Source: kavka/templates/scaling.yaml
 apiVersion: v1
 kind: ServiceAccount
@@ -870,6 +928,478 @@ metadata:
     app.kubernetes.io/version: 0.6.0
     helm.sh/chart: kavka-0.6.0
   name: shop-kavka-scale
+---
+# Source: kavka/templates/rollout.yaml
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  annotations:
+    helm.sh/hook: pre-upgrade,pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-weight: "1"
+  labels:
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: kavka
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
+  name: shop-kavka-prepare
+data:
+  rollout.mjs: |
+    // Runs in the chart's Jobs, and restarts the pods in an upgrade or a rollback.
+    //
+    // With podManagementPolicy Parallel, Kubernetes' rolling update waits only for the pods that it has already replaced.
+    // It therefore stops a pod while a lower-numbered one is down. In a cluster that is down, it replaces only one pod,
+    // which never becomes ready alone. OrderedReady is no alternative: it would start only one pod after a full restart.
+    //
+    // `prepare` sets the update strategy to OnDelete before Helm changes the StatefulSet. `restart` then deletes the
+    // outdated pods and restores the default strategy, which `kubectl rollout` needs. Neither needs Kafka credentials.
+    import http from 'node:http'
+    import https from 'node:https'
+    import { setTimeout as sleep } from 'node:timers/promises'
+    import { kubernetes, podPath, problemOf, STATEFUL_SET } from './kubernetes-api.mjs'
+    
+    const { NAME, NAMESPACE, CLAIM_TEMPLATES, JOB_UID } = process.env
+    const RESTART_JOB = `${NAME}-restart`
+    const POLL_MS = Number(process.env.POLL_MS ?? 1_000)
+    
+    try {
+      await { prepare, restart }[process.argv[2]]()
+    } catch ({ message }) {
+      console.error(message)
+      process.exitCode = 1
+    }
+    
+    async function prepare() {
+      const set = await kubernetes('GET', STATEFUL_SET)
+      if (set === null) return console.log('The StatefulSet does not exist yet.')
+      await checkStorage(set)
+      // The Job of an earlier upgrade could restore the default strategy during this one.
+      const job = `/apis/batch/v1/namespaces/${NAMESPACE}/jobs/${RESTART_JOB}`
+      await kubernetes('DELETE', job, { propagationPolicy: 'Foreground' })
+      while ((await kubernetes('GET', job)) !== null) await sleep(POLL_MS)
+      await setStrategy({ type: 'OnDelete', rollingUpdate: null })
+    }
+    
+    /** templates/_storage.tpl checks an upgrade, but Helm renders no templates for a rollback. */
+    async function checkStorage({ spec }) {
+      const volumeClaimTemplates = JSON.parse(CLAIM_TEMPLATES)
+      await kubernetes('PATCH', `${STATEFUL_SET}?dryRun=All`, { spec: { volumeClaimTemplates } }).catch((error) => {
+        if (error.status !== 422) throw error
+        const { resources, storageClassName = '', accessModes } = spec.volumeClaimTemplates[0].spec
+        throw new Error(
+          `Kubernetes cannot change the storage of StatefulSet ${NAME}. No pod was changed. Use helm upgrade with storage.size=${resources.requests.storage}, storage.className="${storageClassName}" and storage.accessModes={${accessModes}}.`,
+        )
+      })
+    }
+    
+    async function restart() {
+      await ownSupportObjects()
+      let hasRestarted = false
+      let wasAvailable = false
+      let reported = ''
+      for (; ; await sleep(POLL_MS)) {
+        const set = await kubernetes('GET', STATEFUL_SET)
+        if (set === null) return console.log(`Stopping, because StatefulSet ${NAME} was deleted.`)
+        if (!(set.status.observedGeneration >= set.metadata.generation)) continue
+        const nodes = await nodesOf(set)
+        const outdated = nodes.filter(({ isOutdated }) => isOutdated)
+        const down = nodes.filter(({ problem }) => problem !== null)
+        if (outdated.length === 0 && (down.length === 0 || !hasRestarted)) break
+        wasAvailable ||= down.length < nodes.length
+        // Kubernetes takes most of a minute to notice a failed host, so the nodes must confirm their readiness.
+        const awaited = down.length > 0 ? down : await unconfirmed(nodes)
+        // A cluster that was already down needs a majority of repaired pods before any pod can become ready.
+        const next = wasAvailable ? nextToRestart(outdated, down, awaited) : outdated
+        for (const { name, pod } of next) {
+          console.log(`Restarting pod ${name}.`)
+          await kubernetes('DELETE', podPath(name), { preconditions: { uid: pod.metadata.uid } })
+          hasRestarted = true
+        }
+        const report = awaited.map(({ name, problem }) => `Waiting for pod ${name}, which ${problem}`).join('\n')
+        if (next.length === 0 && report !== reported) console.log((reported = report))
+      }
+      await setStrategy(null)
+      console.log('All pods are up to date.')
+    }
+    
+    /** Returns at most one node. A pod that is down goes first, because the upgrade may be its repair. */
+    function nextToRestart(outdated, down, awaited) {
+      if (awaited.length === 0) return outdated.slice(-1)
+      // The new revision may be the reason why an updated pod is down, so it must not spread.
+      if (down.length === 0 || down.some(({ isOutdated }) => !isOutdated)) return []
+      // A node that is running but not ready may still be a voter or an in-sync replica.
+      return [down.find(({ pod }) => !pod.status.containerStatuses?.every(({ state }) => state.running)) ?? down.at(-1)]
+    }
+    
+    /** A missing or terminating pod is not outdated, because its replacement gets the new revision. */
+    function nodesOf({ spec, status }) {
+      const nodes = Array.from({ length: spec.replicas }, async (_, ordinal) => {
+        const name = `${NAME}-${ordinal}`
+        const pod = await kubernetes('GET', podPath(name))
+        const isLive = pod !== null && !pod.metadata.deletionTimestamp
+        const isOutdated = isLive && pod.metadata.labels['controller-revision-hash'] !== status.updateRevision
+        return { name, pod, isOutdated, problem: problemOf(pod) }
+      })
+      return Promise.all(nodes)
+    }
+    
+    async function unconfirmed(nodes) {
+      const probed = await Promise.all(nodes.map(async (node) => ({ ...node, problem: await probe(node.pod) })))
+      return probed.filter(({ problem }) => problem !== null)
+    }
+    
+    /** Repeats the pod's readiness probe. Like the kubelet, it sends no credentials and verifies no certificate. */
+    function probe({ spec, status }) {
+      const { readinessProbe, ports } = spec.containers.find(({ name }) => name === 'kavka')
+      const { scheme, path, port: target } = readinessProbe.httpGet
+      const port = ports.find(({ name }) => name === target)?.containerPort ?? target
+      const signal = AbortSignal.timeout(readinessProbe.timeoutSeconds * 1_000)
+      const client = scheme === 'HTTPS' ? https : http
+      return new Promise((resolve) => {
+        client
+          .get({ host: status.podIP, port, path, signal, agent: false, rejectUnauthorized: false }, (response) => {
+            response.resume()
+            resolve(response.statusCode === 200 ? null : `returns ${response.statusCode} for ${path}`)
+          })
+          .on('error', ({ message }) => resolve(`does not respond to this Job on port ${port}: ${message}`))
+      })
+    }
+    
+    function setStrategy(updateStrategy) {
+      return kubernetes('PATCH', `${STATEFUL_SET}?fieldManager=kavka-rollout`, { spec: { updateStrategy } })
+    }
+    
+    /**
+     * The restart must continue after Helm's timeout, and after a rollback to a chart without this Job.
+     * Helm therefore leaves the Job's script and permissions alone, and Kubernetes deletes them with the Job.
+     */
+    async function ownSupportObjects() {
+      const ownerReferences = [{ apiVersion: 'batch/v1', kind: 'Job', name: RESTART_JOB, uid: JOB_UID }]
+      const core = `/api/v1/namespaces/${NAMESPACE}`
+      const rbac = `/apis/rbac.authorization.k8s.io/v1/namespaces/${NAMESPACE}`
+      for (const path of [`${core}/serviceaccounts`, `${core}/configmaps`, `${rbac}/roles`, `${rbac}/rolebindings`])
+        await kubernetes('PATCH', `${path}/${RESTART_JOB}`, { metadata: { ownerReferences } })
+    }
+  kubernetes-api.mjs: |
+    // The Kubernetes client of the chart's Jobs.
+    import { readFileSync } from 'node:fs'
+    import { request } from 'node:https'
+    import { setTimeout as sleep } from 'node:timers/promises'
+    
+    const { NAME, NAMESPACE, SERVICE_ACCOUNT } = process.env
+    export const STATEFUL_SET = `/apis/apps/v1/namespaces/${NAMESPACE}/statefulsets/${NAME}`
+    /** Covers the restart of an API server. */
+    const API_RETRY_MS_MAX = 120_000
+    const API_BACKOFF_MS_MAX = 10_000
+    
+    let wasAuthorized = false
+    
+    export function podPath(name) {
+      return `/api/v1/namespaces/${NAMESPACE}/pods/${name}`
+    }
+    
+    /** Returns null if the pod is ready. A terminating pod keeps its Ready condition for a while. */
+    export function problemOf(pod) {
+      if (pod === null) return 'does not exist'
+      if (pod.metadata.deletionTimestamp) return 'is terminating'
+      const { phase, conditions = [], initContainerStatuses = [], containerStatuses = [] } = pod.status
+      if (conditions.some(({ type, status }) => type === 'Ready' && status === 'True')) return null
+      const unscheduled = conditions.find(({ type, status }) => type === 'PodScheduled' && status === 'False')
+      const waiting = [...initContainerStatuses, ...containerStatuses].find(({ state }) => state?.waiting)?.state.waiting
+      const { reason, message } = unscheduled ?? waiting ?? { reason: 'not ready' }
+      return `is ${phase}: ${reason}${message ? ` (${message})` : ''}`
+    }
+    
+    /**
+     * Sends an idempotent request, with retries. Returns null if the object to get or delete does not exist.
+     * A PATCH with a whole object is a server-side apply. Any other PATCH is a merge patch.
+     * An error has the HTTP `status`, or `isRevoked` if the Job has lost its permissions.
+     */
+    export async function kubernetes(method, path, body) {
+      const deadlineMs = Date.now() + API_RETRY_MS_MAX
+      for (let attempt = 0; ; attempt++) {
+        const { status, text, retryAfterMs } = await send(method, path, body).catch(({ message }) => ({ text: message }))
+        if (status === 404 && method !== 'PATCH') return null
+        // The precondition has failed: the name now belongs to a newer object.
+        if (status === 409 && method === 'DELETE') return null
+        if (status < 300) {
+          wasAuthorized = true
+          return JSON.parse(text)
+        }
+        if ((status === 401 || status === 403) && wasAuthorized)
+          throw Object.assign(new Error(`${method} ${path} returned ${status}`), { isRevoked: true })
+        const failure =
+          status === undefined
+            ? `Failed to reach the Kubernetes API: ${text}`
+            : `${method} ${path} returned ${status}: ${text}`
+        const isTransient = status === undefined || status === 429 || status >= 500
+        if (!isTransient || Date.now() >= deadlineMs) throw Object.assign(new Error(failure), { status })
+        console.log(`${failure.trim()}; retrying`)
+        await sleep(Math.min(API_BACKOFF_MS_MAX, retryAfterMs || 250 * 2 ** attempt))
+      }
+    }
+    
+    async function send(method, path, body) {
+      const patchType = body?.kind ? 'application/apply-patch+yaml' : 'application/merge-patch+json'
+      const content = body ? JSON.stringify(body) : ''
+      const options = {
+        host: process.env.KUBERNETES_SERVICE_HOST,
+        port: process.env.KUBERNETES_SERVICE_PORT,
+        method,
+        path,
+        ca: readFileSync(`${SERVICE_ACCOUNT}/ca.crt`),
+        headers: {
+          authorization: `Bearer ${readFileSync(`${SERVICE_ACCOUNT}/token`, 'utf8')}`,
+          'content-type': method === 'PATCH' ? patchType : 'application/json',
+          'content-length': Buffer.byteLength(content),
+        },
+        // A kept connection would expire unnoticed while a command blocks the event loop.
+        agent: false,
+        signal: AbortSignal.timeout(30_000),
+      }
+      const response = await new Promise((resolve, reject) => {
+        request(options, resolve).on('error', reject).end(content)
+      })
+      const text = Buffer.concat(await response.toArray()).toString()
+      return { status: response.statusCode, text, retryAfterMs: Number(response.headers['retry-after']) * 1_000 }
+    }
+---
+# Source: kavka/templates/rollout.yaml
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  annotations:
+    helm.sh/hook: post-upgrade,post-rollback
+    helm.sh/hook-delete-policy: before-hook-creation
+    helm.sh/hook-weight: "-3"
+  labels:
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: kavka
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
+  name: shop-kavka-restart
+data:
+  rollout.mjs: |
+    // Runs in the chart's Jobs, and restarts the pods in an upgrade or a rollback.
+    //
+    // With podManagementPolicy Parallel, Kubernetes' rolling update waits only for the pods that it has already replaced.
+    // It therefore stops a pod while a lower-numbered one is down. In a cluster that is down, it replaces only one pod,
+    // which never becomes ready alone. OrderedReady is no alternative: it would start only one pod after a full restart.
+    //
+    // `prepare` sets the update strategy to OnDelete before Helm changes the StatefulSet. `restart` then deletes the
+    // outdated pods and restores the default strategy, which `kubectl rollout` needs. Neither needs Kafka credentials.
+    import http from 'node:http'
+    import https from 'node:https'
+    import { setTimeout as sleep } from 'node:timers/promises'
+    import { kubernetes, podPath, problemOf, STATEFUL_SET } from './kubernetes-api.mjs'
+    
+    const { NAME, NAMESPACE, CLAIM_TEMPLATES, JOB_UID } = process.env
+    const RESTART_JOB = `${NAME}-restart`
+    const POLL_MS = Number(process.env.POLL_MS ?? 1_000)
+    
+    try {
+      await { prepare, restart }[process.argv[2]]()
+    } catch ({ message }) {
+      console.error(message)
+      process.exitCode = 1
+    }
+    
+    async function prepare() {
+      const set = await kubernetes('GET', STATEFUL_SET)
+      if (set === null) return console.log('The StatefulSet does not exist yet.')
+      await checkStorage(set)
+      // The Job of an earlier upgrade could restore the default strategy during this one.
+      const job = `/apis/batch/v1/namespaces/${NAMESPACE}/jobs/${RESTART_JOB}`
+      await kubernetes('DELETE', job, { propagationPolicy: 'Foreground' })
+      while ((await kubernetes('GET', job)) !== null) await sleep(POLL_MS)
+      await setStrategy({ type: 'OnDelete', rollingUpdate: null })
+    }
+    
+    /** templates/_storage.tpl checks an upgrade, but Helm renders no templates for a rollback. */
+    async function checkStorage({ spec }) {
+      const volumeClaimTemplates = JSON.parse(CLAIM_TEMPLATES)
+      await kubernetes('PATCH', `${STATEFUL_SET}?dryRun=All`, { spec: { volumeClaimTemplates } }).catch((error) => {
+        if (error.status !== 422) throw error
+        const { resources, storageClassName = '', accessModes } = spec.volumeClaimTemplates[0].spec
+        throw new Error(
+          `Kubernetes cannot change the storage of StatefulSet ${NAME}. No pod was changed. Use helm upgrade with storage.size=${resources.requests.storage}, storage.className="${storageClassName}" and storage.accessModes={${accessModes}}.`,
+        )
+      })
+    }
+    
+    async function restart() {
+      await ownSupportObjects()
+      let hasRestarted = false
+      let wasAvailable = false
+      let reported = ''
+      for (; ; await sleep(POLL_MS)) {
+        const set = await kubernetes('GET', STATEFUL_SET)
+        if (set === null) return console.log(`Stopping, because StatefulSet ${NAME} was deleted.`)
+        if (!(set.status.observedGeneration >= set.metadata.generation)) continue
+        const nodes = await nodesOf(set)
+        const outdated = nodes.filter(({ isOutdated }) => isOutdated)
+        const down = nodes.filter(({ problem }) => problem !== null)
+        if (outdated.length === 0 && (down.length === 0 || !hasRestarted)) break
+        wasAvailable ||= down.length < nodes.length
+        // Kubernetes takes most of a minute to notice a failed host, so the nodes must confirm their readiness.
+        const awaited = down.length > 0 ? down : await unconfirmed(nodes)
+        // A cluster that was already down needs a majority of repaired pods before any pod can become ready.
+        const next = wasAvailable ? nextToRestart(outdated, down, awaited) : outdated
+        for (const { name, pod } of next) {
+          console.log(`Restarting pod ${name}.`)
+          await kubernetes('DELETE', podPath(name), { preconditions: { uid: pod.metadata.uid } })
+          hasRestarted = true
+        }
+        const report = awaited.map(({ name, problem }) => `Waiting for pod ${name}, which ${problem}`).join('\n')
+        if (next.length === 0 && report !== reported) console.log((reported = report))
+      }
+      await setStrategy(null)
+      console.log('All pods are up to date.')
+    }
+    
+    /** Returns at most one node. A pod that is down goes first, because the upgrade may be its repair. */
+    function nextToRestart(outdated, down, awaited) {
+      if (awaited.length === 0) return outdated.slice(-1)
+      // The new revision may be the reason why an updated pod is down, so it must not spread.
+      if (down.length === 0 || down.some(({ isOutdated }) => !isOutdated)) return []
+      // A node that is running but not ready may still be a voter or an in-sync replica.
+      return [down.find(({ pod }) => !pod.status.containerStatuses?.every(({ state }) => state.running)) ?? down.at(-1)]
+    }
+    
+    /** A missing or terminating pod is not outdated, because its replacement gets the new revision. */
+    function nodesOf({ spec, status }) {
+      const nodes = Array.from({ length: spec.replicas }, async (_, ordinal) => {
+        const name = `${NAME}-${ordinal}`
+        const pod = await kubernetes('GET', podPath(name))
+        const isLive = pod !== null && !pod.metadata.deletionTimestamp
+        const isOutdated = isLive && pod.metadata.labels['controller-revision-hash'] !== status.updateRevision
+        return { name, pod, isOutdated, problem: problemOf(pod) }
+      })
+      return Promise.all(nodes)
+    }
+    
+    async function unconfirmed(nodes) {
+      const probed = await Promise.all(nodes.map(async (node) => ({ ...node, problem: await probe(node.pod) })))
+      return probed.filter(({ problem }) => problem !== null)
+    }
+    
+    /** Repeats the pod's readiness probe. Like the kubelet, it sends no credentials and verifies no certificate. */
+    function probe({ spec, status }) {
+      const { readinessProbe, ports } = spec.containers.find(({ name }) => name === 'kavka')
+      const { scheme, path, port: target } = readinessProbe.httpGet
+      const port = ports.find(({ name }) => name === target)?.containerPort ?? target
+      const signal = AbortSignal.timeout(readinessProbe.timeoutSeconds * 1_000)
+      const client = scheme === 'HTTPS' ? https : http
+      return new Promise((resolve) => {
+        client
+          .get({ host: status.podIP, port, path, signal, agent: false, rejectUnauthorized: false }, (response) => {
+            response.resume()
+            resolve(response.statusCode === 200 ? null : `returns ${response.statusCode} for ${path}`)
+          })
+          .on('error', ({ message }) => resolve(`does not respond to this Job on port ${port}: ${message}`))
+      })
+    }
+    
+    function setStrategy(updateStrategy) {
+      return kubernetes('PATCH', `${STATEFUL_SET}?fieldManager=kavka-rollout`, { spec: { updateStrategy } })
+    }
+    
+    /**
+     * The restart must continue after Helm's timeout, and after a rollback to a chart without this Job.
+     * Helm therefore leaves the Job's script and permissions alone, and Kubernetes deletes them with the Job.
+     */
+    async function ownSupportObjects() {
+      const ownerReferences = [{ apiVersion: 'batch/v1', kind: 'Job', name: RESTART_JOB, uid: JOB_UID }]
+      const core = `/api/v1/namespaces/${NAMESPACE}`
+      const rbac = `/apis/rbac.authorization.k8s.io/v1/namespaces/${NAMESPACE}`
+      for (const path of [`${core}/serviceaccounts`, `${core}/configmaps`, `${rbac}/roles`, `${rbac}/rolebindings`])
+        await kubernetes('PATCH', `${path}/${RESTART_JOB}`, { metadata: { ownerReferences } })
+    }
+  kubernetes-api.mjs: |
+    // The Kubernetes client of the chart's Jobs.
+    import { readFileSync } from 'node:fs'
+    import { request } from 'node:https'
+    import { setTimeout as sleep } from 'node:timers/promises'
+    
+    const { NAME, NAMESPACE, SERVICE_ACCOUNT } = process.env
+    export const STATEFUL_SET = `/apis/apps/v1/namespaces/${NAMESPACE}/statefulsets/${NAME}`
+    /** Covers the restart of an API server. */
+    const API_RETRY_MS_MAX = 120_000
+    const API_BACKOFF_MS_MAX = 10_000
+    
+    let wasAuthorized = false
+    
+    export function podPath(name) {
+      return `/api/v1/namespaces/${NAMESPACE}/pods/${name}`
+    }
+    
+    /** Returns null if the pod is ready. A terminating pod keeps its Ready condition for a while. */
+    export function problemOf(pod) {
+      if (pod === null) return 'does not exist'
+      if (pod.metadata.deletionTimestamp) return 'is terminating'
+      const { phase, conditions = [], initContainerStatuses = [], containerStatuses = [] } = pod.status
+      if (conditions.some(({ type, status }) => type === 'Ready' && status === 'True')) return null
+      const unscheduled = conditions.find(({ type, status }) => type === 'PodScheduled' && status === 'False')
+      const waiting = [...initContainerStatuses, ...containerStatuses].find(({ state }) => state?.waiting)?.state.waiting
+      const { reason, message } = unscheduled ?? waiting ?? { reason: 'not ready' }
+      return `is ${phase}: ${reason}${message ? ` (${message})` : ''}`
+    }
+    
+    /**
+     * Sends an idempotent request, with retries. Returns null if the object to get or delete does not exist.
+     * A PATCH with a whole object is a server-side apply. Any other PATCH is a merge patch.
+     * An error has the HTTP `status`, or `isRevoked` if the Job has lost its permissions.
+     */
+    export async function kubernetes(method, path, body) {
+      const deadlineMs = Date.now() + API_RETRY_MS_MAX
+      for (let attempt = 0; ; attempt++) {
+        const { status, text, retryAfterMs } = await send(method, path, body).catch(({ message }) => ({ text: message }))
+        if (status === 404 && method !== 'PATCH') return null
+        // The precondition has failed: the name now belongs to a newer object.
+        if (status === 409 && method === 'DELETE') return null
+        if (status < 300) {
+          wasAuthorized = true
+          return JSON.parse(text)
+        }
+        if ((status === 401 || status === 403) && wasAuthorized)
+          throw Object.assign(new Error(`${method} ${path} returned ${status}`), { isRevoked: true })
+        const failure =
+          status === undefined
+            ? `Failed to reach the Kubernetes API: ${text}`
+            : `${method} ${path} returned ${status}: ${text}`
+        const isTransient = status === undefined || status === 429 || status >= 500
+        if (!isTransient || Date.now() >= deadlineMs) throw Object.assign(new Error(failure), { status })
+        console.log(`${failure.trim()}; retrying`)
+        await sleep(Math.min(API_BACKOFF_MS_MAX, retryAfterMs || 250 * 2 ** attempt))
+      }
+    }
+    
+    async function send(method, path, body) {
+      const patchType = body?.kind ? 'application/apply-patch+yaml' : 'application/merge-patch+json'
+      const content = body ? JSON.stringify(body) : ''
+      const options = {
+        host: process.env.KUBERNETES_SERVICE_HOST,
+        port: process.env.KUBERNETES_SERVICE_PORT,
+        method,
+        path,
+        ca: readFileSync(`${SERVICE_ACCOUNT}/ca.crt`),
+        headers: {
+          authorization: `Bearer ${readFileSync(`${SERVICE_ACCOUNT}/token`, 'utf8')}`,
+          'content-type': method === 'PATCH' ? patchType : 'application/json',
+          'content-length': Buffer.byteLength(content),
+        },
+        // A kept connection would expire unnoticed while a command blocks the event loop.
+        agent: false,
+        signal: AbortSignal.timeout(30_000),
+      }
+      const response = await new Promise((resolve, reject) => {
+        request(options, resolve).on('error', reject).end(content)
+      })
+      const text = Buffer.concat(await response.toArray()).toString()
+      return { status: response.statusCode, text, retryAfterMs: Number(response.headers['retry-after']) * 1_000 }
+    }
 ---
 # Source: kavka/templates/scaling.yaml
 apiVersion: v1
@@ -896,34 +1426,28 @@ data:
     //   isDynamic          the voters are stored in the metadata log
     //   pending            a change of size has started; it lists the steps that `after` must run
     import { spawnSync } from 'node:child_process'
-    import { readFileSync } from 'node:fs'
-    import { request } from 'node:https'
     import { setTimeout as sleep } from 'node:timers/promises'
+    import { kubernetes, podPath, problemOf, STATEFUL_SET } from './kubernetes-api.mjs'
     
-    const { NAME, NAMESPACE, BROKERS, CLIENT_CONFIG, SERVICE_ACCOUNT } = process.env
+    const { NAME, NAMESPACE, BROKERS, CLIENT_CONFIG } = process.env
     const nodes = Number(process.env.NODES)
     const controllers = Number(process.env.CONTROLLERS)
     const processes = Number(process.env.PROCESSES)
     /** 0 if the chart must leave the replication factor alone. */
     const replicationFactor = Number(process.env.REPLICATION_FACTOR)
-    const STATEFUL_SET = `/apis/apps/v1/namespaces/${NAMESPACE}/statefulsets/${NAME}`
     const STATE = `/api/v1/namespaces/${NAMESPACE}/configmaps/${NAME}-state`
     /** The distance between the broker IDs of one pod (kavka.processes). */
     const ID_STEP = 1_000
     const POLL_MS = 1_000
     const VOTER_ATTEMPTS = 5
-    /** Covers the restart of an API server. */
-    const API_RETRY_MS_MAX = 120_000
-    const API_BACKOFF_MS_MAX = 10_000
     
     /** The last description of what the Job waits for, or null if it is not waiting. */
     let waitingFor = null
-    let wasAuthorized = false
     
     try {
       await { record, before, after }[process.argv[2]]()
-    } catch ({ message }) {
-      console.error(message)
+    } catch ({ message, isRevoked }) {
+      console.error(isRevoked ? abandonedMessage(message) : message)
       process.exitCode = 1
     }
     
@@ -946,6 +1470,8 @@ data:
         if (stored === null && set.status.readyReplicas > 0) await writeState(set, state)
         return console.log('The size of the cluster does not change.')
       }
+      if (!set.status.readyReplicas)
+        console.log('No pod is ready. If scaling fails, first repair the cluster with an upgrade that keeps its size.')
       const brokers = query('broker', 'list')
       state = { pending: {}, ...state }
       await writeState(set, state)
@@ -967,8 +1493,15 @@ data:
     
     /** Puts the new nodes to use. If a step fails, the next upgrade repeats all steps. */
     async function after() {
-      const { pending, ...state } = (await readState()) ?? {}
-      if (pending === undefined) return console.log('The size of the cluster has not changed.')
+      const stored = await readState()
+      const { pending, ...state } = stored ?? {}
+      if (pending === undefined) {
+        // A repaired installation has no state yet, and a recreated StatefulSet does not own the state yet.
+        const set = await kubernetes('GET', STATEFUL_SET)
+        if (set !== null && (stored !== null || set.status.readyReplicas > 0))
+          await writeState(set, stored ?? { staticControllers: controllersOf(set) })
+        return console.log('The size of the cluster has not changed.')
+      }
       const set = await statefulSetWhen(`${nodes} nodes are updated and ready`, ({ metadata, spec, status }) => {
         if (spec.replicas !== nodes) throw new Error(`Stopping, because the StatefulSet now has ${spec.replicas} replicas.`)
         const counts = [status.replicas, status.updatedReplicas, status.readyReplicas]
@@ -1099,19 +1632,11 @@ data:
     async function unreadyPods() {
       const lines = []
       for (const name of idsBelow(nodes || 0).map((ordinal) => `${NAME}-${ordinal}`)) {
-        const pod = await kubernetes('GET', `/api/v1/namespaces/${NAMESPACE}/pods/${name}`)
-        const problem = pod === null ? 'does not exist' : problemOf(pod.status)
+        const pod = await kubernetes('GET', podPath(name))
+        const problem = problemOf(pod)
         if (problem !== null) lines.push(`Pod ${name} ${problem}`)
       }
       return lines.join('\n')
-    }
-    
-    function problemOf({ phase, conditions = [], initContainerStatuses = [], containerStatuses = [] }) {
-      if (conditions.some(({ type, status }) => type === 'Ready' && status === 'True')) return null
-      const unscheduled = conditions.find(({ type, status }) => type === 'PodScheduled' && status === 'False')
-      const waiting = [...initContainerStatuses, ...containerStatuses].find(({ state }) => state?.waiting)?.state.waiting
-      const { reason, message } = unscheduled ?? waiting ?? { reason: 'not ready' }
-      return `is ${phase}: ${reason}${message ? ` (${message})` : ''}`
     }
     
     async function readState() {
@@ -1129,37 +1654,74 @@ data:
       })
     }
     
-    /** Returns null if the object to get does not exist. Both methods are idempotent, so they can be retried. */
-    async function kubernetes(method, path, body) {
-      const deadlineMs = Date.now() + API_RETRY_MS_MAX
-      for (let attempt = 0; ; attempt++) {
-        const { status, text, retryAfterMs } = await send(method, path, body).catch(({ message }) => ({ text: message }))
-        if (status === 404 && method === 'GET') return null
-        if (status < 300) {
-          wasAuthorized = true
-          return JSON.parse(text)
-        }
-        if ((status === 401 || status === 403) && wasAuthorized)
-          throw new Error(abandonedMessage(`${method} ${path} returned ${status}`))
-        const failure =
-          status === undefined
-            ? `Failed to reach the Kubernetes API: ${text}`
-            : `${method} ${path} returned ${status}: ${text}`
-        const isTransient = status === undefined || status === 429 || status >= 500
-        if (!isTransient || Date.now() >= deadlineMs) throw new Error(failure)
-        console.log(`${failure.trim()}; retrying`)
-        await sleep(Math.min(API_BACKOFF_MS_MAX, retryAfterMs || 250 * 2 ** attempt))
-      }
-    }
-    
     /** When Helm gives up on a hook, it deletes the Job's service account and role, but leaves the Job running. */
     function abandonedMessage(failure) {
       if (waitingFor === null)
         return `The Job has lost its permissions (${failure}), as it does when Helm times out. Repeat the upgrade with a longer --timeout.`
       return `The upgrade ended, probably by Helm's --timeout, while these pods were not ready:\n${waitingFor}\nFix the cause and repeat the upgrade, or run helm rollback.`
     }
+  kubernetes-api.mjs: |
+    // The Kubernetes client of the chart's Jobs.
+    import { readFileSync } from 'node:fs'
+    import { request } from 'node:https'
+    import { setTimeout as sleep } from 'node:timers/promises'
+    
+    const { NAME, NAMESPACE, SERVICE_ACCOUNT } = process.env
+    export const STATEFUL_SET = `/apis/apps/v1/namespaces/${NAMESPACE}/statefulsets/${NAME}`
+    /** Covers the restart of an API server. */
+    const API_RETRY_MS_MAX = 120_000
+    const API_BACKOFF_MS_MAX = 10_000
+    
+    let wasAuthorized = false
+    
+    export function podPath(name) {
+      return `/api/v1/namespaces/${NAMESPACE}/pods/${name}`
+    }
+    
+    /** Returns null if the pod is ready. A terminating pod keeps its Ready condition for a while. */
+    export function problemOf(pod) {
+      if (pod === null) return 'does not exist'
+      if (pod.metadata.deletionTimestamp) return 'is terminating'
+      const { phase, conditions = [], initContainerStatuses = [], containerStatuses = [] } = pod.status
+      if (conditions.some(({ type, status }) => type === 'Ready' && status === 'True')) return null
+      const unscheduled = conditions.find(({ type, status }) => type === 'PodScheduled' && status === 'False')
+      const waiting = [...initContainerStatuses, ...containerStatuses].find(({ state }) => state?.waiting)?.state.waiting
+      const { reason, message } = unscheduled ?? waiting ?? { reason: 'not ready' }
+      return `is ${phase}: ${reason}${message ? ` (${message})` : ''}`
+    }
+    
+    /**
+     * Sends an idempotent request, with retries. Returns null if the object to get or delete does not exist.
+     * A PATCH with a whole object is a server-side apply. Any other PATCH is a merge patch.
+     * An error has the HTTP `status`, or `isRevoked` if the Job has lost its permissions.
+     */
+    export async function kubernetes(method, path, body) {
+      const deadlineMs = Date.now() + API_RETRY_MS_MAX
+      for (let attempt = 0; ; attempt++) {
+        const { status, text, retryAfterMs } = await send(method, path, body).catch(({ message }) => ({ text: message }))
+        if (status === 404 && method !== 'PATCH') return null
+        // The precondition has failed: the name now belongs to a newer object.
+        if (status === 409 && method === 'DELETE') return null
+        if (status < 300) {
+          wasAuthorized = true
+          return JSON.parse(text)
+        }
+        if ((status === 401 || status === 403) && wasAuthorized)
+          throw Object.assign(new Error(`${method} ${path} returned ${status}`), { isRevoked: true })
+        const failure =
+          status === undefined
+            ? `Failed to reach the Kubernetes API: ${text}`
+            : `${method} ${path} returned ${status}: ${text}`
+        const isTransient = status === undefined || status === 429 || status >= 500
+        if (!isTransient || Date.now() >= deadlineMs) throw Object.assign(new Error(failure), { status })
+        console.log(`${failure.trim()}; retrying`)
+        await sleep(Math.min(API_BACKOFF_MS_MAX, retryAfterMs || 250 * 2 ** attempt))
+      }
+    }
     
     async function send(method, path, body) {
+      const patchType = body?.kind ? 'application/apply-patch+yaml' : 'application/merge-patch+json'
+      const content = body ? JSON.stringify(body) : ''
       const options = {
         host: process.env.KUBERNETES_SERVICE_HOST,
         port: process.env.KUBERNETES_SERVICE_PORT,
@@ -1168,16 +1730,15 @@ data:
         ca: readFileSync(`${SERVICE_ACCOUNT}/ca.crt`),
         headers: {
           authorization: `Bearer ${readFileSync(`${SERVICE_ACCOUNT}/token`, 'utf8')}`,
-          'content-type': 'application/apply-patch+yaml',
+          'content-type': method === 'PATCH' ? patchType : 'application/json',
+          'content-length': Buffer.byteLength(content),
         },
         // A kept connection would expire unnoticed while a command blocks the event loop.
         agent: false,
         signal: AbortSignal.timeout(30_000),
       }
       const response = await new Promise((resolve, reject) => {
-        request(options, resolve)
-          .on('error', reject)
-          .end(body && JSON.stringify(body))
+        request(options, resolve).on('error', reject).end(content)
       })
       const text = Buffer.concat(await response.toArray()).toString()
       return { status: response.statusCode, text, retryAfterMs: Number(response.headers['retry-after']) * 1_000 }
@@ -1329,6 +1890,47 @@ data:
       fi
     done
 ---
+# Source: kavka/templates/rollout.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  annotations:
+    helm.sh/hook: pre-upgrade,pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-weight: "1"
+  labels:
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: kavka
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
+  name: shop-kavka-prepare
+rules:
+  - {apiGroups: [apps], resources: [statefulsets], resourceNames: [shop-kavka], verbs: [get, patch]}
+  - {apiGroups: [batch], resources: [jobs], resourceNames: [shop-kavka-restart], verbs: [get, delete]}
+---
+# Source: kavka/templates/rollout.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  annotations:
+    helm.sh/hook: post-upgrade,post-rollback
+    helm.sh/hook-delete-policy: before-hook-creation
+    helm.sh/hook-weight: "-3"
+  labels:
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: kavka
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
+  name: shop-kavka-restart
+rules:
+  - {apiGroups: [apps], resources: [statefulsets], resourceNames: [shop-kavka], verbs: [get, patch]}
+  - {apiGroups: [""], resources: [pods], resourceNames: ["shop-kavka-0","shop-kavka-1","shop-kavka-2"], verbs: [get, delete]}
+  # The Job makes itself the owner of these objects, so that they are deleted with it.
+  - {apiGroups: [""], resources: [serviceaccounts, configmaps], resourceNames: [shop-kavka-restart], verbs: [patch, delete]}
+  - {apiGroups: [rbac.authorization.k8s.io], resources: [roles, rolebindings], resourceNames: [shop-kavka-restart], verbs: [patch, delete]}
+---
 # Source: kavka/templates/scaling.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -1356,11 +1958,46 @@ rules:
   # The Job names the pods that it waits for.
   - apiGroups: [""]
     resources: [pods]
-    resourceNames:
-      - shop-kavka-0
-      - shop-kavka-1
-      - shop-kavka-2
+    resourceNames: ["shop-kavka-0","shop-kavka-1","shop-kavka-2"]
     verbs: [get]
+---
+# Source: kavka/templates/rollout.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  annotations:
+    helm.sh/hook: pre-upgrade,pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-weight: "1"
+  labels:
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: kavka
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
+  name: shop-kavka-prepare
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-prepare}
+subjects:
+  - {kind: ServiceAccount, name: shop-kavka-prepare, namespace: streams}
+---
+# Source: kavka/templates/rollout.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  annotations:
+    helm.sh/hook: post-upgrade,post-rollback
+    helm.sh/hook-delete-policy: before-hook-creation
+    helm.sh/hook-weight: "-3"
+  labels:
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: kavka
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: kavka-0.6.0
+  name: shop-kavka-restart
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-restart}
+subjects:
+  - {kind: ServiceAccount, name: shop-kavka-restart, namespace: streams}
 ---
 # Source: kavka/templates/scaling.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1419,7 +2056,141 @@ spec:
       env:
         - name: SERVER
           value: shop-kavka:9092
-
+---
+# Source: kavka/templates/rollout.yaml
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: shop-kavka-prepare
+  labels:
+    app.kubernetes.io/name: kavka
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: kavka-0.6.0
+  annotations:
+    helm.sh/hook: pre-upgrade,pre-rollback
+    helm.sh/hook-weight: "2"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  # Helm does not delete a Job that has failed, or that has finished after the timeout.
+  ttlSecondsAfterFinished: 86400
+  template:
+    metadata:
+      # These labels differ from the selector of the nodes, so that no Service routes to this pod.
+      labels:
+        app.kubernetes.io/name: kavka-scale
+        app.kubernetes.io/instance: shop
+    spec:
+      restartPolicy: Never
+      enableServiceLinks: false
+      # A script of the chart is process 1 and ignores SIGTERM. It can be killed at any point.
+      terminationGracePeriodSeconds: 1
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        fsGroup: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: shop-kavka-prepare
+      containers:
+        - name: prepare
+          image: kavka:0.6.0
+          imagePullPolicy: IfNotPresent
+          terminationMessagePolicy: FallbackToLogsOnError
+          resources:
+            limits:
+              cpu: "1"
+              memory: 512Mi
+            requests:
+              cpu: 100m
+              memory: 128Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          command: [node, /etc/kavka/rollout/rollout.mjs, prepare]
+          env:
+            - {name: NAME, value: "shop-kavka"}
+            - {name: NAMESPACE, value: "streams"}
+            - {name: SERVICE_ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
+            - {name: CLAIM_TEMPLATES, value: "[{\"metadata\":{\"name\":\"data\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],\"resources\":{\"requests\":{\"storage\":\"100Gi\"}}}}]"}
+          volumeMounts:
+            - {name: rollout, mountPath: /etc/kavka/rollout}
+      volumes:
+        - {name: rollout, configMap: {name: shop-kavka-prepare}}
+---
+# Source: kavka/templates/rollout.yaml
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: shop-kavka-restart
+  labels:
+    app.kubernetes.io/name: kavka
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: kavka-0.6.0
+  annotations:
+    helm.sh/hook: post-upgrade,post-rollback
+    helm.sh/hook-weight: "-2"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 3
+  # Helm does not delete a Job that has failed, or that has finished after the timeout.
+  ttlSecondsAfterFinished: 86400
+  template:
+    metadata:
+      # These labels differ from the selector of the nodes, so that no Service routes to this pod.
+      labels:
+        app.kubernetes.io/name: kavka-scale
+        app.kubernetes.io/instance: shop
+    spec:
+      restartPolicy: Never
+      enableServiceLinks: false
+      # A script of the chart is process 1 and ignores SIGTERM. It can be killed at any point.
+      terminationGracePeriodSeconds: 1
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        fsGroup: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      serviceAccountName: shop-kavka-restart
+      containers:
+        - name: restart
+          image: kavka:0.6.0
+          imagePullPolicy: IfNotPresent
+          terminationMessagePolicy: FallbackToLogsOnError
+          resources:
+            limits:
+              cpu: "1"
+              memory: 512Mi
+            requests:
+              cpu: 100m
+              memory: 128Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          command: [node, /etc/kavka/rollout/rollout.mjs, restart]
+          env:
+            - {name: NAME, value: "shop-kavka"}
+            - {name: NAMESPACE, value: "streams"}
+            - {name: SERVICE_ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
+            - name: JOB_UID
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['controller-uid']"}}
+          volumeMounts:
+            - {name: rollout, mountPath: /etc/kavka/rollout}
+      volumes:
+        - {name: rollout, configMap: {name: shop-kavka-restart}}
 ---
 # Source: kavka/templates/scaling.yaml
 apiVersion: batch/v1
@@ -1448,7 +2219,7 @@ spec:
     spec:
       restartPolicy: Never
       enableServiceLinks: false
-      # The command is process 1 and ignores SIGTERM. It can be killed at any point.
+      # A script of the chart is process 1 and ignores SIGTERM. It can be killed at any point.
       terminationGracePeriodSeconds: 1
       securityContext:
         runAsNonRoot: true
@@ -1522,7 +2293,7 @@ spec:
     spec:
       restartPolicy: Never
       enableServiceLinks: false
-      # The command is process 1 and ignores SIGTERM. It can be killed at any point.
+      # A script of the chart is process 1 and ignores SIGTERM. It can be killed at any point.
       terminationGracePeriodSeconds: 1
       securityContext:
         runAsNonRoot: true
@@ -1597,7 +2368,7 @@ spec:
     spec:
       restartPolicy: Never
       enableServiceLinks: false
-      # The command is process 1 and ignores SIGTERM. It can be killed at any point.
+      # A script of the chart is process 1 and ignores SIGTERM. It can be killed at any point.
       terminationGracePeriodSeconds: 1
       securityContext:
         runAsNonRoot: true
@@ -1666,4 +2437,3 @@ spec:
         - {name: node, emptyDir: {}}
         - {name: data, emptyDir: {}}
         - {name: tmp, emptyDir: {}}
-

@@ -52,3 +52,4 @@ console:
 schemaRegistry:
   enabled: true
   allowAnonymous: true
+chaos: {enabled: true, args: [--duration, 10m]}

@@ -1,0 +1,62 @@
+{{- define "kavka.prepareRules" -}}
+{{- $name := include "kavka.name" . }}
+  - {apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ $name }}], verbs: [get, patch]}
+  - {apiGroups: [batch], resources: [jobs], resourceNames: [{{ $name }}-restart], verbs: [get, delete]}
+{{- end }}
+
+{{- define "kavka.restartRules" -}}
+{{- $name := include "kavka.name" . }}
+  - {apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ $name }}], verbs: [get, patch]}
+  - {apiGroups: [""], resources: [pods], resourceNames: {{ include "kavka.podNames" . }}, verbs: [get, delete]}
+  # The Job makes itself the owner of these objects, so that they are deleted with it.
+  - {apiGroups: [""], resources: [serviceaccounts, configmaps], resourceNames: [{{ $name }}-restart], verbs: [patch, delete]}
+  - {apiGroups: [rbac.authorization.k8s.io], resources: [roles, rolebindings], resourceNames: [{{ $name }}-restart], verbs: [patch, delete]}
+{{- end }}
+
+{{- /* `helm upgrade --reuse-values` from a chart without this value leaves it unset, which means enabled. */}}
+{{- if ne (toString (.Values.rollout | default dict).enabled) "false" }}
+{{- /* `prepare` is the last hook before the change, and `restart` is the first one after it. */}}
+{{- range list
+  (dict "step" "prepare" "events" "pre-upgrade,pre-rollback" "weight" 2 "retries" 0 "supportDeletion" "before-hook-creation,hook-succeeded")
+  (dict "step" "restart" "events" "post-upgrade,post-rollback" "weight" -2 "retries" 3 "supportDeletion" "before-hook-creation")
+}}
+{{- $name := printf "%s-%s" (include "kavka.name" $) .step }}
+{{- $annotations := dict "helm.sh/hook" .events "helm.sh/hook-weight" (sub .weight 1 | toString) "helm.sh/hook-delete-policy" .supportDeletion }}
+---
+{{ include "kavka.jobSupport" (dict "root" $ "name" $name "annotations" $annotations "script" "rollout.mjs" "rules" (printf "kavka.%sRules" .step)) }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ $name }}
+  labels: {{- include "kavka.labels" $ | nindent 4 }}
+  annotations:
+    helm.sh/hook: {{ .events }}
+    helm.sh/hook-weight: {{ quote .weight }}
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: {{ .retries }}
+  # Helm does not delete a Job that has failed, or that has finished after the timeout.
+  ttlSecondsAfterFinished: 86400
+  template:
+    {{- include "kavka.jobPod" $ | nindent 4 }}
+      serviceAccountName: {{ $name }}
+      containers:
+        - name: {{ .step }}
+          {{- include "kavka.jobContainer" $ | nindent 10 }}
+          command: [node, /etc/kavka/rollout/rollout.mjs, {{ .step }}]
+          env:
+            {{- include "kavka.jobEnv" $ | nindent 12 }}
+            {{- if eq .step "prepare" }}
+            - {name: CLAIM_TEMPLATES, value: {{ include "kavka.claimTemplates" $ | fromYamlArray | toJson | quote }}}
+            {{- else }}
+            - name: JOB_UID
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['controller-uid']"}}
+            {{- end }}
+          volumeMounts:
+            - {name: rollout, mountPath: /etc/kavka/rollout}
+      volumes:
+        - {name: rollout, configMap: {name: {{ $name }}}}
+{{- end }}
+{{- end }}

@@ -1,0 +1,49 @@
+/** Applies the examples of docs/start/kubernetes.md as they are printed. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { repository } from '../../support/process/released-build.ts'
+import { NAME } from './release.ts'
+import type { Release } from './release.ts'
+
+/** Returns the first code block of that language in the section. */
+export function example(heading: string, language: 'sh' | 'yaml'): string {
+  const sections = readFileSync(join(repository, 'docs/start/kubernetes.md'), 'utf8').split(/^##+ /m)
+  const block = sections.find((one) => one.startsWith(`${heading}\n`))?.split(`\`\`\`${language}\n`)[1]
+  if (block === undefined) throw new Error(`kubernetes.md has no ${language} example under "${heading}"`)
+  return block.split('\n```')[0]!
+}
+
+/** Returns Helm's option for the values of the section. */
+export function exampleValues(release: Release, heading: string): string {
+  const file = join(release.kubernetes.directory(), 'values.yaml')
+  writeFileSync(file, example(heading, 'yaml'))
+  return `--values=${file}`
+}
+
+/** Creates the Secrets for TLS and SASL. Returns Helm's option. */
+export async function secure(release: Release, moreNames: readonly string[] = []): Promise<string> {
+  const directory = release.kubernetes.directory()
+  const domain = `${release.namespace}.svc.cluster.local`
+  const names = [`DNS:*.${NAME}-nodes.${domain}`, `DNS:${NAME}`, `DNS:${NAME}.${domain}`, ...moreNames]
+  const ca = join(directory, 'ca.pem')
+  writeFileSync(join(directory, 'client.properties'), clientProperties('/etc/kavka/secrets/kafka-tls/ca.pem'))
+  writeFileSync(join(directory, 'outside.properties'), clientProperties(ca))
+  release.clientOptions = ['--command-config', join(directory, 'outside.properties')]
+  const certify = 'openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes'
+  const commands = [
+    `${certify} -subj /CN=ca -keyout ca.key -out ca.pem`,
+    `${certify} -subj /CN=node -keyout node.key -out node.crt -CA ca.pem -CAkey ca.key -addext basicConstraints=CA:FALSE -addext 'subjectAltName=${names.join()}'`,
+    'cat node.key node.crt >node.pem',
+    example('Enable TLS and SASL', 'sh'),
+  ]
+  await release.shell(commands.join('\n'), directory)
+  return exampleValues(release, 'Enable TLS and SASL')
+}
+
+function clientProperties(ca: string): string {
+  return `security.protocol=SASL_SSL
+sasl.mechanism=SCRAM-SHA-512
+sasl.jaas.config=ScramLoginModule required username="admin" password="CHANGE-ME";
+ssl.truststore.location=${ca}
+`
+}

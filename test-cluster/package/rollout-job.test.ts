@@ -1,0 +1,84 @@
+/** Runs the chart's restart Job against a scripted API server. `npm run scenario -- kubernetes` uses a real one. */
+import { execFile } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:https'
+import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { testCaCertificate, testCertificates } from '@kavka/testkit'
+
+/** A `silent` pod fails its probe, although Kubernetes still reports it as ready. An `updated` pod has crashed. */
+type PodState = 'ready' | 'unready' | 'crashed' | 'silent' | 'terminating' | 'updated'
+
+test.each<[string, PodState[][], number[]]>([
+  ['restarts the last pod of a healthy cluster', [['ready', 'ready', 'ready']], [2]],
+  ['restarts a crashed pod first', [['crashed', 'unready', 'ready']], [0]],
+  ['restarts all pods of a cluster that is down', [['crashed', 'unready', 'updated']], [0, 1]],
+  ['waits for an updated pod', [['updated', 'ready', 'ready']], []],
+  ['waits for a terminating pod', [['terminating', 'ready', 'ready']], []],
+  ['waits for a failed host that Kubernetes has not noticed', [['silent', 'ready', 'ready']], []],
+  [
+    'stops no further pod if the majority is lost meanwhile',
+    [
+      ['ready', 'ready', 'updated'],
+      ['crashed', 'unready', 'updated'],
+    ],
+    [],
+  ],
+])('the restart Job %s', async (_, polls, restarted) => {
+  expect(await deletedPods(polls)).toEqual(restarted)
+})
+
+/** After the last poll, the StatefulSet disappears, which ends the Job. */
+async function deletedPods(polls: PodState[][]): Promise<number[]> {
+  const deleted: number[] = []
+  let states: PodState[] | undefined
+  function respond(method: string, url: string): object | undefined {
+    const ordinal = Number(url.at(-1))
+    if (method === 'DELETE') deleted.push(ordinal)
+    if (method !== 'GET') return {}
+    if (url.includes('/pods/')) return podIn(states![ordinal]!, port)
+    if (url.startsWith('/readyz')) return url.endsWith('/ready') ? {} : undefined
+    states = polls.shift()
+    const status = { observedGeneration: 1, updateRevision: 'new' }
+    return states && { metadata: { generation: 1 }, spec: { replicas: states.length }, status }
+  }
+  const { key, certificate: cert } = testCertificates.node1
+  const server = createServer({ key, cert }, ({ method, url }, response) => {
+    const body = respond(method!, url!)
+    response.writeHead(body === undefined ? 404 : 200).end(JSON.stringify(body))
+  }).listen(0, 'localhost')
+  await once(server, 'listening')
+  const { port } = server.address() as AddressInfo
+  const account = mkdtempSync(join(tmpdir(), 'kavka-account-'))
+  writeFileSync(join(account, 'ca.crt'), testCaCertificate)
+  writeFileSync(join(account, 'token'), 'token')
+  const env = { SERVICE_ACCOUNT: account, KUBERNETES_SERVICE_HOST: 'localhost', KUBERNETES_SERVICE_PORT: String(port) }
+  try {
+    const script = join(__dirname, '../../deploy/helm/kavka/files/rollout.mjs')
+    await promisify(execFile)(process.execPath, [script, 'restart'], { env: { ...env, NAME: 'kafka', POLL_MS: '0' } })
+    return deleted
+  } finally {
+    server.close()
+    rmSync(account, { recursive: true })
+  }
+}
+
+function podIn(state: PodState, port: number): object {
+  const readinessProbe = { httpGet: { scheme: 'HTTPS', path: `/readyz/${state}`, port: 'http' }, timeoutSeconds: 5 }
+  const isRunning = state !== 'crashed' && state !== 'updated'
+  return {
+    metadata: {
+      labels: { 'controller-revision-hash': state === 'updated' ? 'new' : 'old' },
+      deletionTimestamp: state === 'terminating' ? '2027-01-01T00:00:00Z' : undefined,
+    },
+    spec: { containers: [{ name: 'kavka', readinessProbe, ports: [{ name: 'http', containerPort: port }] }] },
+    status: {
+      podIP: 'localhost',
+      conditions: [{ type: 'Ready', status: isRunning && state !== 'unready' ? 'True' : 'False' }],
+      containerStatuses: [{ state: isRunning ? { running: {} } : { waiting: { reason: 'CrashLoopBackOff' } } }],
+    },
+  }
+}

@@ -1,0 +1,27 @@
+/** Between them, the two runs inject every fault, and the Job uses each of its permissions. */
+import { same } from '../../compat/check.ts'
+import { example } from '../../compat/kubernetes/manual-examples.ts'
+import { KAVKA, NAME } from '../../compat/kubernetes/release.ts'
+import type { Release } from '../../compat/kubernetes/release.ts'
+
+export async function chaosFromOutside({ kubernetes, namespace }: Release): Promise<void> {
+  const options = ['--namespace', namespace, '--faults', 'pause', '--yes', '--report', kubernetes.directory()]
+  console.log(await kubernetes.run([process.execPath, KAVKA, 'chaos', '--kubernetes', 'kafka', ...options]))
+}
+
+export async function chaosAsJob(release: Release): Promise<void> {
+  const [upgrade, ...rest] = example('Run a chaos test', 'sh').split('\n')
+  await release.shell(`${upgrade} --set-json 'chaos.args=["--faults","kill,restart"]'`)
+  const account = `--as=system:serviceaccount:${release.namespace}:${NAME}-chaos`
+  const forbidden = [
+    'delete pod/other',
+    'create pod/other --subresource=exec',
+    'create pods',
+    'get secrets',
+    'delete pvc',
+  ]
+  for (const action of forbidden)
+    same(await release.shell(`kubectl auth can-i ${action} ${account} || true`), 'no\n', `the Job may ${action}`)
+  console.log(await release.shell(rest.join('\n')))
+  await release.kubectl('wait', '--for=condition=Complete', 'job/chaos')
+}
