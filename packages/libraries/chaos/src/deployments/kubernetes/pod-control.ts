@@ -59,6 +59,7 @@ export class PodControl implements NodeControl {
         (exit) => exit?.exitCode === SIGKILL_EXIT_CODE && exit.containerID === id,
       ),
     )
+    this.#api.forwards?.drop(this.#name)
   }
 
   async #delete({ metadata, spec }: Pod): Promise<void> {

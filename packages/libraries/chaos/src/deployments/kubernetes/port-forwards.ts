@@ -1,5 +1,5 @@
 import { connect } from 'node:net'
-import { BrokerConnection, NotConnectedError } from '@kavka/client'
+import { BrokerConnection, ClientClosedError, isRetriable, NotConnectedError } from '@kavka/client'
 import type { Connect } from '@kavka/client'
 import { systemScheduler } from '@kavka/kernel'
 import { errorText } from '../../error-text.ts'
@@ -17,7 +17,7 @@ interface Forward {
   readonly startedMs: number
 }
 
-/** Runs one `kubectl port-forward` for each broker. It exits when its pod restarts, and is replaced on demand. */
+/** Runs one `kubectl port-forward` for each broker, and replaces it after any failure. */
 export class PortForwards {
   readonly #spawn: SpawnForward
   /** By `pod:port`. */
@@ -30,44 +30,50 @@ export class PortForwards {
 
   /** A broker's host name starts with the name of its pod. TLS still verifies that host name. */
   readonly connect: Connect = async (address, options) => {
-    const port = await this.#localPort(address.host.split('.')[0]!, address.port).catch((error: unknown) => {
+    if (this.#isClosed) throw new ClientClosedError()
+    const { child, localPort } = this.#forwardTo(address.host.split('.')[0]!, address.port)
+    const port = await localPort.catch((error: unknown) => {
       throw new NotConnectedError(address, errorText(error))
     })
+    if (hasEnded(child)) throw new NotConnectedError(address, 'kubectl port-forward lost its connection to the pod')
     options.abandoned?.throwIfAborted()
     const dial = () => connect({ host: '127.0.0.1', port, noDelay: true })
-    return BrokerConnection.open(address, options, systemScheduler, dial)
+    return BrokerConnection.open(address, options, systemScheduler, dial).catch((error: unknown) => {
+      // After a broken connection, kubectl can keep accepting connections without ever forwarding them.
+      if (isRetriable(error)) child.kill('SIGKILL')
+      throw error
+    })
   }
 
-  /** A forward stays attached to a deleted pod, even if a new pod has the same name. */
+  /** Ends the forwards to a broker that has exited. */
   drop(pod: string): void {
-    for (const [key, { child }] of this.#forwards) if (key.startsWith(`${pod}:`)) child.kill()
+    for (const [key, { child }] of this.#forwards) if (key.startsWith(`${pod}:`)) child.kill('SIGKILL')
   }
 
   readonly close = (): void => {
     this.#isClosed = true
     process.off('exit', this.close)
-    for (const { child } of this.#forwards.values()) child.kill()
+    for (const { child } of this.#forwards.values()) child.kill('SIGKILL')
   }
 
-  async #localPort(pod: string, port: number): Promise<number> {
-    if (this.#isClosed) throw new Error('the test has ended')
+  #forwardTo(pod: string, port: number): Forward {
     if (this.#forwards.size === 0) process.on('exit', this.close)
-    const key = `${pod}:${port}`
+    const [key, nowMs] = [`${pod}:${port}`, performance.now()]
     const known = this.#forwards.get(key)
-    if (known?.child.exitCode === null && known.child.signalCode === null) return known.localPort
-    if (known !== undefined && performance.now() - known.startedMs < RESPAWN_MS_MIN) {
-      await known.localPort
-      throw new Error(`kubectl port-forward lost the connection to pod ${pod}`)
-    }
+    if (known !== undefined && (!hasEnded(known.child) || nowMs - known.startedMs < RESPAWN_MS_MIN)) return known
     const child = this.#spawn(pod, port)
-    const localPort = localPortOf(child)
-    this.#forwards.set(key, { child, localPort, startedMs: performance.now() })
-    return localPort
+    const forward = { child, localPort: localPortOf(child), startedMs: nowMs }
+    this.#forwards.set(key, forward)
+    return forward
   }
 }
 
+function hasEnded({ killed, exitCode, signalCode }: Forward['child']): boolean {
+  return killed || exitCode !== null || signalCode !== null
+}
+
 function localPortOf(child: Forward['child']): Promise<number> {
-  const timer = systemScheduler.after(TOOL_MS_MAX, () => child.kill())
+  const timer = systemScheduler.after(TOOL_MS_MAX, () => child.kill('SIGKILL'))
   return new Promise<number>((resolve, reject) => {
     let reason = 'no response'
     child.stderr.on('data', (text: string) => (reason = text.trim()))
