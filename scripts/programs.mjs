@@ -3,7 +3,7 @@ export const programs = {
   bench: [
     ['load', 'bench/main.ts', 'throughput, latency, CPU and memory of a running cluster (the default)'],
     ['compare', 'bench/compare.ts', 'Apache Kafka and Kavka alternately, under the same load'],
-    ['clients', 'bench/clients/main.ts', 'the CPU time of kavka/client, kafkajs and two other Node.js clients'],
+    ['clients', 'bench/clients/main.ts', "the CPU time of both forms of Kavka's client and of three other clients"],
     [
       'large-cluster',
       'bench/large-cluster/main.ts',

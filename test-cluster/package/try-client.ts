@@ -11,13 +11,14 @@ async function main([broker, topic]) {
   const kafka = new Kafka({ brokers: [broker], logLevel: logLevel.ERROR })
   const [admin, producer, consumer] = [kafka.admin(), kafka.producer(), kafka.consumer({ groupId: topic })]
   await Promise.all([admin.connect(), producer.connect(), consumer.connect()])
-  await admin.createTopics({ topics: [{ topic, numPartitions: 1 }] })
+  await admin.createTopics({ topics: [{ topic, numPartitions: 1, replicationFactor: 1 }] })
+  const blocks = JSON.stringify(Array.from({ length: 9_000 }, (_, order) => ({ order, pears: order % 7 })))
   for (const codec of ['GZIP', 'Snappy', 'LZ4', 'ZSTD'])
-    await producer.send({ topic, compression: CompressionTypes[codec], messages: [{ value: codec.padEnd(100_000) }] })
+    await producer.send({ topic, compression: CompressionTypes[codec], messages: [{ value: codec + blocks }] })
   await consumer.subscribe({ topic, fromBeginning: true })
   const values = []
   await new Promise((resolve) =>
-    consumer.run({ eachMessage: async ({ message }) => values.push(String(message.value).trimEnd()) === 4 && resolve() }),
+    consumer.run({ eachMessage: async ({ message }) => values.push(String(message.value).replace(blocks, '')) === 4 && resolve() }),
   )
   await Promise.all([admin.disconnect(), producer.disconnect(), consumer.disconnect()])
   setTimeout(() => {

@@ -1,6 +1,6 @@
-// `npm run bench -- clients [--rounds N] [WORD…]`: compares the CPU time of kavka/client with that of other Node.js
-// clients, against one node. Each measurement is a new process, and includes connecting and warming up. A word selects
-// the libraries that contain it. The first run installs the other libraries and compiles Confluent's.
+// `npm run bench -- clients [--rounds N] [WORD…]`: compares the CPU time of both forms of Kavka's client with that of
+// other Node.js clients, against one node. Each measurement is a new process, and includes connecting and warming up. A
+// word selects the libraries that contain it. The first run installs the other libraries and compiles Confluent's.
 import assert from 'node:assert/strict'
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -16,14 +16,15 @@ import { summarize } from '../compare/statistics.ts'
 const root = resolve(import.meta.dirname, '../../..')
 /** Installs each library if necessary, and returns the directory from which it resolves. */
 const HOMES: Readonly<Record<string, () => string>> = {
+  'client package': () => resolve(root, 'packages/libraries/client-api/dist/package'),
   'kavka/client': () => root,
   kafkajs: () => root,
   '@confluentinc/kafka-javascript': () => builtKafkaJavascript(root, { optimized: true }),
   '@platformatic/kafka': () => npmPackageHome('platformatic-kafka-2.15.0', '@platformatic/kafka@2.15.0'),
 }
 const WORKLOADS = {
-  batches: { title: 'produce, 1,000 records per call', records: 500_000 },
-  single: { title: 'produce, 1 record per call, 100 callers', records: 30_000 },
+  batches: { title: 'produce, 1,000 records per call', records: 300_000 },
+  single: { title: 'produce, 1 record per call, 100 callers', records: 10_000 },
   consume: { title: 'consume', records: 500_000 },
   idle: { title: 'idle consumer, % of a core', records: 1_000 },
 }
@@ -52,30 +53,40 @@ const samples: { library: string; workload: Workload; figure: number }[] = []
 const cluster = await ProcessCluster.start({ nodes: 1, properties: { 'min.insync.replicas': '1' } })
 const client = new ClusterClient(cluster.bootstrap)
 try {
-  const [full, small] = [await filledTopic('consume'), await filledTopic('idle')]
-  for (let round = 0; round < rounds; round++) {
-    for (const workload of ['batches', 'single'] as const)
-      for (const library of libraries) await measureProducer(library, workload)
-    for (const library of libraries) await measure(library, 'consume', full)
-    await Promise.all(libraries.map((library) => measure(library, 'idle', small)))
-  }
+  const small = await filledTopic('idle')
+  // Idle consumers need almost a minute and little CPU time, so all their rounds run beside the other workloads.
+  const idlers = Array.from({ length: rounds }, () => libraries).flat()
+  await Promise.all([measureBusyClients(), ...idlers.map((library) => measure(library, 'idle', small))])
 } finally {
   client.close()
   await cluster.dispose()
 }
-console.log(`CPU seconds per million records, median of ${rounds} rounds, Node.js ${process.versions.node}`)
-console.table(
-  Object.fromEntries(
-    Object.entries(WORKLOADS).map(([workload, { title }]) => [
-      title,
-      Object.fromEntries(libraries.map((library) => [library, medianOf(library, workload)])),
-    ]),
-  ),
-)
+console.log(`CPU seconds per million records: median and range of ${rounds} rounds, Node.js ${process.versions.node}\n`)
+printRow(['load', 'records', ...libraries])
+printRow(Array.from({ length: libraries.length + 2 }, () => '---'))
+for (const [workload, { title, records }] of Object.entries(WORKLOADS)) {
+  const count = workload === 'idle' ? '' : records.toLocaleString('en-US')
+  printRow([title, count, ...libraries.map((library) => cellOf(library, workload))])
+}
 
-function medianOf(library: string, workload: string): number {
+function printRow(cells: readonly string[]): void {
+  console.log(`| ${cells.join(' | ')} |`)
+}
+
+function cellOf(library: string, workload: string): string {
   const own = samples.filter((sample) => sample.library === library && sample.workload === workload)
-  return Number(summarize(own.map(({ figure }) => figure))!.median.toPrecision(3))
+  const { median, min, max } = summarize(own.map(({ figure }) => figure))!
+  const digits = median < 1 ? 2 : median < 100 ? 1 : 0
+  return `${median.toFixed(digits)} (${min.toFixed(digits)}–${max.toFixed(digits)})`
+}
+
+async function measureBusyClients(): Promise<void> {
+  const full = await filledTopic('consume')
+  for (let round = 0; round < rounds; round++) {
+    for (const workload of ['batches', 'single'] as const)
+      for (const library of libraries) await measureProducer(library, workload)
+    for (const library of libraries) await measure(library, 'consume', full)
+  }
 }
 
 async function newTopic(): Promise<string> {

@@ -52,7 +52,8 @@ async function load() {
       producer: { kafkaJS: { idempotent: true } },
       consumer: { kafkaJS: { groupId, fromBeginning: true } },
     })
-  return withKafkajsApi(new (require(library).Kafka)({ brokers, logLevel: 0 }), {
+  const { Kafka } = require(library === 'client package' ? home : library)
+  return withKafkajsApi(new Kafka({ brokers, logLevel: 0 }), {
     producer: { idempotent: true },
     consumer: { groupId },
     subscription: { fromBeginning: true },

@@ -55,7 +55,7 @@ export const adminScenarios: Scenarios = {
 
   'createTopics with validateOnly does not wait for leaders': async (world) => {
     const admin = await world.admin()
-    const topics = [{ topic: world.name('topic') }]
+    const topics = [{ topic: world.name('topic'), numPartitions: 1, replicationFactor: 1 }]
     const result = await admin
       .createTopics({ topics, validateOnly: true })
       .catch((error: { type: string }) => error.type)
@@ -66,7 +66,7 @@ export const adminScenarios: Scenarios = {
     const [topic, unknown] = [world.name('topic'), world.name('unknown')]
     const admin = await world.admin(world.kafka(QUICK_RETRY))
     // The witness must not know this topic: kafkajs fails all later metadata requests once it is deleted.
-    await admin.createTopics({ topics: [{ topic, numPartitions: 1 }], waitForLeaders: false })
+    await admin.createTopics({ topics: [{ topic, numPartitions: 1, replicationFactor: 1 }], waitForLeaders: false })
     const expand = (name: string, count: number, validateOnly = false) =>
       admin.createPartitions({ topicPartitions: [{ topic: name, count }], validateOnly })
     await expand(topic, 5, true)

@@ -19,7 +19,7 @@ export const groupScenarios: Scenarios = {
     await commits(world, topic, 2, 2, 2, 2)
     await second.disconnect()
     await reaches(joins[0], 3)
-    const shares = [joins[0][1]![topic], joins[1][0]![topic]].toSorted()
+    const shares = divisionOf([joins[0][1]![topic], joins[1][0]![topic]])
     return [[...seen], shares, values.map(({ length }) => length), values.flat().toSorted()]
   },
 
@@ -81,7 +81,7 @@ export const groupScenarios: Scenarios = {
       }
       const latest = () => joins.map((list) => list.at(-1)?.[topic]?.toSorted())
       await eventually(() => latest().every((partitions) => partitions?.length === 2), { what: 'a rebalance' })
-      shares.push(latest().toSorted())
+      shares.push(divisionOf(latest()))
       await Promise.all(members.map((member) => member.disconnect()))
     }
     return shares
@@ -153,6 +153,11 @@ export const groupScenarios: Scenarios = {
 }
 
 const EMPTY = Buffer.alloc(0)
+
+/** kafkajs assigns partitions in the order of the metadata response, which Apache Kafka 2.1 does not sort. */
+function divisionOf(shares: readonly (readonly number[] | undefined)[]): object {
+  return { sizes: shares.map((share) => share?.length), partitions: shares.flat().toSorted() }
+}
 
 function assignments(consumer: Consumer): IMemberAssignment[] {
   const seen: IMemberAssignment[] = []

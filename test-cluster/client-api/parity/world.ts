@@ -84,7 +84,9 @@ export class World {
   async topic(label = 'topic', numPartitions = 1, config: Readonly<Record<string, string>> = {}): Promise<string> {
     const topic = this.name(label)
     const configEntries = Object.entries(config).map(([name, value]) => ({ name, value }))
-    await this.witness.admin.createTopics({ topics: [{ topic, numPartitions, configEntries }], waitForLeaders: false })
+    // Before version 2.4, Apache Kafka requires a replication factor.
+    const topics = [{ topic, numPartitions, replicationFactor: 1, configEntries }]
+    await this.witness.admin.createTopics({ topics, waitForLeaders: false })
     await eventually(() => this.witness.admin.fetchTopicOffsets(topic), { what: `${topic} has leaders` })
     return topic
   }

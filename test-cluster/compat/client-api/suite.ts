@@ -14,6 +14,7 @@ import { securityScenarios } from '../../client-api/parity/security-scenarios.ts
 import { connectWitness } from '../../client-api/parity/world.ts'
 import type { Library, Witness } from '../../client-api/parity/world.ts'
 import { installClientIn } from '../../package/installation.ts'
+import { tryClientPackage } from '../../package/try-client.ts'
 import { KafkaCluster } from '../../support/apache-kafka/kafka-cluster.ts'
 import type { KafkaClusterOptions } from '../../support/apache-kafka/kafka-cluster.ts'
 import { kafkaVersion, selectKafkaVersion } from '../../support/apache-kafka/kafka-tools.ts'
@@ -27,6 +28,7 @@ const SCENARIOS_AT_ONCE = 8
 const versionOfOtherSuites = kafkaVersion
 // The state of the running suite.
 const cleanups: (() => unknown)[] = []
+let home: string
 let library: Library
 let witness: Witness
 let secured: SecuredBroker
@@ -50,7 +52,7 @@ function suiteOn(broker: string, start: () => Promise<string>, checks: readonly 
     pace: 'long',
     hasOwnClusters: true,
     async install() {
-      const home = mkdtempSync(join(tmpdir(), 'kavka-parity-'))
+      home = mkdtempSync(join(tmpdir(), 'kavka-parity-'))
       cleanups.push(() => rmSync(home, { recursive: true }))
       installClientIn(home)
       library = createRequire(join(home, 'package.json'))('kafkajs') as Library
@@ -62,7 +64,10 @@ function suiteOn(broker: string, start: () => Promise<string>, checks: readonly 
       selectKafkaVersion(versionOfOtherSuites)
       while (cleanups.length > 0) await cleanups.pop()!()
     },
-    checks,
+    checks: [
+      ...checks,
+      { name: 'the broker accepts all four codecs', run: async () => tryClientPackage(home, witness.brokers[0]!) },
+    ],
   }
 }
 

@@ -1,12 +1,13 @@
 /**
- * Tests the manual page of `kavka/client` in an application outside the checkout. The application is installed with
+ * Tests the manual page of the client in an application outside the checkout. The application is installed with
  * kafkajs, which the page's commands then replace. Its code is the same before and after.
  */
 import { execFileSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { command, installIn, userEnvironment } from '../../package/installation.ts'
+import { command, installIn, pack, userEnvironment } from '../../package/installation.ts'
+import { tryClientPackage } from '../../package/try-client.ts'
 import { typeCheck } from '../../package/try-library.ts'
 import { ClusterClient } from '../../support/client/cluster-client.ts'
 import { freshName, same } from '../check.ts'
@@ -14,6 +15,7 @@ import type { CompatSuite } from '../check.ts'
 import { codeBlocks } from '../code-blocks.ts'
 import type { CommandLine } from '../examples/languages.ts'
 import { runToEnd, runUntilPrinted } from '../examples/run-example.ts'
+import { npmPackageHome } from '../npm-package.ts'
 
 const PAGE = 'docs/use/typescript-client.md'
 const DEPENDENCIES = [
@@ -26,6 +28,8 @@ const DEPENDENCIES = [
   '@opentelemetry/instrumentation@0.300.0',
   '@opentelemetry/instrumentation-kafkajs@0.33.0',
   '@opentelemetry/sdk-trace@3.1.2',
+  'dd-trace@6.24.0',
+  'elastic-apm-node@4.18.0',
   'kafkajs@2.2.4',
   'reflect-metadata@0.2.2',
   'rxjs@7.8.2',
@@ -35,9 +39,16 @@ const ROUND_TRIP = ['send divide', 'process divide', 'send divide.reply', 'proce
 /** The spans of each request form one chain from the caller to the service and back. */
 const SPANS = REPLIES.flatMap(() => ROUND_TRIP.map((_, index) => ROUND_TRIP.slice(0, index + 1).join(' > '))).sort()
 const WHO_LOADS_WHAT = `
-const { Kafka } = require('kavka/client')
-console.log(JSON.stringify([require('kafkajs').Kafka === Kafka, require('pinning-library').Kafka === Kafka]))
+const loaded = ['kafkajs', 'pinning-library'].map((name) => require(name).Kafka)
+const nameOf = (Kafka) =>
+  Kafka === require('kavka/client').Kafka ? 'kavka/client' : Kafka.prototype.shareConsumer ? 'client package' : 'kafkajs'
+console.log(JSON.stringify(loaded.map(nameOf)))
 `
+/** The package, its version, and the command in it. */
+const RUNTIMES = {
+  Bun: ['@oven/bun-linux-x64', '1.5.0', 'bin/bun'],
+  Deno: ['@deno/linux-x64-glibc', '2.9.10', 'deno run --allow-net=127.0.0.1 --allow-env --allow-read'],
+}
 const TYPED = "import { Kafka } from 'kafkajs'\nnew Kafka({ brokers: [] }).shareConsumer({ groupId: 'workers' })"
 
 const root = resolve(import.meta.dirname, '../../..')
@@ -49,45 +60,53 @@ export const clientApplicationSuite: CompatSuite = {
   pace: 'long',
   async install() {
     home = mkdtempSync(join(tmpdir(), 'kavka-substitution-'))
-    installIn(application(), pack(root), pack(writePinningLibrary()), ...DEPENDENCIES)
-    for (const name of ['nest-service.mjs', 'tracing.mjs'])
+    installIn(application(), pack(root, home), pack(writePinningLibrary(), home), ...DEPENDENCIES)
+    for (const name of ['apm-service.cjs', 'nest-service.mjs', 'tracing.mjs'])
       cpSync(join(import.meta.dirname, name), join(application(), name))
     writeFileSync(join(application(), 'loads.cjs'), WHO_LOADS_WHAT)
   },
   dispose: async () => rmSync(home, { recursive: true, force: true }),
   checks: [
-    { name: "the manual's examples type-check, handle a record and exit", run: runExamples },
+    { name: 'NestJS and three tracers work with kafkajs', run: (bootstrap) => runServices(bootstrap, 'kafkajs') },
     {
-      name: 'a traced NestJS service replies with kafkajs',
+      name: "the manual's line replaces every copy of kafkajs, and the same services work after npm ci",
       async run(bootstrap) {
-        expectSubstituted(false)
-        await runService(bootstrap)
+        command(root, `npm run --silent pack:client -- ${application()}`)
+        const manifest = join(application(), 'package.json')
+        const line = codeBlocks(PAGE, 'json')[0]!.trim()
+        writeFileSync(manifest, readFileSync(manifest, 'utf8').replace(/"kafkajs": "[^"]+"/, line))
+        await substitute('npm install', 'client package', bootstrap)
       },
     },
-    {
-      name: "the manual's commands replace every copy of kafkajs, and the same service replies after npm ci",
-      async run(bootstrap) {
-        const script = codeBlocks(PAGE, 'sh').find((code) => code.includes('overrides'))!
-        execFileSync('sh', ['-ec', script], { cwd: application(), env: userEnvironment(application()), stdio: 'pipe' })
-        expectSubstituted(true)
-        command(application(), 'npm ci --no-audit --no-fund --loglevel=error')
-        expectSubstituted(true)
-        writeFileSync(join(application(), 'typed.mts'), TYPED)
-        typeCheck(application(), root, ['typed.mts'])
-        await runService(bootstrap)
+    { name: "the manual's examples type-check, handle a record and exit", run: runExamples },
+    ...Object.entries(RUNTIMES).map(([runtime, [name, version, line]]) => ({
+      name: `the client package works on ${runtime}`,
+      async run(bootstrap: string) {
+        const modules = join(npmPackageHome(`${runtime}-${version}`, `${name}@${version}`), 'node_modules')
+        tryClientPackage(application(), bootstrap.split(',')[0]!, `${modules}/${name}/${line}`)
       },
+    })),
+    {
+      name: "the manual's shim gives kavka/client to the same services",
+      run: (bootstrap) => substitute(codeBlocks(PAGE, 'sh')[0]!, 'kavka/client', bootstrap),
     },
   ],
 }
 
-/** Returns the tarball. `npm run compat` has already built the package, so its scripts need not run. */
-function pack(directory: string): string {
-  const args = ['pack', '--ignore-scripts', '--silent', '--pack-destination', home]
-  const output = execFileSync('npm', args, { cwd: directory, encoding: 'utf8' })
-  return join(home, output.trim().split('\n').at(-1)!)
+type Client = 'kafkajs' | 'client package' | 'kavka/client'
+
+async function substitute(script: string, client: Client, bootstrap: string): Promise<void> {
+  const env = { ...userEnvironment(application()), npm_config_audit: 'false' }
+  for (const line of [script, 'npm ci']) {
+    execFileSync('sh', ['-ec', line], { cwd: application(), env, stdio: 'pipe' })
+    expectLoaded(client)
+  }
+  writeFileSync(join(application(), 'typed.mts'), TYPED)
+  typeCheck(application(), root, ['typed.mts'])
+  await runServices(bootstrap, client)
 }
 
-/** Without `overrides`, npm would give this library its own copy of kafkajs. */
+/** npm gives this library its own copy of kafkajs, unless the replacement has the pinned version or overrides it. */
 function writePinningLibrary(): string {
   const directory = join(home, 'pinning-library')
   mkdirSync(directory)
@@ -97,9 +116,9 @@ function writePinningLibrary(): string {
   return directory
 }
 
-function expectSubstituted(expected: boolean): void {
+function expectLoaded(expected: Client): void {
   const actual: unknown = JSON.parse(command(application(), 'node loads.cjs'))
-  same(actual, [expected, expected], 'whether the application and its library get kavka/client')
+  same(actual, [expected, expected], 'the client of the application and of its library')
 }
 
 async function createTopics(bootstrap: string, topics: readonly string[]): Promise<void> {
@@ -133,7 +152,19 @@ async function runExamples(bootstrap: string): Promise<void> {
   for (const [index, line] of lines.entries()) await runUntilPrinted(consumers[index]!, line)
 }
 
-async function runService(bootstrap: string): Promise<void> {
+async function runServices(bootstrap: string, client: Client): Promise<void> {
+  expectLoaded(client)
+  await runNestService(bootstrap)
+  for (const vendor of ['datadog', 'elastic']) {
+    const topic = freshName(vendor)
+    await createTopics(bootstrap, [topic])
+    const traced: unknown = JSON.parse(command(application(), `node apm-service.cjs ${vendor} ${bootstrap} ${topic}`))
+    const clusterIdTags = vendor === 'datadog' && client !== 'kavka/client' ? 2 : 0
+    same(traced, { missingSpans: [], isOneTrace: true, clusterIdTags }, `the traces of ${vendor}`)
+  }
+}
+
+async function runNestService(bootstrap: string): Promise<void> {
   const name = freshName('divide')
   await createTopics(bootstrap, [name, `${name}.reply`])
   const flags = '--no-warnings --experimental-loader=@opentelemetry/instrumentation/hook.mjs --import ./tracing.mjs'
