@@ -1,7 +1,14 @@
 /** The behavior that kafkajs lacks. The scenarios in `parity` cover the rest of the admin client. */
 import { connect } from 'node:net'
 import type { Socket } from 'node:net'
-import { alterConfigs, Consumer, describeShareGroupOffsets, KafkaClient, commitOffsets } from '@kavka/client'
+import {
+  alterConfigs,
+  Consumer,
+  describeShareGroup,
+  describeShareGroupOffsets,
+  KafkaClient,
+  commitOffsets,
+} from '@kavka/client'
 import { Kafka, logLevel } from '@kavka/client-api'
 import type { Admin, KafkaConfig, ShareConsumer, ShareMessagePayload } from '@kavka/client-api'
 import { startCluster } from '@kavka/kavka/testing'
@@ -104,6 +111,29 @@ check('a slow handler keeps its lock, also during stop, and does not block the o
   }
   await completed('slow')
   expect(seen).toEqual(['slow1', 'a1', 'b1', 'c1'])
+})
+
+check('a late handler loses its record, and its member leaves until the handler returns', async () => {
+  await queue('late', ['a'])
+  const consumer = kafkaOf().shareConsumer({ groupId: 'late', handlerTimeout: 300 })
+  members.push(consumer)
+  const seen: string[] = []
+  const gate = Promise.withResolvers<void>()
+  await consumer.subscribe({ topic: 'late' })
+  await consumer.run({
+    eachMessage: async (payload) => {
+      if (seen.push(deliveryOf(payload)) === 1) return gate.promise
+      const endMs = performance.now() + 700
+      await eventually(() => payload.heartbeat().then(() => performance.now() > endMs), {
+        what: 'the slow work ends',
+        everyMs: 20,
+      })
+    },
+  })
+  const hasLeft = async () => seen.length === 1 && (await describeShareGroup(core, 'late'))?.members.length === 0
+  await eventually(hasLeft, { what: 'the member has left' }).finally(gate.resolve)
+  await completed('late')
+  expect(seen).toEqual(['a1', 'a2'])
 })
 
 check('a busy member leaves the other records to the group', async () => {

@@ -18,6 +18,13 @@ export class NotConnectedError extends ClientError {
     super(`${addressText(address)}: ${reason}`, { cause })
     this.address = address
   }
+
+  /** Makes the failure of a setup step retriable. */
+  static after(address: BrokerAddress, step: string, failure: unknown): NotConnectedError {
+    const reason = textOf(failure).replace(`${addressText(address)}: `, '')
+    const cause = failure instanceof AuthenticationError ? failure.cause : failure
+    return new NotConnectedError(address, `${step}: ${reason}`, cause)
+  }
 }
 
 /** TLS verification or SASL authentication failed. Not retriable. */

@@ -21,6 +21,9 @@ export const connectionScenarios: Scenarios = {
     await connection(world, { brokers: [7 as unknown as string] }),
   ],
 
+  'values from the environment and misspelled options are accepted': (world) =>
+    roundTrip(world, { ssl: '', sasl: '', logLevel: '0', clientID: 'a' } as object),
+
   'connect skips an unreachable broker': async (world) => {
     const [port] = await freePorts(1)
     const retry = { retries: 10, initialRetryTime: 10 }

@@ -208,6 +208,31 @@ export const consumerScenarios: Scenarios = {
     return batches
   },
 
+  'a member without partitions emits FETCH': async (world) => {
+    const consumer = await world.consumer({
+      partitionAssigners: [
+        (args) => ({
+          ...world.library.PartitionAssigners.roundRobin(args),
+          assign: async ({ members }) =>
+            members.map(({ memberId }) => ({
+              memberId,
+              memberAssignment: world.library.AssignerProtocol.MemberAssignment.encode({
+                version: 0,
+                assignment: {},
+                userData: Buffer.alloc(0),
+              }),
+            })),
+        }),
+      ],
+    })
+    await consumer.subscribe({ topic: await world.topic() })
+    const counts: number[] = []
+    consumer.on(consumer.events.FETCH, ({ payload }) => counts.push(payload.numberOfBatches))
+    await collect(consumer)
+    await reaches(counts, 2)
+    return counts.slice(0, 2)
+  },
+
   'a consumer rejects invalid arguments': async (world) => {
     const topic = await world.topic()
     const create = (config: object) => () => void world.kafka().consumer(config as ConsumerConfig)

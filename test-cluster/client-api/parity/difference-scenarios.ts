@@ -1,18 +1,10 @@
 /** The deliberate differences from kafkajs that no other scenario asserts. The manual lists them. */
-import type { ConsumerConfig } from 'kafkajs'
 import { eventually } from '../../support/process/eventually.ts'
 import { collect, commits, committedTransaction, events, filledTopic, reaches, subscriber } from './consuming.ts'
 import { outcome } from './normalize.ts'
 import type { Scenarios } from './scenario.ts'
 
-const INVALID = { name: 'KafkaJSNonRetriableError', retriable: false }
-
 export const differenceScenarios: Scenarios = {
-  'difference: a misspelled option is rejected': async (world) => {
-    const config = { groupId: 'g', sesionTimeout: 10_000 } as ConsumerConfig
-    world.differs(await outcome(() => void world.kafka().consumer(config)), { kafkajs: {}, kavka: { threw: INVALID } })
-  },
-
   'difference: send rejects a partition that does not exist': async (world) => {
     const topic = await world.topic()
     const producer = await world.producer()

@@ -44,7 +44,7 @@ export const moduleScenarios: Scenarios = {
     )
   },
 
-  'events and log entries have the types that kafkajs declares': async (world) => {
+  'events and log entries have the types that kafkajs declares, except for the numeric ID': async (world) => {
     const { entries, config } = capturedLog(world.library.logLevel.ERROR)
     const kafka = world.kafka(config)
     kafka.logger().error('text')
@@ -63,7 +63,7 @@ export const moduleScenarios: Scenarios = {
     await consumer.stop()
     world.differs(seen, {
       kafkajs: { id: 'number', nodeId: '1', partition: '0' },
-      kavka: { id: 'string', nodeId: 1, partition: 0, payload: null, namespace: '' },
+      kavka: { id: 'number', nodeId: 1, partition: 0, payload: null, namespace: '' },
     })
   },
 

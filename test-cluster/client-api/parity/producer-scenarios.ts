@@ -150,6 +150,20 @@ export const producerScenarios: Scenarios = {
     })
   },
 
+  'a send with one rejected record writes nothing to its partition': async (world) => {
+    const topic = await world.topic('topic', 1, { 'max.message.bytes': '1000', 'cleanup.policy': 'compact' })
+    const producer = await world.producer({ retry: QUICK_RETRY })
+    const valid = { key: 'k', value: 'v'.repeat(400) }
+    const results: string[][] = []
+    for (const last of [
+      { key: 'k', value: 'v'.repeat(2_000) },
+      { key: 'k', value: 'v'.repeat(2_000_000) },
+      { value: 'v' },
+    ])
+      results.push(Object.keys(await outcome(() => producer.send({ topic, messages: [valid, valid, valid, last] }))))
+    return [results, await world.witness.admin.fetchTopicOffsets(topic)]
+  },
+
   'send writes a large record if the topic allows it': async (world) => {
     const topic = await world.topic('topic', 1, { 'max.message.bytes': '3000000' })
     const result = await (await world.producer()).send({ topic, messages: [{ value: Buffer.alloc(2_000_000) }] })

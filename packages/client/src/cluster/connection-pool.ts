@@ -73,6 +73,11 @@ export class ConnectionPool {
     return this.#open(key, address)
   }
 
+  isOpen(address: BrokerAddress, lane: Lane = 'main'): boolean {
+    const connection = this.#entries.get(`${lane} ${addressText(address)}`)?.connection ?? null
+    return connection !== null && connection.isOpen && !this.#hasIdled(connection)
+  }
+
   /** Returns the open main-lane connection to one of `addresses` with the fewest in-flight requests, or null. */
   leastLoaded(addresses: readonly BrokerAddress[]): BrokerConnection | null {
     let best: BrokerConnection | null = null

@@ -1,5 +1,5 @@
 /** The base Kafka client: caches metadata and routes requests to brokers, leaders, coordinators or the controller. */
-import { systemRandom, systemScheduler } from '@kavka/kernel'
+import { every, systemRandom, systemScheduler } from '@kavka/kernel'
 import type { Random, Scheduler } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { ApiName, MetadataResponse, TopicPartition } from '@kavka/protocol'
@@ -9,10 +9,11 @@ import type { ClientProperties } from '../config/load-config.ts'
 import type { RequestBody, ResponseOf } from '../connection/api.ts'
 import type { BrokerAddress } from '../connection/broker-address.ts'
 import type { BrokerConnection } from '../connection/broker-connection.ts'
-import { BrokerError } from '../errors.ts'
-import { connectToAny, connectToFirst } from './any-broker.ts'
+import { BrokerError, NotConnectedError } from '../errors.ts'
+import { connectToAny, connectToFastest, connectToFirst } from './any-broker.ts'
 import { bootstrapAddresses } from './bootstrap.ts'
 import { ClusterView } from './cluster-view.ts'
+import type { BrokerView } from './cluster-view.ts'
 import { ConnectionPool } from './connection-pool.ts'
 import type { Connect, Lane } from './connection-pool.ts'
 import { findCoordinator } from './find-coordinator.ts'
@@ -48,6 +49,9 @@ export type MetadataTopics = readonly string[] | 'all'
  */
 const REBALANCING: ReadonlySet<ApiName> = new Set(['JoinGroup', 'SyncGroup'])
 
+/** While a broker does not complete a new connection, the client checks this often whether it has been fenced. */
+const FENCING_CHECK_MS = 1_000
+
 type Options<Name extends ApiName> = CallOptions<ResponseOf<Name>>
 
 export class KafkaClient {
@@ -65,6 +69,7 @@ export class KafkaClient {
   #bootstrap: readonly BrokerAddress[]
   #isStale = true
   #suspectId = -1
+  #fencingCheck: Promise<MetadataResponse> | null = null
   #allowed: readonly BrokerAddress[] = []
   /** The time of the last Metadata response, on the monotonic clock. */
   #learnedMs: number
@@ -130,8 +135,13 @@ export class KafkaClient {
     const target = this.#target('controller', async (timeoutMs) => {
       if (this.#prefersBootstrap) return this.#connectToAny()
       if (this.#isStale) await this.refresh([], { timeoutMs })
-      const { controllerId } = this.cluster
-      return controllerId < 0 ? this.#connectToAny() : this.connectTo(controllerId, { timeoutMs })
+      const { controllerId, brokers } = this.cluster
+      if (controllerId < 0) return this.#connectToAny()
+      const named = this.cluster.broker(controllerId)
+      if (named === null || this.#pool.isOpen(named)) return this.connectTo(controllerId, { timeoutMs })
+      // Any other broker forwards the request too, or returns NOT_CONTROLLER.
+      const others = brokers.filter(({ nodeId }) => nodeId !== controllerId)
+      return connectToFastest(this.#pool, this.scheduler, [named, ...others])
     })
     return requestWithRetries(name, body, target, options, this.#calls)
   }
@@ -232,7 +242,33 @@ export class KafkaClient {
     if (broker === null)
       throw new BrokerError(ErrorCode.LEADER_NOT_AVAILABLE, `Broker ${nodeId} is not in the cluster metadata`)
     if (this.#ageMs > this.config.metadataMaxAgeMs) this.#refreshInBackground()
-    return this.#pool.get(broker, lane)
+    if (this.#pool.isOpen(broker, lane) || this.cluster.brokers.length === 1) return this.#pool.get(broker, lane)
+    return this.#connectUnlessFenced(broker, lane)
+  }
+
+  isConnectedTo(nodeId: number): boolean {
+    const broker = this.cluster.broker(nodeId)
+    return broker !== null && this.#pool.isOpen(broker)
+  }
+
+  /** The cluster replaces an unresponsive leader or coordinator long before the connection setup times out. */
+  #connectUnlessFenced(broker: BrokerView, lane: Lane | undefined): Promise<BrokerConnection> {
+    return new Promise((resolve, reject) => {
+      const check = async (): Promise<void> => {
+        this.#fencingCheck ??= this.refresh([], { retriesMax: 0 }).finally(() => (this.#fencingCheck = null))
+        const { brokers } = await this.#fencingCheck
+        if (brokers.some(({ nodeId }) => nodeId === broker.nodeId)) return
+        timer.cancel()
+        reject(
+          new NotConnectedError(broker, `broker ${broker.nodeId} does not respond and has left the cluster metadata`),
+        )
+      }
+      const timer = every(this.scheduler, FENCING_CHECK_MS, () => void check().catch(() => {}))
+      void this.#pool
+        .get(broker, lane)
+        .then(resolve, reject)
+        .finally(() => timer.cancel())
+    })
   }
 
   /** Requests for any broker then go to the first of `addresses` that is reachable. An empty list ends this. */
@@ -271,6 +307,7 @@ export class KafkaClient {
       bootstrap: this.#bootstrap,
       cluster: this.cluster,
       pool: this.#pool,
+      scheduler: this.scheduler,
       random: this.random,
       suspectId: this.#suspectId,
     })

@@ -15,6 +15,7 @@ import type { Scheduler } from '@kavka/kernel'
 import {
   ClientClosedError,
   ConnectionLostError,
+  NotConnectedError,
   RequestTimeoutError,
   throwUnlessNone,
   UnsupportedVersionError,
@@ -34,6 +35,7 @@ import { UNSECURED } from './security/connection-security.ts'
 import type { ConnectionSecurity } from './security/connection-security.ts'
 import { logIn } from './security/log-in.ts'
 import type { LoginMethod } from './security/login-methods.ts'
+import { Throttle } from './throttle.ts'
 
 /**
  * If the start of an `HTTP` response or of a TLS record header is read as a frame length, the result exceeds this
@@ -44,6 +46,8 @@ const RESPONSE_BYTES_MAX = 320 * 2 ** 20
 const PREALLOCATED_BYTES_MAX = 16 * 1024 * 1024
 /** The client re-authenticates after this fraction of the session lifetime. */
 const REAUTHENTICATION_FRACTION = 0.85
+/** A broker without this Produce version throttles by delaying its response, so the client must not wait again. */
+const CLIENT_THROTTLING_FROM = 6
 /** Sent in ApiVersions. Brokers report client counts by software name and version. */
 const SOFTWARE = { clientSoftwareName: 'kavka', clientSoftwareVersion: KAVKA_VERSION }
 
@@ -59,6 +63,8 @@ export interface ConnectionOptions {
   readonly abandoned?: AbortSignal
   /** Called with the `throttle_time_ms` of a response whenever that value is above zero. */
   readonly onThrottle?: (throttleTimeMs: number) => void
+  /** Holds requests for the throttle time. A request's timeout starts when it is sent. */
+  readonly waitsWhenThrottled?: boolean
   /** The default of `RequestOptions.brokerProof`. */
   readonly brokerProof?: Buffer | null
   /** Called for each request that expects a response, when the request is written. */
@@ -85,12 +91,14 @@ export class BrokerConnection {
     trustedBytesMax: PREALLOCATED_BYTES_MAX,
   })
   readonly #scheduler: Scheduler
+  readonly #throttle: Throttle
   #versions: ApiVersions | null = null
   #ended: Error | null = null
   #usedMs: number
   /** When to re-authenticate, on the monotonic clock. */
   #loginDueMs = Infinity
   #renewing: Promise<void> | null = null
+  #rejectRenewal: ((reason: Error) => void) | null = null
 
   private constructor(
     address: BrokerAddress,
@@ -102,6 +110,7 @@ export class BrokerConnection {
     this.#socket = deps.socket
     this.#scheduler = deps.scheduler
     this.#responses = new ResponseQueue(deps.scheduler)
+    this.#throttle = new Throttle(deps.scheduler)
     this.#usedMs = deps.scheduler.monotonicMs()
     this.#socket.on('data', (chunk: Buffer) => this.#receive(chunk))
     const { tls } = options.security ?? UNSECURED
@@ -150,6 +159,10 @@ export class BrokerConnection {
     return this.#ended === null
   }
 
+  get isThrottled(): boolean {
+    return this.#throttle.ended !== null
+  }
+
   /** The number of requests awaiting a response. */
   get inFlight(): number {
     return this.#responses.length
@@ -170,6 +183,7 @@ export class BrokerConnection {
     body: RequestBody<Name>,
     options: RequestOptions = {},
   ): Promise<ResponseOf<Name>> {
+    if (this.#throttle.ended !== null) await this.#throttle.ended
     if (this.#scheduler.monotonicMs() >= this.#loginDueMs) await this.#renewLogin()
     const { brokerProof = this.#options.brokerProof ?? null, timeoutMs } = options
     const { versions } = this
@@ -226,8 +240,14 @@ export class BrokerConnection {
     observer?.onResponse(frame.length)
     const response = this.#decode(name, message.apiVersion, frame)
     const { throttleTimeMs = 0 } = response as { readonly throttleTimeMs?: number }
-    if (throttleTimeMs > 0) this.#options.onThrottle?.(throttleTimeMs)
+    if (throttleTimeMs > 0) this.#throttled(throttleTimeMs)
     return response
+  }
+
+  #throttled(throttleTimeMs: number): void {
+    this.#options.onThrottle?.(throttleTimeMs)
+    const isClientSide = (this.#versions?.offered(ApiKey.Produce)?.max ?? -1) >= CLIENT_THROTTLING_FROM
+    if (this.#options.waitsWhenThrottled === true && isClientSide && this.isOpen) this.#throttle.extend(throttleTimeMs)
   }
 
   /**
@@ -239,6 +259,7 @@ export class BrokerConnection {
     body: RequestBody<Name>,
     options: Pick<RequestOptions, 'versionMax'> = {},
   ): Promise<void> {
+    if (this.#throttle.ended !== null) await this.#throttle.ended
     if (this.#scheduler.monotonicMs() >= this.#loginDueMs) await this.#renewLogin()
     if (this.#ended !== null) throw this.#ended
     const version = this.versions.pick(name, addressText(this.address), options.versionMax)
@@ -299,10 +320,11 @@ export class BrokerConnection {
     }
   }
 
-  async #logIn(method: LoginMethod): Promise<void> {
-    const lifetimeMs = await logIn(method, this.address, (name, body) =>
-      this.requestInVersion(name, this.versions.pick(name, addressText(this.address)), body),
-    )
+  async #logIn(method: LoginMethod, onRequest?: () => void): Promise<void> {
+    const lifetimeMs = await logIn(method, this.address, (name, body) => {
+      onRequest?.()
+      return this.requestInVersion(name, this.versions.pick(name, addressText(this.address)), body)
+    })
     this.#loginDueMs =
       lifetimeMs > 0 ? this.#scheduler.monotonicMs() + lifetimeMs * REAUTHENTICATION_FRACTION : Infinity
   }
@@ -310,11 +332,32 @@ export class BrokerConnection {
   /** Re-authenticates on the same connection (KIP-368). New requests wait until it completes. */
   #renewLogin(): Promise<void> {
     const { login } = this.#options.security ?? UNSECURED
-    if (login === null) return Promise.resolve()
-    this.#renewing ??= this.#logIn(login).finally(() => {
+    if (login === null || !this.isOpen) return Promise.resolve()
+    return (this.#renewing ??= this.#reauthenticate(login))
+  }
+
+  /** Every failure is retriable, because a broker may accept the same credentials on a new connection. */
+  async #reauthenticate(login: LoginMethod): Promise<void> {
+    const { requestTimeoutMs } = this.#options
+    // A token callback may never return.
+    const timer = this.#scheduler.after(requestTimeoutMs, () =>
+      this.#end(new RequestTimeoutError(this.address, `re-authentication timed out after ${requestTimeoutMs} ms`)),
+    )
+    let hasBegun = false
+    try {
+      await new Promise<void>((resolve, reject) => {
+        this.#rejectRenewal = reject
+        this.#logIn(login, () => (hasBegun = true)).then(resolve, reject)
+      })
+    } catch (error) {
+      const failure = this.#ended ?? NotConnectedError.after(this.address, 're-authentication failed', error)
+      // Before the handshake, the connection is intact, and closing it would lose the responses in flight.
+      if (hasBegun) this.#end(failure)
+      throw failure
+    } finally {
+      timer.cancel()
       this.#renewing = null
-    })
-    return this.#renewing
+    }
   }
 
   async #learnVersions(): Promise<ApiVersions> {
@@ -351,6 +394,8 @@ export class BrokerConnection {
     this.#ended = reason
     this.#socket.destroy()
     this.#responses.rejectAll(reason)
+    this.#rejectRenewal?.(reason)
+    this.#throttle.end()
   }
 }
 

@@ -58,6 +58,8 @@ export class AssignedPartition {
   lastStableOffset: number | null = null
   /** The end of the last fetch, on the monotonic clock. */
   fetchedMs = -Infinity
+  /** The retriable error of the last fetch or offset lookup, or null after a successful fetch. */
+  lastError: Error | null = null
   isFetching = false
   isPaused = false
   /** The topic is no longer subscribed, and the group has not revoked the partition yet. */

@@ -16,6 +16,8 @@ import type { ConsumerConfig } from '../config/consumer-keys.ts'
 import type { ConsumerRecord } from './consumer-record.ts'
 import { Fetcher } from './fetcher.ts'
 import { GroupSubscription } from './group-subscription.ts'
+import { obstacleOf } from './obstacles.ts'
+import type { Obstacle } from './obstacles.ts'
 import { OffsetCommits } from './offset-commits.ts'
 import type { CommitRules } from './offset-commits.ts'
 import { resetTimestamp } from './offset-reset.ts'
@@ -224,6 +226,22 @@ export class Consumer {
   /** Leaves the group at once, even as a static member. */
   async leaveGroup(): Promise<void> {
     await this.#subscription?.leave({ removesStaticMember: true })
+  }
+
+  /** Leaves the group as after `max.poll.interval.ms`. The next `poll` or `prefetch` joins again. */
+  expire(options: { readonly removesStaticMember: boolean }): void {
+    this.#subscription?.expire(options)
+  }
+
+  /** The conditions that currently keep this consumer from reading. */
+  get obstacles(): Obstacle[] {
+    const isReadCommitted = this.config.isolationLevel === 'read_committed'
+    const found = this.#partitions.subscribed.flatMap(
+      (one) => obstacleOf(one, this.client.cluster, isReadCommitted) ?? [],
+    )
+    if (this.#subscription?.isRebalancing === true)
+      found.push({ subject: `group ${this.#groupId}`, reason: 'the rebalance has not completed' })
+    return found
   }
 
   /** This consumer's group membership, for a producer that commits its offsets in a transaction. */

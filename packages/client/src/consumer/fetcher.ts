@@ -228,6 +228,7 @@ export class Fetcher {
   /** Returns true if the partition had a retriable error. */
   #accept(one: AssignedPartition, response: FetchResponsePartitionData, fetchOffset: number): boolean {
     const { errorCode, preferredReadReplica } = response
+    one.lastError = null
     if (errorCode === ErrorCode.NONE) {
       if (preferredReadReplica >= 0) {
         one.replica = {
@@ -250,6 +251,7 @@ export class Fetcher {
       return false
     }
     if (!errorRow(errorCode).retriable) throw new BrokerError(errorCode)
+    one.lastError = new BrokerError(errorCode)
     this.#client.invalidateMetadata(one.partition)
     return true
   }
@@ -260,6 +262,7 @@ export class Fetcher {
       this.#failure ??= error as Error
       return
     }
+    for (const one of wanted) one.lastError = error as Error
     this.#client.invalidateMetadata()
     await this.#client.pause(this.#client.config.retryBackoffMs).catch(() => {})
   }

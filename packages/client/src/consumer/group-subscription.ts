@@ -52,7 +52,7 @@ export class GroupSubscription {
       changed: () => this.#rejoin(),
     })
     this.#membership = this.#newMembership()
-    this.pollInterval = new PollInterval(deps.client.scheduler, deps.config.maxPollIntervalMs, () => this.#expire())
+    this.pollInterval = new PollInterval(deps.client.scheduler, deps.config.maxPollIntervalMs, () => this.expire())
   }
 
   /** An expired member keeps its identity, because the coordinator does not fence a transaction that has none. */
@@ -114,13 +114,14 @@ export class GroupSubscription {
     this.pollInterval.stop()
   }
 
-  #expire(): void {
+  /** Leaves the group and loses the partitions. The next `advance` joins as a new member. */
+  expire(options?: { readonly removesStaticMember: boolean }): void {
     const expired = this.#membership
     this.#expired = this.committer
     this.#membership = this.#newMembership()
     this.#isJoining = false
     // If the request fails, the coordinator removes the member when its session expires.
-    this.#leaving = Promise.allSettled([this.#leaving, expired.leave()]).then(() => {})
+    this.#leaving = Promise.allSettled([this.#leaving, expired.leave(options)]).then(() => {})
     this.#lose(this.#deps.assignment())
   }
 

@@ -37,7 +37,8 @@ export class LongPoll {
     if (this.#timer !== null || this.#endMs - this.#scheduler.monotonicMs() < INTERRUPTED_WAIT_MIN_MS) return
     this.#timer = this.#scheduler.after(INTERRUPT_DELAY_MS, () => {
       this.#timer = null
-      if (this.connection === null) return this.interrupt()
+      // A new connection would bypass the throttle time.
+      if (this.connection === null || this.connection.isThrottled) return this.interrupt()
       this.isInterrupted = true
       this.connection.close()
     })

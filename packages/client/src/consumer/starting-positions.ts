@@ -76,6 +76,7 @@ async function findPositions(
     if (error === null && one.seeks === seeks && value!.offset >= 0) one.seek(value!.offset)
     if (error === null) continue
     errors.push(error)
+    one.lastError = error
     // The leader failed to respond and may have changed.
     if (client.cluster.trustedLeader(item) !== null) client.invalidateMetadata(item)
   }

@@ -203,7 +203,7 @@ export class GroupMembership implements Membership {
       // Rejoin so that the revoked partitions can be assigned to other members.
       this.#mustJoin = true
       // The member was removed during the revocation, so it has lost its other partitions too.
-      if (this.#generation < 0) return
+      if (this.#generation < 0 || this.#left) return
     }
     this.#assigned = assigned
     await this.#events.assigned(assigned.filter((one) => !before.has(keyOf(one))))

@@ -110,10 +110,19 @@ export class PartitionQueue {
     }
   }
 
+  /** As `addAll`, but the records get into one batch whatever their size. */
+  addWhole(records: readonly RecordToWrite[], options: SendOptions, nowMs: number, delivered: Delivered): void {
+    const totalBytes = records.reduce((sum, record) => sum + recordBytes(record), 0)
+    const batch = this.#batchFor(totalBytes, nowMs, options)
+    for (const record of records) batch.add(record, recordBytes(record), delivered)
+    this.#recordCount += records.length
+    if (batch.bytes > this.#batchBytesMax && records.length > 1) batch.size = 'large'
+  }
+
   #batchFor(bytes: number, nowMs: number, options: SendOptions | null): RecordBatch {
     const last = this.#waiting.at(-1)
     const isOpen = last?.attempts === 0 && last.failures === 0 && isSameOptions(last.options, options)
-    if (isOpen && last.bytes + bytes <= this.#batchBytesMax) return last
+    if (isOpen && last.call === null && last.bytes + bytes <= this.#batchBytesMax) return last
     const batch = new RecordBatch({ createdMs: nowMs, position: this.#recordCount, options })
     this.#waiting.push(batch)
     return batch
@@ -125,9 +134,9 @@ export class PartitionQueue {
    */
   dueInMs(nowMs: number, lingerMs: number): number | null {
     const first = this.#waiting[0]
-    if (first === undefined || this.#isWindowFull) return null
+    if (first === undefined || first.size === 'checking' || this.#isWindowFull) return null
     const mustBeAlone = first.attempts > 0 || this.needsIdentity || (this.identity !== null && !this.#isKnown)
-    if (this.#inFlight.size > 0 && (mustBeAlone || this.#isSerial)) return null
+    if (this.#inFlight.size > 0 && (mustBeAlone || first.call !== null || this.#isSerial)) return null
     const isFull = this.#waiting.length > 1 || first.attempts > 0 || first.bytes >= this.#batchBytesMax
     return Math.max(this.#pausedUntilMs - nowMs, isFull ? 0 : first.createdMs + lingerMs - nowMs)
   }
@@ -169,10 +178,14 @@ export class PartitionQueue {
   /** Requeues a batch at its original position. If the batch was split, its parts are requeued instead. */
   putBack(batch: RecordBatch, replacements: readonly RecordBatch[], pausedUntilMs: number): void {
     this.#inFlight.delete(batch)
-    for (const one of replacements) one.attempts = batch.attempts
     const at = this.#waiting.findIndex((one) => one.position > batch.position)
     this.#waiting.splice(at < 0 ? this.#waiting.length : at, 0, ...replacements)
     this.#pausedUntilMs = pausedUntilMs
+  }
+
+  /** Does nothing if the batch has expired. */
+  replace(batch: RecordBatch, parts: readonly RecordBatch[]): void {
+    this.#waiting = this.#waiting.flatMap((one) => (one === batch ? parts : one))
   }
 
   pauseUntil(untilMs: number): void {

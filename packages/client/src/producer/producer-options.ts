@@ -1,11 +1,19 @@
 /** The producer's options that have no Kafka setting. */
 import type { CompressionCodec } from '@kavka/protocol'
+import type { PendingLimits } from './pending-memory.ts'
 
 export interface ProducerOptions {
   /** Whether metadata lookups may auto-create a topic. By default, only the lookup of an unknown topic may. */
   readonly createsTopics?: boolean
   /** Without idempotence, keeps the order across retries by having only one batch of a partition in flight. */
   readonly keepsOrder?: boolean
+  /**
+   * Avoids writing a part of a `sendAll` call that fails: see call-splitter.ts and leader-gate.ts. A transaction does
+   * not need this, because it cannot commit after a failed call.
+   */
+  readonly keepsCallsWhole?: boolean
+  /** `sendAll` fails at once while the pending calls use this much memory. Default: no limit. */
+  readonly pendingLimits?: PendingLimits
 }
 
 /** Replaces the producer's settings for some records. An idempotent producer needs `acks` -1. */

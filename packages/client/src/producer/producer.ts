@@ -7,7 +7,9 @@ import { systemRandom } from '@kavka/kernel'
 import type { RecordToWrite } from '@kavka/protocol'
 import { ClientClosedError, ClientConfigError, ClientError } from '../errors.ts'
 import { BufferMemory } from './buffer-memory.ts'
+import { LeaderGate } from './leader-gate.ts'
 import { Partitioner } from './partitioner.ts'
+import { PendingMemory } from './pending-memory.ts'
 import { producerKeys } from './producer-keys.ts'
 import type { ProducerConfig } from './producer-keys.ts'
 import type { ProducerOptions, SendOptions } from './producer-options.ts'
@@ -37,6 +39,7 @@ export class Producer {
   /** The default `buffer.memory` does not limit the size of a record, so raising `max.request.size` is enough. */
   readonly #bufferedRecordBytesMax: number
   readonly #undelivered = new Undelivered()
+  readonly #pending: PendingMemory
   #isEnding = false
   #closed = false
 
@@ -68,7 +71,9 @@ export class Producer {
       { client: this.client, transactions: this.#transactions },
       deps,
     )
-    this.#recordSets = new RecordSets(this.client.cluster, this.#topics, this.#sender)
+    const gate = deps.keepsCallsWhole === true ? new LeaderGate(this.client, this.config) : null
+    this.#recordSets = new RecordSets(this.client.cluster, this.#topics, this.#sender, gate)
+    this.#pending = new PendingMemory(this.client.scheduler, deps.pendingLimits)
   }
 
   /**
@@ -127,9 +132,13 @@ export class Producer {
       if (sendError !== null) throw sendError
       let bytes = 0
       for (const { records } of topics) for (const record of records) bytes += recordBytes(record)
+      const recordCount = topics.reduce((sum, { records }) => sum + records.length, 0)
+      const reserved = this.#pending.reserve(recordCount, bytes)
+      if (typeof reserved !== 'number') return this.#reject(reserved, reject)
       const flushGroup = this.#undelivered.add()
       this.#memory.reserve(bytes, (memoryError) => {
         const done = (outcome: Error | PartitionResult[]): void => {
+          this.#pending.release(reserved)
           if (!Array.isArray(outcome)) this.#transactions?.fail(outcome)
           this.#release(memoryError === null ? bytes : 0, flushGroup)
           if (Array.isArray(outcome)) resolve(outcome)

@@ -45,6 +45,14 @@ export interface BatchOrigin {
   readonly options: SendOptions | null
 }
 
+/** Shared by the batches into which the records of one call and partition were split. They are sent one at a time. */
+export interface SplitCall {
+  readonly records: readonly RecordToWrite[]
+  writtenCount: number
+  /** The error of one batch, which also fails the later ones. */
+  failure: Error | null
+}
+
 export class RecordBatch {
   readonly createdMs: number
   readonly position: number
@@ -59,6 +67,9 @@ export class RecordBatch {
   /** The failures that count against `retries`. A split is not one. */
   failures = 0
   lastFailure: Error | undefined = undefined
+  /** Unless this is `fits`, the batch has one call, and waits for the `CallSplitter`. */
+  size: 'fits' | 'large' | 'rejected' | 'checking' = 'fits'
+  call: SplitCall | null = null
 
   constructor({ createdMs, position, options }: BatchOrigin) {
     this.options = options
@@ -89,23 +100,29 @@ export class RecordBatch {
   }
 
   /** Splits a batch that the broker has rejected into two, preserving record order and sequence numbers. */
-  halves(): readonly [RecordBatch, RecordBatch] {
-    const middle = this.#middle
+  halves(): readonly RecordBatch[] {
+    return this.split([0, this.#middle])
+  }
+
+  /** `starts` has the index of the first record of each part. */
+  split(starts: readonly number[]): readonly RecordBatch[] {
     const { createdMs, position, options } = this
-    const second = new RecordBatch({ createdMs, position: position + middle, options })
-    const halves = [new RecordBatch(this), second] as const
-    for (const [index, { record, delivered }] of this.entries.entries())
-      halves[index < middle ? 0 : 1].add(record, recordBytes(record), delivered)
-    for (const [index, half] of halves.entries()) {
-      half.sendIndex = this.sendIndex
-      half.failures = this.failures
-      if (this.baseSequence >= 0) half.baseSequence = sequenceAfter(this.baseSequence, index * middle)
-    }
-    return halves
+    return starts.map((start, index) => {
+      const part = new RecordBatch({ createdMs, position: position + start, options })
+      for (const { record, delivered } of this.entries.slice(start, starts[index + 1]))
+        part.add(record, recordBytes(record), delivered)
+      part.sendIndex = this.sendIndex
+      part.attempts = this.attempts
+      part.failures = this.failures
+      part.call = this.call
+      if (this.baseSequence >= 0) part.baseSequence = sequenceAfter(this.baseSequence, start)
+      return part
+    })
   }
 
   succeed(topic: string, partition: number, result: BatchResult): void {
     const { baseOffset, logAppendTimeMs } = result
+    if (this.call !== null) this.call.writtenCount += this.entries.length
     for (const [index, { record, delivered }] of this.entries.entries()) {
       const metadata = {
         topic,
@@ -118,6 +135,7 @@ export class RecordBatch {
   }
 
   fail(error: Error): void {
+    if (this.call !== null) this.call.failure ??= error
     for (const { delivered } of this.entries) delivered(error, null)
   }
 }

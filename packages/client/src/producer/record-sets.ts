@@ -5,6 +5,7 @@
 import type { RecordToWrite } from '@kavka/protocol'
 import type { ClusterView, PartitionView } from '../cluster/cluster-view.ts'
 import { BrokerError, ClientError } from '../errors.ts'
+import type { LeaderGate } from './leader-gate.ts'
 import type { SendOptions } from './producer-options.ts'
 import type { BatchResult, Delivered } from './record-batch.ts'
 import type { Sender } from './sender.ts'
@@ -47,10 +48,13 @@ export class RecordSets {
   readonly #cluster: ClusterView
   readonly #finder: TopicFinder
   readonly #sender: Sender
+  /** Null unless the producer keeps its calls whole. */
+  readonly #gate: LeaderGate | null
   /** For each topic, the last call that is waiting. */
   readonly #lastWaiting = new Map<string, Promise<void>>()
 
-  constructor(cluster: ClusterView, finder: TopicFinder, sender: Sender) {
+  constructor(cluster: ClusterView, finder: TopicFinder, sender: Sender, gate: LeaderGate | null) {
+    this.#gate = gate
     this.#cluster = cluster
     this.#finder = finder
     this.#sender = sender
@@ -88,22 +92,28 @@ export class RecordSets {
     }
   }
 
-  #enqueue({ topics, options, done }: RecordSet): void {
+  #enqueue(set: RecordSet): void {
     const parts: PartitionRecords[] = []
-    let pending = 0
-    for (const one of topics) {
-      this.#partition(one, parts)
-      pending += one.records.length
-    }
+    for (const one of set.topics) this.#partition(one, parts)
+    if (this.#gate === null || this.#gate.admits(parts)) this.#add(parts, set)
+    else this.#gate.hold(parts, (error) => (error === null ? this.#add(parts, set) : set.done(error)))
+  }
+
+  #add(parts: readonly PartitionRecords[], { options, done }: RecordSet): void {
+    let pending = parts.reduce((sum, { records }) => sum + records.length, 0)
     const results: PartitionResult[] = []
     let failure: Error | null = null
     for (const [index, { topic, partition, records }] of parts.entries()) {
+      let [settled, written] = [0, 0]
       const delivered: Delivered = (error, metadata, batch) => {
         if (error !== null) failure ??= error
         else if (results[index] === undefined || metadata!.offset < results[index].baseOffset) {
           const { logAppendTimeMs, logStartOffset } = batch!
           results[index] = { topic, partition, baseOffset: metadata!.offset, logAppendTimeMs, logStartOffset }
         }
+        if (error === null) written++
+        if (++settled === records.length && written > 0 && written < settled && this.#gate !== null)
+          failure = partlyWrittenError(parts[index]!, written, failure!)
         if (--pending === 0) done(failure ?? results)
       }
       this.#sender.addAll({ topic, partition }, records, options, delivered)
@@ -126,4 +136,16 @@ export class RecordSets {
     }
     for (const part of [...byPartition.values()].sort((a, b) => a.partition - b.partition)) parts.push(part)
   }
+}
+
+/** Not retriable, because another attempt would duplicate the written records. */
+function partlyWrittenError(
+  { topic, partition, records }: PartitionRecords,
+  written: number,
+  cause: Error,
+): ClientError {
+  return new ClientError(
+    `The ${records.length} records for ${topic}-${partition} needed several batches, and only the first ${written} were acknowledged: ${cause.message}`,
+    { cause },
+  )
 }

@@ -9,6 +9,7 @@ import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { isRetriable } from '../cluster/retriable.ts'
 import type { BrokerConnection } from '../connection/broker-connection.ts'
 import { BrokerError, ClientClosedError, ClientError } from '../errors.ts'
+import { CallSplitter } from './call-splitter.ts'
 import { verdictOf } from './delivery.ts'
 import { Lookups } from './lookups.ts'
 import { PartitionQueue } from './partition-queue.ts'
@@ -18,6 +19,7 @@ import type { ProducerConfig } from './producer-keys.ts'
 import { isSameOptions } from './producer-options.ts'
 import type { ProducerOptions, SendOptions } from './producer-options.ts'
 import type { Delivered, RecordBatch } from './record-batch.ts'
+import { partitionOverheadBytes, requestRoomBytes } from './request-size.ts'
 import { noteFailure, retriesEndedError, retryTimeMs } from './retries.ts'
 import type { Transactions } from './transactions.ts'
 
@@ -27,6 +29,9 @@ export class Sender {
   readonly #transactions: Transactions | null
   readonly #isSerial: boolean
   readonly #lookups: Lookups
+  readonly #requestRoomBytes: number
+  /** Null unless the producer keeps its calls whole. */
+  readonly #splitter: CallSplitter | null
   readonly #queues = new Map<string, PartitionQueue>()
   /** The number of in-flight requests per broker. */
   readonly #inFlightCounts = new Map<number, number>()
@@ -49,6 +54,8 @@ export class Sender {
     this.#client = deps.client
     this.#transactions = deps.transactions
     this.#isSerial = options.keepsOrder === true && !config.enableIdempotence
+    this.#requestRoomBytes = requestRoomBytes(config, deps.client)
+    this.#splitter = options.keepsCallsWhole === true ? new CallSplitter(deps.client, this.#requestRoomBytes) : null
     this.#lookups = new Lookups(config, options, { ...deps, queues: this.#queues, done: () => this.#scheduleDrain() })
   }
 
@@ -66,7 +73,9 @@ export class Sender {
     delivered: Delivered,
   ): void {
     if (this.#closed) return records.forEach(() => delivered(new ClientClosedError(), null))
-    this.#queueOf(partition).addAll(records, options, this.#client.scheduler.monotonicMs(), delivered)
+    const nowMs = this.#client.scheduler.monotonicMs()
+    if (this.#splitter === null) this.#queueOf(partition).addAll(records, options, nowMs, delivered)
+    else this.#queueOf(partition).addWhole(records, options, nowMs, delivered)
     this.#scheduleDrain()
   }
 
@@ -75,7 +84,10 @@ export class Sender {
     let queue = this.#queues.get(key)
     if (queue === undefined) {
       queue = new PartitionQueue(partition, {
-        batchBytesMax: this.#config.batchSize,
+        batchBytesMax: Math.min(
+          this.#config.batchSize,
+          this.#requestRoomBytes - partitionOverheadBytes(partition.topic),
+        ),
         isIdempotent: this.#config.enableIdempotence,
         isSerial: this.#isSerial,
       })
@@ -122,6 +134,7 @@ export class Sender {
       const dueInMs = queue.dueInMs(nowMs, this.#isHurried ? 0 : this.#config.lingerMs)
       if (dueInMs === null) continue
       if (dueInMs > 0) wakeInMs = Math.min(wakeInMs, dueInMs)
+      else if (queue.waiting[0]!.size !== 'fits') void this.#splitter!.check(queue).then(() => this.#scheduleDrain())
       else if (this.#config.enableIdempotence && queue.needsIdentity && !this.#startsNextEpoch(queue))
         void this.#lookups.identify()
       else this.#assign(queue, byLeader)
@@ -154,6 +167,9 @@ export class Sender {
           ),
       )
     }
+    if (this.#splitter === null) return
+    for (const batch of queue.takeExpired(({ call }) => call !== null && call.failure !== null))
+      batch.fail(batch.call!.failure!)
   }
 
   #sendTo(leaderId: number, queues: PartitionQueue[]): void {
@@ -165,12 +181,12 @@ export class Sender {
     queues.sort((a, b) => a.oldestWaitingMs - b.oldestWaitingMs)
     const { options } = queues[0]!.waiting[0]!
     for (const queue of queues) {
-      if (bytes >= this.#config.maxRequestSize) break
       if (!isSameOptions(queue.waiting[0]!.options, options)) continue
+      bytes += queue.waiting[0]!.bytes + partitionOverheadBytes(queue.partition.topic)
+      if (bytes > this.#requestRoomBytes && sent.length > 0) break
       // The topic is known because the partition has a leader.
       const { topicId } = this.#client.cluster.topic(queue.partition.topic)!
       const batch = queue.take()
-      bytes += batch.bytes
       sent.push({ topicId, queue, batch })
     }
     this.#inFlightCounts.set(leaderId, requests + 1)
@@ -223,7 +239,10 @@ export class Sender {
       case 'failed':
         return this.#giveUp(queue, batch, verdict.error)
       case 'split':
-        return queue.putBack(batch, batch.halves(), 0)
+        if (this.#splitter === null || batch.options === null || batch.hasSeveralCalls)
+          return queue.putBack(batch, batch.halves(), 0)
+        batch.size = 'rejected'
+        return queue.putBack(batch, [batch], 0)
       case 'reset-sequence':
         // The producer ID and epoch cannot change within a transaction.
         if (this.#transactions !== null)

@@ -4,6 +4,7 @@ import type { ClientDeps } from '../cluster/kafka-client.ts'
 import { loadKeys } from '../config/load-config.ts'
 import type { ClientProperties } from '../config/load-config.ts'
 import { Signal } from '../cluster/signal.ts'
+import type { Obstacle } from '../consumer/obstacles.ts'
 import { ClientClosedError, ClientConfigError, ClientError } from '../errors.ts'
 import { AcknowledgeType } from './acknowledge-type.ts'
 import type { ShareRecord } from './acquired-records.ts'
@@ -88,6 +89,11 @@ export class ShareConsumer {
   /** The acquisition lock timeout, or null before the first fetch. */
   get lockTimeoutMs(): number | null {
     return this.#fetcher.lockTimeoutMs
+  }
+
+  /** The conditions that currently keep this consumer from reading. */
+  get obstacles(): Obstacle[] {
+    return this.#fetcher.obstacles
   }
 
   /** Acknowledges a record. The acknowledgment is sent with the next fetch, `commit` or `close`. */

@@ -6,6 +6,8 @@ import { groupBy } from '../cluster/group-by.ts'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import type { BrokerConnection } from '../connection/broker-connection.ts'
 import { isRetriable } from '../cluster/retriable.ts'
+import { metadataProblemOf } from '../consumer/obstacles.ts'
+import type { Obstacle } from '../consumer/obstacles.ts'
 import { BrokerError, throwUnlessNone } from '../errors.ts'
 import { AcknowledgeType } from './acknowledge-type.ts'
 import { readAcquired } from './acquired-records.ts'
@@ -50,6 +52,8 @@ export class ShareFetcher {
   readonly #renewing = new Map<string, ShareRecord>()
   /** The acquisition lock timeout, or null before the first fetch response. */
   lockTimeoutMs: number | null = null
+  /** The error of the last request to each broker. */
+  readonly #lastErrors = new Map<number, Error>()
   #isLocating = false
   #isStopped = false
 
@@ -68,6 +72,17 @@ export class ShareFetcher {
   /** Whether any request is in flight. */
   get hasInFlight(): boolean {
     return [...this.#sessions.values()].some((session) => session.isInFlight)
+  }
+
+  get obstacles(): Obstacle[] {
+    const { cluster } = this.#client
+    return (this.#assigned() ?? []).flatMap((one) => {
+      const problem = metadataProblemOf(one, cluster)
+      if (problem !== null) return { subject: `${one.topic}-${one.partition}`, reason: problem }
+      const { leaderId } = cluster.partition(one)!
+      const error = this.#lastErrors.get(leaderId)
+      return error === undefined ? [] : { subject: `broker ${leaderId}`, reason: error.message }
+    })
   }
 
   /** Stops fetching. Records that still arrive are not returned and will be released. */
@@ -136,7 +151,7 @@ export class ShareFetcher {
       void this.#startRequest(nodeId, session, (connection) => {
         return session.isRenewing || recordsMax === 0
           ? this.#sendAcknowledgments(connection, session, session.acknowledgments())
-          : this.#fetch(connection, session, wanted, recordsMax)
+          : this.#fetch(nodeId, connection, session, wanted, recordsMax)
       })
     }
   }
@@ -231,6 +246,7 @@ export class ShareFetcher {
   }
 
   async #fetch(
+    nodeId: number,
     connection: BrokerConnection,
     session: ShareSession,
     wanted: readonly SharePartition[],
@@ -261,11 +277,14 @@ export class ShareFetcher {
     throwUnlessNone(response.errorCode, response.errorMessage)
     session.advance()
     this.lockTimeoutMs = response.acquisitionLockTimeoutMs
-    if (this.#accept(response, session, wanted)) await this.#client.pause(this.#client.config.retryBackoffMs)
+    const error = this.#accept(response, session, wanted)
+    if (error === null) return void this.#lastErrors.delete(nodeId)
+    this.#lastErrors.set(nodeId, error)
+    await this.#client.pause(this.#client.config.retryBackoffMs)
   }
 
-  /** Returns true if any partition had an error, so that the caller backs off. */
-  #accept({ responses }: ShareFetchResponse, session: ShareSession, wanted: readonly SharePartition[]): boolean {
+  /** Returns the first error of a partition, so that the caller backs off. */
+  #accept({ responses }: ShareFetchResponse, session: ShareSession, wanted: readonly SharePartition[]): Error | null {
     const results = responses.flatMap(({ topicId, partitions }) =>
       partitions.map((response) => ({ topicId, response })),
     )
@@ -282,13 +301,14 @@ export class ShareFetcher {
     const final = failures.find(({ errorCode }) => !errorRow(errorCode).retriable)
     if (final !== undefined) this.#events.failed(new BrokerError(final.errorCode, final.errorMessage))
     if (failures.length > 0) this.#client.invalidateMetadata(wanted[0])
-    return failures.length > 0
+    return failures[0] === undefined ? null : new BrokerError(failures[0].errorCode, failures[0].errorMessage)
   }
 
   /** A session ends with its connection, and the broker releases the unacknowledged records. */
   async #recover(nodeId: number, session: ShareSession, error: Error): Promise<void> {
     this.#lose(session, error)
     this.#sessions.delete(nodeId)
+    this.#lastErrors.set(nodeId, error)
     if (!isRetriable(error)) return this.#events.failed(error)
     this.#client.invalidateMetadata()
     await this.#client.pause(this.#client.config.retryBackoffMs).catch(() => {})

@@ -26,7 +26,7 @@ export async function reach(client: KafkaClient, properties: ClientProperties): 
   const { bootstrapServers, socketConnectionSetupTimeoutMs } = client.config
   try {
     await client.refresh([], {
-      // One attempt tries the addresses in turn, and each stalled broker takes the whole setup timeout.
+      // Leaves time for the request after a slow connection setup. `shouldGiveUp` ends the retries sooner.
       timeoutMs: TIMEOUT_MS + (bootstrapServers.length - 1) * socketConnectionSetupTimeoutMs,
       shouldGiveUp: giveUpPolicy((text) => process.stderr.write(`${visibleText(text)}\n`)),
     })

@@ -2,22 +2,13 @@
 import { throwFirstError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { invalid } from '../base/arguments.ts'
+import { ACL_FIELDS, checkObject } from '../base/options.ts'
 import type { AclEntry, AclFilter, DeleteAclResponse, DescribeAclResponse } from '../types/admin-acls.ts'
 import { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } from '../types/admin-enums.ts'
-import { checkCall, enumOf, nonEmptyListOf, textOf } from './admin-arguments.ts'
-
-const FIELDS = [
-  'resourceType',
-  'resourceName',
-  'resourcePatternType',
-  'principal',
-  'host',
-  'operation',
-  'permissionType',
-]
+import { enumOf, nonEmptyListOf, textOf } from './admin-arguments.ts'
 
 export async function createAcls(client: KafkaClient, options: { acl: AclEntry[] }): Promise<boolean> {
-  checkCall('createAcls', options, 'acl')
+  checkObject('createAcls', options)
   const creations = nonEmptyListOf('acl', options.acl, (path, acl) => ({
     ...enumsOf(path, acl),
     resourceName: textOf(`${path}.resourceName`, acl.resourceName),
@@ -29,19 +20,19 @@ export async function createAcls(client: KafkaClient, options: { acl: AclEntry[]
 }
 
 export async function describeAcls(client: KafkaClient, filter: AclFilter): Promise<DescribeAclResponse> {
-  checkCall('describeAcls', filter, ...FIELDS)
+  checkObject('describeAcls', filter)
   const { throttleTimeMs, errorCode, resources } = await client.toAnyBroker('DescribeAcls', filterOf('filter', filter))
   const described = resources.map(withPatternType)
   return { throttleTime: throttleTimeMs, errorCode, resources: described } as DescribeAclResponse
 }
 
 export async function deleteAcls(client: KafkaClient, options: { filters: AclFilter[] }): Promise<DeleteAclResponse> {
-  checkCall('deleteAcls', options, 'filters')
+  checkObject('deleteAcls', options)
   const filters = nonEmptyListOf('filters', options.filters, (path, filter) => {
     // An ignored field would widen the filter, and delete more ACLs than intended.
-    const unknown = Object.keys(filter).find((key) => ![...FIELDS, 'errorCode', 'errorMessage'].includes(key))
+    const unknown = Object.keys(filter).find((key) => ![...ACL_FIELDS, 'errorCode', 'errorMessage'].includes(key))
     if (unknown !== undefined)
-      throw invalid(`Unknown field "${unknown}" of ${path}. Its fields are ${FIELDS.join(', ')}`)
+      throw invalid(`Unknown field "${unknown}" of ${path}. Its fields are ${ACL_FIELDS.join(', ')}`)
     return filterOf(path, filter)
   })
   const { throttleTimeMs, filterResults } = await client.toController('DeleteAcls', { filters })

@@ -1,13 +1,9 @@
 /** Checks of the names, numbers and lists in admin calls. `name` is the path of the argument. */
 import { inspect } from 'node:util'
-import { checkOptions, invalid, numberOf } from '../base/arguments.ts'
+import { invalid, numberOf } from '../base/arguments.ts'
 
 const INT32_MAX = 2 ** 31 - 1
 const TIMEOUT_DEFAULT_MS = 5_000
-
-export function checkCall(operation: string, options: unknown, ...known: readonly string[]): void {
-  checkOptions(operation, options, [...known, 'signal'])
-}
 
 export function textOf(name: string, value: unknown): string {
   if (typeof value !== 'string' || value === '') throw unexpected(name, 'a non-empty string', value)

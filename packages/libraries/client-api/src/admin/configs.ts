@@ -1,11 +1,11 @@
 /** Describes and replaces the settings of topics, brokers and loggers. */
 import { groupBy, throwFirstError } from '@kavka/client'
 import type { KafkaClient, RequestBody, ResponseOf } from '@kavka/client'
-import { checkOptions } from '../base/arguments.ts'
+import { checkObject } from '../base/options.ts'
 import { KafkaJSBrokerNotFound } from '../errors/kafkajs-errors.ts'
 import { ConfigResourceTypes, ConfigSource } from '../types/admin-enums.ts'
 import type { Admin, ConfigEntries, DescribeConfigResponse, IResourceConfigEntry } from '../types/admin.ts'
-import { checkCall, enumOf, integerOf, listOf, nonEmptyListOf, textOf, unexpected } from './admin-arguments.ts'
+import { enumOf, integerOf, listOf, nonEmptyListOf, textOf, unexpected } from './admin-arguments.ts'
 
 interface Resource {
   readonly resourceType: number
@@ -16,9 +16,9 @@ export async function describeConfigs(
   client: KafkaClient,
   options: Parameters<Admin['describeConfigs']>[0],
 ): Promise<DescribeConfigResponse> {
-  checkCall('describeConfigs', options, 'resources', 'includeSynonyms')
+  checkObject('describeConfigs', options)
   const wanted = nonEmptyListOf('resources', options.resources, (path, resource) => {
-    checkOptions(path, resource, ['type', 'name', 'configNames'])
+    checkObject(path, resource)
     const keys = listOf(`${path}.configNames`, resource.configNames ?? [], textOf)
     return { ...resourceOf(path, resource), configurationKeys: keys.length === 0 ? null : keys }
   })
@@ -63,7 +63,7 @@ export async function alterConfigs(
   client: KafkaClient,
   options: Parameters<Admin['alterConfigs']>[0],
 ): ReturnType<Admin['alterConfigs']> {
-  checkCall('alterConfigs', options, 'resources', 'validateOnly')
+  checkObject('alterConfigs', options)
   const wanted = nonEmptyListOf('resources', options.resources, (path, resource) => ({
     ...resourceOf(path, resource),
     configs: listOf(`${path}.configEntries`, resource.configEntries, configEntryOf),

@@ -1,6 +1,5 @@
 /** The admin client of kafkajs. */
 import type { KafkaClient } from '@kavka/client'
-import { checkOptions } from '../base/arguments.ts'
 import type { ClientContext } from '../base/context.ts'
 import { Emitter } from '../base/emitter.ts'
 import { LazyClient } from '../base/lazy-client.ts'
@@ -23,7 +22,7 @@ const EVENTS: AdminEvents = {
 }
 
 export function createAdmin(context: ClientContext, config: AdminConfig = {}): Admin {
-  checkOptions('admin', config, ['retry'])
+  context.options.check('admin', config)
   const logger = context.logger.namespace('Admin')
   const emitter = new Emitter('admin', EVENTS, logger)
   const client = new LazyClient(context, emitter, { retry: config.retry })
@@ -32,7 +31,7 @@ export function createAdmin(context: ClientContext, config: AdminConfig = {}): A
     emitter.emit(EVENTS.DISCONNECT)
   }
   return {
-    ...operationsOf(client),
+    ...operationsOf(client, context),
     connect: async (options) => {
       await client.connect(options?.signal)
       emitter.emit(EVENTS.CONNECT)
@@ -45,33 +44,35 @@ export function createAdmin(context: ClientContext, config: AdminConfig = {}): A
   }
 }
 
-function operationsOf(client: LazyClient) {
+function operationsOf(client: LazyClient, { options }: ClientContext) {
   const bound =
-    <Args extends unknown[], Result>(operation: (core: KafkaClient, ...args: Args) => Promise<Result>) =>
-    (...args: Args): Promise<Result> =>
-      client.call((core) => operation(core, ...args), (args[0] as { signal?: AbortSignal } | undefined)?.signal)
+    <Args extends unknown[], Result>(name: string, operation: (core: KafkaClient, ...args: Args) => Promise<Result>) =>
+    (...args: Args): Promise<Result> => {
+      options.warn(name, args[0])
+      return client.call((core) => operation(core, ...args), (args[0] as { signal?: AbortSignal } | undefined)?.signal)
+    }
   return {
-    describeCluster: bound(describeCluster),
-    listTopics: bound(listTopics),
-    fetchTopicMetadata: bound(fetchTopicMetadata),
-    createTopics: bound(createTopics),
-    createPartitions: bound(createPartitions),
-    deleteTopics: bound(deleteTopics),
-    fetchTopicOffsets: bound(fetchTopicOffsets),
-    fetchTopicOffsetsByTimestamp: bound(fetchTopicOffsetsByTimestamp),
-    deleteTopicRecords: bound(deleteTopicRecords),
-    fetchOffsets: bound(fetchOffsets),
-    setOffsets: bound(setOffsets),
-    resetOffsets: bound(resetOffsets),
-    listGroups: bound(listGroups),
-    describeGroups: bound(describeGroups),
-    deleteGroups: bound(deleteGroups),
-    describeConfigs: bound(describeConfigs),
-    alterConfigs: bound(alterConfigs),
-    createAcls: bound(createAcls),
-    describeAcls: bound(describeAcls),
-    deleteAcls: bound(deleteAcls),
-    alterPartitionReassignments: bound(alterPartitionReassignments),
-    listPartitionReassignments: bound(listPartitionReassignments),
+    describeCluster: bound('describeCluster', describeCluster),
+    listTopics: bound('listTopics', listTopics),
+    fetchTopicMetadata: bound('fetchTopicMetadata', fetchTopicMetadata),
+    createTopics: bound('createTopics', createTopics),
+    createPartitions: bound('createPartitions', createPartitions),
+    deleteTopics: bound('deleteTopics', deleteTopics),
+    fetchTopicOffsets: bound('fetchTopicOffsets', fetchTopicOffsets),
+    fetchTopicOffsetsByTimestamp: bound('fetchTopicOffsetsByTimestamp', fetchTopicOffsetsByTimestamp),
+    deleteTopicRecords: bound('deleteTopicRecords', deleteTopicRecords),
+    fetchOffsets: bound('fetchOffsets', fetchOffsets),
+    setOffsets: bound('setOffsets', setOffsets),
+    resetOffsets: bound('resetOffsets', resetOffsets),
+    listGroups: bound('listGroups', listGroups),
+    describeGroups: bound('describeGroups', describeGroups),
+    deleteGroups: bound('deleteGroups', deleteGroups),
+    describeConfigs: bound('describeConfigs', describeConfigs),
+    alterConfigs: bound('alterConfigs', alterConfigs),
+    createAcls: bound('createAcls', createAcls),
+    describeAcls: bound('describeAcls', describeAcls),
+    deleteAcls: bound('deleteAcls', deleteAcls),
+    alterPartitionReassignments: bound('alterPartitionReassignments', alterPartitionReassignments),
+    listPartitionReassignments: bound('listPartitionReassignments', listPartitionReassignments),
   }
 }

@@ -4,8 +4,9 @@ import type { KafkaClient } from '@kavka/client'
 import { ErrorCode, errorCodesIn } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { invalid } from '../base/arguments.ts'
+import { checkObject } from '../base/options.ts'
 import type { Admin } from '../types/admin.ts'
-import { checkCall, listOf, textOf } from './admin-arguments.ts'
+import { listOf, textOf } from './admin-arguments.ts'
 import { describeGroup } from './groups.ts'
 import { partitionsOf } from './metadata.ts'
 import { committedOffsetsAt, positionsOf } from './topic-offsets.ts'
@@ -18,7 +19,7 @@ export async function fetchOffsets(
   client: KafkaClient,
   options: Parameters<Admin['fetchOffsets']>[0],
 ): ReturnType<Admin['fetchOffsets']> {
-  checkCall('fetchOffsets', options, 'groupId', 'topics', 'resolveOffsets')
+  checkObject('fetchOffsets', options)
   const groupId = textOf('groupId', options.groupId)
   const names = listOf('topics', options.topics ?? [], textOf)
   const stored = await storedOffsets(client, groupId, names.length === 0 ? null : await partitionsOf(client, names))
@@ -38,7 +39,7 @@ export async function fetchOffsets(
 }
 
 export async function setOffsets(client: KafkaClient, options: Parameters<Admin['setOffsets']>[0]): Promise<void> {
-  checkCall('setOffsets', options, 'groupId', 'topic', 'partitions')
+  checkObject('setOffsets', options)
   const groupId = textOf('groupId', options.groupId)
   const positions = positionsOf(options)
   const { length } = await partitionsOf(client, [options.topic])
@@ -52,7 +53,7 @@ export async function setOffsets(client: KafkaClient, options: Parameters<Admin[
 }
 
 export async function resetOffsets(client: KafkaClient, options: Parameters<Admin['resetOffsets']>[0]): Promise<void> {
-  checkCall('resetOffsets', options, 'groupId', 'topic', 'earliest')
+  checkObject('resetOffsets', options)
   const groupId = textOf('groupId', options.groupId)
   const offset = options.earliest ? OffsetTime.EARLIEST : OffsetTime.LATEST
   const partitions = await partitionsOf(client, [textOf('topic', options.topic)])

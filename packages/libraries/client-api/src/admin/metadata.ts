@@ -3,8 +3,9 @@ import { throwUnlessNone } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import type { MetadataResponse, TopicPartition } from '@kavka/protocol'
+import { checkObject } from '../base/options.ts'
 import type { Admin, ITopicMetadata } from '../types/admin.ts'
-import { checkCall, listOf, textOf } from './admin-arguments.ts'
+import { listOf, textOf } from './admin-arguments.ts'
 
 type Topics = MetadataResponse['topics']
 
@@ -25,7 +26,7 @@ export async function fetchTopicMetadata(
   client: KafkaClient,
   options: { topics?: string[] } = {},
 ): Promise<{ topics: ITopicMetadata[] }> {
-  checkCall('fetchTopicMetadata', options, 'topics')
+  checkObject('fetchTopicMetadata', options)
   const names = listOf('topics', options.topics ?? [], textOf)
   const topics = await describeTopics(client, names.length === 0 ? 'all' : names)
   return {

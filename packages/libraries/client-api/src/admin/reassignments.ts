@@ -1,16 +1,17 @@
 /** Starts and lists partition reassignments. */
 import type { KafkaClient } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
+import { checkObject } from '../base/options.ts'
 import { KafkaJSAggregateError, KafkaJSAlterPartitionReassignmentsError } from '../errors/kafkajs-errors.ts'
 import { protocolError } from '../errors/translate-error.ts'
 import type { Admin, ListPartitionReassignmentsResponse } from '../types/admin.ts'
-import { checkCall, checkDistinct, integerOf, listOf, textOf, timeoutOf } from './admin-arguments.ts'
+import { checkDistinct, integerOf, listOf, textOf, timeoutOf } from './admin-arguments.ts'
 
 export async function alterPartitionReassignments(
   client: KafkaClient,
   options: Parameters<Admin['alterPartitionReassignments']>[0],
 ): Promise<void> {
-  checkCall('alterPartitionReassignments', options, 'topics', 'timeout')
+  checkObject('alterPartitionReassignments', options)
   const topics = listOf('topics', options.topics, (path, { topic, partitionAssignment }) => ({
     name: textOf(`${path}.topic`, topic),
     partitions: listOf(`${path}.partitionAssignment`, partitionAssignment, (at, { partition, replicas }) => ({
@@ -38,7 +39,7 @@ export async function listPartitionReassignments(
   client: KafkaClient,
   options: Parameters<Admin['listPartitionReassignments']>[0] = {},
 ): Promise<ListPartitionReassignmentsResponse> {
-  checkCall('listPartitionReassignments', options, 'topics', 'timeout')
+  checkObject('listPartitionReassignments', options)
   const wanted = listOf('topics', options.topics ?? [], (path, { topic, partitions }) => ({
     name: textOf(`${path}.topic`, topic),
     partitionIndexes: listOf(`${path}.partitions`, partitions, integerOf),

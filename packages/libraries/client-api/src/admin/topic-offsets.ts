@@ -3,6 +3,7 @@ import { deleteRecords, offsetsAt, OffsetTime } from '@kavka/client'
 import type { KafkaClient, RecordsToDelete } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
 import { offsetOf } from '../base/arguments.ts'
+import { checkObject } from '../base/options.ts'
 import {
   KafkaJSBrokerNotFound,
   KafkaJSDeleteTopicRecordsError,
@@ -11,7 +12,7 @@ import {
 import type { KafkaJSError } from '../errors/kafkajs-errors.ts'
 import { translateError } from '../errors/translate-error.ts'
 import type { Admin, SeekEntry } from '../types/admin.ts'
-import { checkCall, checkDistinct, integerOf, nonEmptyListOf, textOf } from './admin-arguments.ts'
+import { checkDistinct, integerOf, nonEmptyListOf, textOf } from './admin-arguments.ts'
 import { partitionsOf } from './metadata.ts'
 
 export interface PartitionPosition extends TopicPartition {
@@ -48,7 +49,7 @@ export async function deleteTopicRecords(
   client: KafkaClient,
   options: Parameters<Admin['deleteTopicRecords']>[0],
 ): Promise<void> {
-  checkCall('deleteTopicRecords', options, 'topic', 'partitions')
+  checkObject('deleteTopicRecords', options)
   const wanted = positionsOf(options).map(({ offset, ...partition }) => ({ ...partition, beforeOffset: offset }))
   const { length } = await partitionsOf(client, [options.topic], { retriesUnknown: true })
   const missing = wanted.filter(({ partition }) => partition >= length)

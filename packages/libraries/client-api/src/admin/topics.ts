@@ -1,12 +1,12 @@
 /** Creates, expands and deletes topics. */
-import { throwFirstError, throwUnlessNone } from '@kavka/client'
+import { DeadlineError, RequestTimeoutError, throwFirstError, throwUnlessNone } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { ErrorCode, errorCodesIn, errorRow } from '@kavka/protocol'
-import { checkOptions } from '../base/arguments.ts'
+import { checkObject } from '../base/options.ts'
 import { KafkaJSAggregateError, KafkaJSCreateTopicError, KafkaJSTimeout } from '../errors/kafkajs-errors.ts'
 import { protocolError } from '../errors/translate-error.ts'
 import type { Admin, ITopicConfig } from '../types/admin.ts'
-import { checkCall, checkDistinct, integerOf, listOf, nonEmptyListOf, textOf, timeoutOf } from './admin-arguments.ts'
+import { checkDistinct, integerOf, listOf, nonEmptyListOf, textOf, timeoutOf } from './admin-arguments.ts'
 import { configEntryOf } from './configs.ts'
 
 const BROKER_DEFAULT = -1
@@ -17,12 +17,12 @@ export async function createTopics(
   client: KafkaClient,
   options: Parameters<Admin['createTopics']>[0],
 ): Promise<boolean> {
-  checkCall('createTopics', options, 'topics', 'validateOnly', 'waitForLeaders', 'timeout')
+  checkObject('createTopics', options)
   const topics = listOf('topics', options.topics, newTopicOf)
   const names = topics.map(({ name }) => name)
   checkDistinct('topics', names)
   const request = { topics, timeoutMs: timeoutOf(options.timeout), validateOnly: Boolean(options.validateOnly) }
-  const response = await client.toController('CreateTopics', request)
+  const response = await client.toController('CreateTopics', request).catch(unwrapTimeout)
   const errors = response.topics
     .filter(({ errorCode }) => errorCode !== ErrorCode.NONE)
     .map(
@@ -37,7 +37,7 @@ export async function createTopics(
 }
 
 function newTopicOf(path: string, config: ITopicConfig) {
-  checkOptions(path, config, ['topic', 'numPartitions', 'replicationFactor', 'replicaAssignment', 'configEntries'])
+  checkObject(path, config)
   const countOf = (key: 'numPartitions' | 'replicationFactor'): number =>
     integerOf(`${path}.${key}`, config[key] ?? BROKER_DEFAULT, BROKER_DEFAULT)
   return {
@@ -72,9 +72,9 @@ export async function createPartitions(
   client: KafkaClient,
   options: Parameters<Admin['createPartitions']>[0],
 ): Promise<boolean> {
-  checkCall('createPartitions', options, 'topicPartitions', 'validateOnly', 'timeout')
+  checkObject('createPartitions', options)
   const topics = nonEmptyListOf('topicPartitions', options.topicPartitions, (path, config) => {
-    checkOptions(path, config, ['topic', 'count', 'assignments'])
+    checkObject(path, config)
     const assignments = listOf(`${path}.assignments`, config.assignments ?? [], (at, brokerIds) => ({
       brokerIds: listOf(at, brokerIds, integerOf),
     }))
@@ -87,21 +87,28 @@ export async function createPartitions(
   const names = topics.map(({ name }) => name)
   checkDistinct('topicPartitions', names)
   const request = { topics, timeoutMs: timeoutOf(options.timeout), validateOnly: Boolean(options.validateOnly) }
-  throwFirstError((await client.toController('CreatePartitions', request)).results)
+  throwFirstError((await client.toController('CreatePartitions', request).catch(unwrapTimeout)).results)
   return true
 }
 
 export async function deleteTopics(client: KafkaClient, options: Parameters<Admin['deleteTopics']>[0]): Promise<void> {
-  checkCall('deleteTopics', options, 'topics', 'timeout')
+  checkObject('deleteTopics', options)
   const names = [...new Set(listOf('topics', options.topics, textOf))]
   const timeoutMs = timeoutOf(options.timeout)
-  await client.toController(
-    'DeleteTopics',
-    (version) => ({
-      ...(version >= TOPIC_IDS_SINCE ? { topics: names.map((name) => ({ name })) } : { topicNames: names }),
-      timeoutMs,
-    }),
-    { errorOf: (response) => errorCodesIn(response)[0] ?? ErrorCode.NONE },
-  )
+  await client
+    .toController(
+      'DeleteTopics',
+      (version) => ({
+        ...(version >= TOPIC_IDS_SINCE ? { topics: names.map((name) => ({ name })) } : { topicNames: names }),
+        timeoutMs,
+      }),
+      { errorOf: (response) => errorCodesIn(response)[0] ?? ErrorCode.NONE },
+    )
+    .catch(unwrapTimeout)
   for (const name of names) client.cluster.forgetTopic(name)
+}
+
+/** kafkajs does not retry these requests after a timeout, so applications expect the timeout's own error class. */
+function unwrapTimeout(error: unknown): never {
+  throw error instanceof DeadlineError && error.cause instanceof RequestTimeoutError ? error.cause : error
 }

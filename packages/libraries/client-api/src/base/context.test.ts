@@ -42,8 +42,7 @@ test.each([
   [{ sasl: { mechanism: 'plain', username: 'alice' } }, 'Invalid sasl.password'],
   [{ sasl: { mechanism: 'gssapi' } }, 'Invalid sasl.mechanism "gssapi"'],
   [{ retry: { retries: -1 } }, 'Invalid retry.retries'],
-  [{ broker: ['a:1'] }, 'Did you mean "brokers"?'],
-  [{ logLevel: 'debug' }, 'Invalid logLevel debug'],
+  [{ logLevel: 'loud' }, 'Invalid logLevel loud'],
 ])('the options %j are rejected at once', (options, message) => {
   expect(() => createContext({ brokers: [], ...options } as unknown as KafkaConfig)).toThrow(message)
 })

@@ -1,36 +1,29 @@
 /** The settings that all producers, consumers and admin clients of one `Kafka` instance share. */
 import { setImmediate } from 'node:timers'
-import { addressText, BrokerConnection, NotConnectedError, parseBrokerAddress } from '@kavka/client'
+import {
+  addressText,
+  AuthenticationError,
+  BrokerConnection,
+  BrokerError,
+  ClientError,
+  NotConnectedError,
+  parseBrokerAddress,
+} from '@kavka/client'
 import type { BrokerAddress, ClientDeps, ClientProperties, Connect } from '@kavka/client'
-import { systemScheduler } from '@kavka/kernel'
+import { backgroundScheduler, systemScheduler } from '@kavka/kernel'
 import type { Scheduler } from '@kavka/kernel'
 import { KafkaJSConnectionError } from '../errors/kafkajs-errors.ts'
 import { translateError } from '../errors/translate-error.ts'
 import type { KafkaConfig, RetryOptions } from '../types/kafka.ts'
 import type { Logger } from '../types/logger.ts'
-import { checkOptions, invalid, numberOf } from './arguments.ts'
+import { invalid, numberOf } from './arguments.ts'
 import { dialOf } from './dial.ts'
 import type { Emitter } from './emitter.ts'
 import { createLogger } from './logger.ts'
+import { checkObject, OptionNames } from './options.ts'
 import { requestEvents } from './request-events.ts'
 import { retryPolicyOf } from './retry-policy.ts'
 import { loginOf } from './sasl.ts'
-
-export const CONNECTION_OPTIONS: readonly (keyof KafkaConfig)[] = [
-  'brokers',
-  'ssl',
-  'sasl',
-  'clientId',
-  'connectionTimeout',
-  'authenticationTimeout',
-  'reauthenticationThreshold',
-  'requestTimeout',
-  'enforceRequestTimeout',
-  'retry',
-  'socketFactory',
-  'logLevel',
-  'logCreator',
-]
 
 /** The longest delay of a Node.js timer. */
 const UNLIMITED_MS = 2 ** 31 - 1
@@ -47,6 +40,7 @@ export interface OpenOptions {
 export interface ClientContext {
   readonly clientId: string
   readonly logger: Logger
+  readonly options: OptionNames
   readonly retry: RetryOptions
   readonly requestTimeoutMs: number
   /** Resolves the brokers, and returns the arguments of a core client. */
@@ -54,22 +48,26 @@ export interface ClientContext {
 }
 
 export function createContext(config: KafkaConfig, loggerName?: string): ClientContext {
-  checkOptions('Kafka', config, CONNECTION_OPTIONS)
-  const logger = createLogger(config.logLevel ?? undefined, config.logCreator ?? undefined, loggerName)
+  checkObject('Kafka', config)
+  const logger = createLogger(config.logLevel, config.logCreator ?? undefined, loggerName)
+  const optionNames = new OptionNames(logger)
+  optionNames.check('Kafka', config)
   const clientId = config.clientId ?? 'kafkajs'
-  const retry = config.retry ?? {}
+  const retry = config.retry || {}
   const millis = (name: keyof KafkaConfig, fallback: number): number =>
     Math.min(UNLIMITED_MS, Math.ceil(numberOf(name, config[name], fallback)))
   const requestTimeoutMs = millis('requestTimeout', 30_000)
   const setupTimeoutMs = millis('connectionTimeout', 10_000)
   const loginTimeoutMs = config.sasl ? millis('authenticationTimeout', 10_000) : 0
   const connectWith = connector(config, logger, Math.min(UNLIMITED_MS, 2 * setupTimeoutMs + loginTimeoutMs))
-  const resolveBootstrap = (): Promise<BrokerAddress[]> => bootstrapOf(config.brokers)
+  const resolveBootstrap = (): Promise<BrokerAddress[]> =>
+    bootstrapOf(config.brokers, Math.max(requestTimeoutMs, setupTimeoutMs))
   const connectionLogger = logger.namespace('Connection')
   retryPolicyOf(retry)
   return {
     clientId,
     logger,
+    options: optionNames,
     retry,
     requestTimeoutMs,
     open: async (emitter, options = {}) => ({
@@ -97,6 +95,8 @@ export function createContext(config: KafkaConfig, loggerName?: string): ClientC
 function connector(config: KafkaConfig, logger: Logger, timeoutMs: number): (emitter: Emitter) => Connect {
   const dial = dialOf(config)
   const loginAt = loginOf(config.sasl, logger.namespace('SaslAuthenticator'))
+  // Before the first connection, a failure probably means wrong options, so it is reported at once.
+  let hasConnected = false
   return (emitter) => (address, options) =>
     new Promise((resolve, reject) => {
       const late = new AbortController()
@@ -110,19 +110,44 @@ function connector(config: KafkaConfig, logger: Logger, timeoutMs: number): (emi
         timer.cancel()
         reject(abandoned.reason as Error)
       })
-      void BrokerConnection.open(address, { ...options, abandoned, security, observe }, systemScheduler, dial)
-        .then(resolve, reject)
+      void BrokerConnection.open(
+        address,
+        { ...options, abandoned, security, observe, waitsWhenThrottled: true },
+        systemScheduler,
+        dial,
+      )
+        .then(
+          (connection) => {
+            hasConnected = true
+            resolve(connection)
+          },
+          (error: Error) =>
+            reject(
+              hasConnected && mayBeTransient(error)
+                ? NotConnectedError.after(address, 'connection setup failed', error)
+                : error,
+            ),
+        )
         .finally(() => timer.cancel())
     })
 }
 
-async function bootstrapOf(brokers: KafkaConfig['brokers']): Promise<BrokerAddress[]> {
+/** True for a failure of TLS or of the application's callbacks. False if the broker has rejected the credentials. */
+function mayBeTransient(error: unknown): boolean {
+  return error instanceof AuthenticationError ? !(error.cause instanceof BrokerError) : !(error instanceof ClientError)
+}
+
+async function bootstrapOf(brokers: KafkaConfig['brokers'], timeoutMs: number): Promise<BrokerAddress[]> {
   let list: unknown = brokers
+  const late = Promise.withResolvers<never>()
+  const timer = backgroundScheduler.after(timeoutMs, () => late.reject(new Error(`no result within ${timeoutMs} ms`)))
   try {
-    if (typeof brokers === 'function') list = await brokers()
+    if (typeof brokers === 'function') list = await Promise.race([brokers(), late.promise])
   } catch (error) {
     const cause = translateError(error)
-    throw new KafkaJSConnectionError(`Failed to connect: the brokers function threw: ${cause.message}`, { cause })
+    throw new KafkaJSConnectionError(`Failed to connect: the brokers function failed: ${cause.message}`, { cause })
+  } finally {
+    timer.cancel()
   }
   if (!Array.isArray(list) || list.length === 0)
     throw invalid('Failed to connect: brokers must be a non-empty array of "host:port" strings')

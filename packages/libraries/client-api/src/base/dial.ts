@@ -4,7 +4,7 @@ import { connect as connectSecurely } from 'node:tls'
 import type { ConnectionOptions } from 'node:tls'
 import type { ConnectionSocket, Dial } from '@kavka/client'
 import type { ISocketFactory, KafkaConfig } from '../types/kafka.ts'
-import { invalid } from './arguments.ts'
+import { flagOf, invalid } from './arguments.ts'
 
 const KEEP_ALIVE_MS = 60_000
 
@@ -34,10 +34,7 @@ export function dialOf({ ssl, socketFactory = defaultFactory }: KafkaConfig): Di
   }
 }
 
-/** A string, typically from the environment, is refused: "false" would enable TLS, and "" would disable it. */
 function tlsOptionsOf(ssl: unknown): ConnectionOptions | null {
-  if (ssl === undefined || ssl === null || ssl === false) return null
-  if (ssl === true) return {}
   if (typeof ssl === 'object') return ssl
-  throw invalid(`Invalid ssl: expected a boolean or Node.js TLS options, but received a ${typeof ssl}`)
+  return flagOf('ssl', ssl, false) ? {} : null
 }

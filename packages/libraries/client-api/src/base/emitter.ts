@@ -7,13 +7,15 @@ import { invalid } from './arguments.ts'
 
 type Listener = (event: InstrumentationEvent<unknown>) => unknown
 
+/** The IDs are unique across all clients. */
+let nextId = 0
+
 export class Emitter {
   /** The prefix of the event types, such as `consumer`. */
   readonly owner: string
   readonly #events: Readonly<Record<string, string>>
   readonly #logger: Logger
   readonly #listeners = new Map<string, readonly Listener[]>()
-  #nextId = 0
 
   /** `events` maps the constants that the application uses to event types. */
   constructor(owner: string, events: Readonly<Record<string, string>>, logger: Logger) {
@@ -48,7 +50,7 @@ export class Emitter {
   /** A listener that throws or rejects is logged, and does not disturb the client. */
   emit(type: string, payload: unknown = null): void {
     if (!this.has(type)) return
-    const event = { id: String(this.#nextId++), type, timestamp: systemScheduler.wallMs(), payload }
+    const event = { id: nextId++ as unknown as string, type, timestamp: systemScheduler.wallMs(), payload }
     for (const listener of this.#listenersOf(type)) void this.#call(listener, event)
   }
 

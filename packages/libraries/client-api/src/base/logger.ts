@@ -2,10 +2,11 @@
 import { systemScheduler } from '@kavka/kernel'
 import { logLevel } from '../types/logger.ts'
 import type { logCreator, LogEntry, Logger } from '../types/logger.ts'
-import { invalid } from './arguments.ts'
+import { invalid, isUnset } from './arguments.ts'
 
 type Label = Exclude<keyof typeof logLevel, 'NOTHING'>
 
+const LEVELS: Readonly<Record<string, logLevel | undefined>> = logLevel
 const CONSOLE_METHODS = { ERROR: 'error', WARN: 'warn', INFO: 'info', DEBUG: 'log' } as const
 
 function writeToConsole({ namespace, label, log }: LogEntry): void {
@@ -13,17 +14,23 @@ function writeToConsole({ namespace, label, log }: LogEntry): void {
   console[CONSOLE_METHODS[label as Label]](JSON.stringify({ level: label, ...log, message }))
 }
 
+/** kafkajs only compares levels, so it accepts any number. */
+function levelOf(value: unknown): logLevel {
+  if (isUnset(value)) return logLevel.INFO
+  const level = typeof value === 'string' ? (LEVELS[value.toUpperCase()] ?? Number(value)) : Number(value)
+  if (!Number.isNaN(level)) return level as logLevel
+  throw invalid(`Invalid logLevel ${String(value)}: use a value of the logLevel export, such as logLevel.INFO`)
+}
+
 /** The environment variable `KAFKAJS_LOG_LEVEL` overrides the levels of the program. */
 export function createLogger(
-  configured: logLevel = logLevel.INFO,
+  configured?: unknown,
   creator: logCreator = () => writeToConsole,
   loggerName = 'kafkajs',
 ): Logger {
-  if (!Object.values(logLevel).includes(configured))
-    throw invalid(`Invalid logLevel ${configured}: use a value of the logLevel export, such as logLevel.INFO`)
-  const levels: Readonly<Record<string, logLevel | undefined>> = logLevel
-  const forced = levels[process.env['KAFKAJS_LOG_LEVEL']?.toUpperCase() ?? '']
-  let shared = forced ?? configured
+  const initial = levelOf(configured)
+  const forced = LEVELS[process.env['KAFKAJS_LOG_LEVEL']?.toUpperCase() ?? '']
+  let shared = forced ?? initial
   const write = creator(shared)
 
   function loggerOf(namespace: string, own: logLevel | undefined): Logger {

@@ -2,12 +2,13 @@
 import type { RetryPolicy } from '@kavka/client'
 import { systemRandom } from '@kavka/kernel'
 import type { RetryOptions } from '../types/kafka.ts'
-import { checkOptions, numberOf } from './arguments.ts'
+import { numberOf } from './arguments.ts'
+import { checkObject } from './options.ts'
 
 const DEFAULTS = { retries: 5, initialRetryTime: 300, maxRetryTime: 30_000, multiplier: 2, factor: 0.2 }
 
 export function retryPolicyOf(options: RetryOptions): RetryPolicy {
-  checkOptions('retry', options, [...Object.keys(DEFAULTS), 'restartOnFailure'])
+  checkObject('retry', options)
   const read = (name: keyof typeof DEFAULTS): number => numberOf(`retry.${name}`, options[name], DEFAULTS[name])
   const [firstMs, maxMs] = [read('initialRetryTime'), read('maxRetryTime')]
   const [multiplier, jitter] = [read('multiplier'), read('factor')]

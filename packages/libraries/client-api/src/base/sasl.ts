@@ -11,7 +11,7 @@ const LENGTH_BYTES = 4
 type LoginAt = (address: BrokerAddress) => LoginMethod | null
 
 export function loginOf(sasl: KafkaConfig['sasl'] | null | false, logger: Logger): LoginAt {
-  if (sasl === undefined || sasl === null || sasl === false) return () => null
+  if (!sasl) return () => null
   const fields = sasl as unknown as Readonly<Record<string, unknown>>
   const text = (name: string): string => {
     const value = fields[name]

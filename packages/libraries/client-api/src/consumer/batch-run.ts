@@ -1,5 +1,6 @@
 /** Passes one batch to the application's handler, and tracks which of its records are handled. */
 import type { Consumer, OffsetToCommit, TakenRecords } from '@kavka/client'
+import type { TimeSlicer } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import { offsetOf } from '../base/arguments.ts'
 import type { Emitter } from '../base/emitter.ts'
@@ -13,14 +14,14 @@ import type { OwnedPartition } from './owned-partition.ts'
 import { offsetsToCommitOf } from './partition-arguments.ts'
 import type { Selection } from './partition-arguments.ts'
 import type { RunSettings } from './settings.ts'
-import type { TimeSlice } from './time-slice.ts'
 
 export interface BatchDeps {
   readonly core: Consumer
   readonly commits: Commits
   readonly emitter: Emitter
   readonly settings: RunSettings
-  readonly slice: TimeSlice
+  /** Handlers that never wait for I/O would otherwise block the event loop, and with it the heartbeats. */
+  readonly slice: TimeSlicer
   readonly isRunning: () => boolean
   readonly setPaused: (selections: readonly Selection[], isPaused: boolean) => void
   readonly commitOffsets: (offsets: readonly OffsetToCommit[]) => Promise<void>
@@ -33,11 +34,16 @@ const RECORD_OVERHEAD_BYTES = 8
 export class BatchRun {
   /** The offset after the handled records. */
   resolved: number
+  /** The member has left its group because of a late handler, so this batch resolves no further offset. */
+  isExpired = false
   readonly #one: OwnedPartition
   readonly #taken: TakenRecords
   readonly #deps: BatchDeps
   readonly #seeks: number
   #isFinished = false
+  /** The first `stalledMs` call since the last progress. This avoids reading the clock for each record. */
+  #stalledSinceMs: number | null = null
+  #isCommitting = false
   /** The handler has learned that it should end early, so its return does not mean that it handled every record. */
   #wasInterrupted = false
 
@@ -55,6 +61,29 @@ export class BatchRun {
   /** Whether the application has neither handled a record nor changed the position. */
   get isStuck(): boolean {
     return this.resolved === this.#taken.startOffset && !this.#hasSought
+  }
+
+  /** The first record that is not handled. */
+  get current(): OffsetToCommit {
+    const offset = this.#taken.records.find((record) => record.offset >= this.resolved)?.offset ?? this.resolved
+    return { ...this.#one.partition, offset }
+  }
+
+  /** The time for which the handler has reported no progress. Call this regularly. */
+  stalledMs(nowMs: number): number {
+    return this.#isCommitting ? 0 : nowMs - (this.#stalledSinceMs ??= nowMs)
+  }
+
+  #noteProgress(): void {
+    if (!this.isExpired) this.#stalledSinceMs = null
+  }
+
+  /** A slow coordinator does not count against the handler's deadline. */
+  async #flush(): Promise<void> {
+    this.#isCommitting = true
+    await this.#deps.flush()
+    this.#isCommitting = false
+    this.#noteProgress()
   }
 
   get #hasSought(): boolean {
@@ -84,11 +113,12 @@ export class BatchRun {
   }
 
   async #eachMessage(handler: EachMessageHandler): Promise<void> {
-    const { commits, settings, slice, core, isRunning, flush } = this.#deps
+    const { commits, settings, slice, isRunning } = this.#deps
     const { records, nextOffset } = this.#taken
     const { topic, partition } = this.#one.partition
     const pause = this.#pause
     const heartbeat = async (): Promise<void> => {
+      this.#noteProgress()
       if (this.#one.ownership === 'lost') throw protocolError(ErrorCode.UNKNOWN_MEMBER_ID)
     }
     for (let index = 0; index < records.length; index++) {
@@ -96,21 +126,20 @@ export class BatchRun {
       const record = records[index]!
       await handler({ topic, partition, message: kafkaMessageOf(record), heartbeat, pause })
       this.#resolve(index === records.length - 1 ? nextOffset : record.offset + 1)
-      const nowMs = core.client.scheduler.monotonicMs()
-      if (settings.autoCommit && commits.isDue(nowMs)) await flush()
-      else if (slice.isOver(nowMs)) await slice.next()
+      if (settings.autoCommit && commits.isDue) await this.#flush()
+      else if (slice.isOver) await slice.next()
     }
   }
 
   async #eachBatch(handler: EachBatchHandler): Promise<void> {
-    const { settings, slice, core } = this.#deps
+    const { settings, slice } = this.#deps
     await handler(this.#batchPayload())
     if (settings.autoResolve && !this.#wasInterrupted) this.#resolve(this.#taken.nextOffset)
-    if (slice.isOver(core.client.scheduler.monotonicMs())) await slice.next()
+    if (slice.isOver) await slice.next()
   }
 
   #batchPayload(): EachBatchPayload {
-    const { commits, core, isRunning, commitOffsets, flush } = this.#deps
+    const { commits, isRunning, commitOffsets } = this.#deps
     const { records, nextOffset } = this.#taken
     const interrupts = (shouldEnd: boolean): boolean => {
       this.#wasInterrupted ||= shouldEnd
@@ -124,6 +153,7 @@ export class BatchRun {
         this.#resolve(offset >= records.at(-1)!.offset ? Math.max(offset + 1, nextOffset) : Math.max(0, offset + 1))
       },
       heartbeat: async () => {
+        this.#noteProgress()
         const { ownership } = this.#one
         if (!this.#isFinished && interrupts(ownership !== 'owned'))
           throw protocolError(ownership === 'lost' ? ErrorCode.UNKNOWN_MEMBER_ID : ErrorCode.REBALANCE_IN_PROGRESS)
@@ -132,7 +162,7 @@ export class BatchRun {
       commitOffsetsIfNecessary: async (offsets) => {
         const listed = offsets?.topics.flatMap(({ topic, partitions }) => partitions.map((one) => ({ ...one, topic })))
         if (listed !== undefined) await commitOffsets(offsetsToCommitOf(listed))
-        else if (commits.isDue(core.client.scheduler.monotonicMs())) await flush()
+        else if (commits.isDue) await this.#flush()
       },
       uncommittedOffsets: () => ({ topics: topicOffsetsOf(commits.uncommitted) }),
       isRunning: () => !interrupts(!isRunning()),
@@ -143,7 +173,8 @@ export class BatchRun {
   readonly #pause = (): (() => void) => pausePartition(this.#deps, this.#one)
 
   #resolve(next: number): void {
-    if (this.#isFinished || this.#hasSought) return
+    this.#noteProgress()
+    if (this.#isFinished || this.isExpired || this.#hasSought) return
     this.resolved = next
     this.#deps.commits.resolve(this.#one, next)
   }

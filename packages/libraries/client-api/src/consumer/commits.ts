@@ -41,9 +41,10 @@ export class Commits {
     one.next = next
   }
 
-  isDue(nowMs: number): boolean {
+  get isDue(): boolean {
     const { commitThreshold, commitIntervalMs } = this.#settings
-    return this.#resolvedCount >= commitThreshold || nowMs - this.#lastMs >= commitIntervalMs
+    if (this.#resolvedCount >= commitThreshold) return true
+    return commitIntervalMs < Infinity && this.#core.client.scheduler.monotonicMs() - this.#lastMs >= commitIntervalMs
   }
 
   get uncommitted(): OffsetToCommit[] {

@@ -14,7 +14,10 @@ import type { Selection } from './partition-arguments.ts'
 import { Session } from './session.ts'
 import type { SessionDeps } from './session.ts'
 
-export interface RunDeps extends Pick<SessionDeps, 'emitter' | 'logger' | 'assigners' | 'topics' | 'settings'> {
+export interface RunDeps extends Pick<
+  SessionDeps,
+  'emitter' | 'logger' | 'assigners' | 'topics' | 'settings' | 'handlerTimeout'
+> {
   readonly groupId: string
   readonly retry: RetryOptions
   /** Returns a core consumer, which the caller must close. */

@@ -1,13 +1,10 @@
 import { ErrorCode } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import { GroupBroker } from '../testing/group-broker.ts'
+import { until } from '../testing/until.ts'
 import type { Consumer, ConsumerRunConfig } from '../types/consumer.ts'
 import type { ConsumerCrashEvent } from '../types/consumer-events.ts'
 import { PartitionAssigners } from './partition-assigners.ts'
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setTimeout(resolve, 2))
-}
 
 async function heartbeats(broker: GroupBroker, count: number): Promise<void> {
   const sent = (): number => broker.mock.asked.filter((name) => name === 'Heartbeat').length
@@ -269,7 +266,7 @@ test.each([
   [{ groupProtocol: 'new' }, 'Invalid groupProtocol "new"'],
   [{ groupProtocol: 'consumer', partitionAssigners: [PartitionAssigners.range] }, 'Use groupRemoteAssignor'],
   [{ readUncommitted: 'false' }, 'Invalid readUncommitted'],
-  [{ sessionTimeoutMs: 1 }, 'Did you mean "sessionTimeout"?'],
+  [{ handlerTimeout: 0 }, 'Invalid handlerTimeout'],
 ])('the options %j are rejected by name', async (config, message) => {
   await using broker = await GroupBroker.start(0)
   await expect(broker.consumer(config as object)).rejects.toThrow(message)

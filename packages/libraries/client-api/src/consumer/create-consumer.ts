@@ -7,13 +7,14 @@ import type { ClientContext } from '../base/context.ts'
 import { translateError } from '../errors/translate-error.ts'
 import type { Consumer, ConsumerConfig, ConsumerMessagesConfig, ConsumerRunConfig } from '../types/consumer.ts'
 import { EVENTS } from './events.ts'
-import { runningHandlerOf } from './handler-scope.ts'
+import { runningHandlerOf, throwIfHandlerExpired } from './handler-scope.ts'
 import { Lifecycle } from './lifecycle.ts'
 import { iterateMessages } from './message-iterator.ts'
 import { offsetsToCommitOf, seekTargetOf, selectionsOf } from './partition-arguments.ts'
 import { runSettingsOf } from './settings.ts'
 
 export function createConsumer(context: ClientContext, config: ConsumerConfig): Consumer {
+  context.options.check('consumer', config)
   const life = new Lifecycle(context, config)
   const { groupId } = config
   return {
@@ -24,14 +25,22 @@ export function createConsumer(context: ClientContext, config: ConsumerConfig): 
     },
     disconnect: () => life.disconnect(),
     subscribe: async (subscription) => {
+      context.options.check('subscribe', subscription)
       if (life.isRunning) throw invalid('Cannot subscribe to topic while consumer is running')
       await abortable(translated(life.subscriptions.add(subscription, () => life.core())), subscription.signal)
     },
     stop: () => life.stop(),
-    run: (options = {}) => run(life, groupId, options),
-    messages: (options = {}) => messages(life, options),
+    run: async (options = {}) => {
+      context.options.check('run', options)
+      await run(life, groupId, options)
+    },
+    messages: (options = {}) => {
+      context.options.check('run', options)
+      return messages(life, options)
+    },
     commitOffsets: async (offsets) => {
       const checked = offsetsToCommitOf(offsets)
+      throwIfHandlerExpired()
       life.requireRun()
       const active = life.activeRun!
       await active.started
@@ -40,6 +49,7 @@ export function createConsumer(context: ClientContext, config: ConsumerConfig): 
     },
     seek: (target) => {
       const checked = seekTargetOf(target)
+      throwIfHandlerExpired()
       life.requireRun().seek(checked)
     },
     pause: (selections) => life.requireRun().setPaused(selectionsOf('pause', selections), true),

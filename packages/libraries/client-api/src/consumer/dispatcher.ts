@@ -1,5 +1,6 @@
 /** Gives the fetched batches to the handlers: one batch per partition at a time, up to the concurrency limit. */
 import type { TakenRecords } from '@kavka/client'
+import type { HandlerTimeout } from '../base/handler-timeout.ts'
 import {
   KafkaJSNonRetriableError,
   KafkaJSNumberOfRetriesExceeded,
@@ -16,6 +17,7 @@ import type { OwnedPartition } from './owned-partition.ts'
 
 export interface DispatcherDeps extends BatchDeps {
   readonly logger: Logger
+  readonly handlerTimeout: HandlerTimeout
   /** Crashes the consumer. */
   readonly fail: (error: unknown) => void
   /** Commits the handled records if `autoCommit` is set. Never rejects. */
@@ -28,9 +30,10 @@ const UNRESOLVED_BACKOFF_MS = 50
 export class Dispatcher {
   /** The partitions, which are served in turn. */
   partitions: readonly OwnedPartition[] = []
+  /** The batches whose handlers are running. */
+  readonly batches = new Set<BatchRun>()
   readonly #deps: DispatcherDeps
   readonly #running = new Set<Promise<void>>()
-  #handlerCount = 0
   #nextIndex = 0
 
   constructor(deps: DispatcherDeps) {
@@ -46,13 +49,12 @@ export class Dispatcher {
     const { core, settings, isRunning } = this.#deps
     if (settings.eachMessage === null && settings.eachBatch === null) return
     for (let left = this.partitions.length; left > 0; left--) {
-      if (this.#handlerCount >= settings.concurrency || !isRunning()) return
+      if (this.batches.size >= settings.concurrency || !isRunning()) return
       this.#nextIndex %= this.partitions.length
       const one = this.partitions[this.#nextIndex++]!
       if (one.running !== null || one.isBackingOff || one.ownership !== 'owned') continue
       const taken = core.take(one.partition, one.countMax)
       if (taken === null) continue
-      this.#handlerCount++
       const running = this.#process(one, taken).then(() => {
         one.running = null
         this.#running.delete(running)
@@ -64,9 +66,10 @@ export class Dispatcher {
   }
 
   async #process(one: OwnedPartition, taken: TakenRecords): Promise<void> {
-    const { core, emitter, autoCommit } = this.#deps
+    const { core, emitter, autoCommit, handlerTimeout } = this.#deps
     const batch = new BatchRun(one, taken, this.#deps)
-    const scope = { emitter, isFinished: false, commitHandled: autoCommit }
+    this.batches.add(batch)
+    const scope = { emitter, batch, isFinished: false, commitHandled: autoCommit }
     // The application's code can call the consumer, so it starts only after `dispatch` has updated its state.
     await Promise.resolve()
     try {
@@ -78,7 +81,9 @@ export class Dispatcher {
       if (!(error instanceof NotHandled)) this.#failed(one, translateError(error), batch.resolved)
     }
     scope.isFinished = true
-    this.#handlerCount--
+    one.isStuck = batch.isStuck
+    if (batch.isExpired) handlerTimeout.returnedAfter(batch.stalledMs(core.client.scheduler.monotonicMs()))
+    this.batches.delete(batch)
     this.dispatch()
     core.wakeup()
     await autoCommit()

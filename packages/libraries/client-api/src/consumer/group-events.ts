@@ -6,6 +6,8 @@ import type { TopicPartition, TopicPartitions } from '../types/consumer.ts'
 import type { Logger } from '../types/logger.ts'
 import { EVENTS } from './events.ts'
 
+const IDLE_FETCH_MS_MIN = 10
+
 export class GroupEvents {
   readonly hooks: SubscribeOptions
   readonly #core: Consumer
@@ -14,6 +16,8 @@ export class GroupEvents {
   /** With KIP-848, there is neither a leader nor a negotiated assigner. */
   #generation = { leaderId: '', protocol: 'consumer' }
   #startedMs: number | null
+  /** The start of the current empty fetch, or null while the member has partitions to fetch. */
+  #idleSinceMs: number | null = null
 
   constructor(core: Consumer, emitter: Emitter, logger: Logger) {
     this.#core = core
@@ -39,6 +43,31 @@ export class GroupEvents {
           nodeId,
         }),
     }
+  }
+
+  /**
+   * kafkajs reports empty fetches while a member has no partition to fetch, and readiness checks wait for them. Returns
+   * the time until the next call is due.
+   */
+  reportIdleFetches(isIdle: () => boolean): number {
+    if (
+      !(this.#emitter.has(EVENTS.FETCH) || this.#emitter.has(EVENTS.FETCH_START)) ||
+      this.#startedMs !== null ||
+      !isIdle()
+    ) {
+      this.#idleSinceMs = null
+      return Infinity
+    }
+    const { scheduler, cluster } = this.#core.client
+    const waitMs = Math.max(IDLE_FETCH_MS_MIN, this.#core.config.fetchMaxWaitMs)
+    const durationMs = scheduler.monotonicMs() - (this.#idleSinceMs ?? -Infinity)
+    if (durationMs < waitMs) return Math.ceil(waitMs - durationMs)
+    for (const { nodeId } of cluster.brokers) {
+      if (this.#idleSinceMs !== null) this.hooks.fetched!(nodeId, { partitionsWithRecords: 0, durationMs })
+      this.hooks.fetchStarted!(nodeId)
+    }
+    this.#idleSinceMs = scheduler.monotonicMs()
+    return waitMs
   }
 
   rebalancing({ groupId, memberId }: { readonly groupId: string; readonly memberId: string }): void {

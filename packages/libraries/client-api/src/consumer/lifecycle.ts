@@ -5,6 +5,7 @@ import { systemScheduler } from '@kavka/kernel'
 import { invalid } from '../base/arguments.ts'
 import type { ClientContext } from '../base/context.ts'
 import { Emitter } from '../base/emitter.ts'
+import type { HandlerTimeout } from '../base/handler-timeout.ts'
 import { retryPolicyOf } from '../base/retry-policy.ts'
 import type { ConsumerConfig } from '../types/consumer.ts'
 import type { RetryOptions } from '../types/kafka.ts'
@@ -13,7 +14,7 @@ import { ConsumerRun } from './consumer-run.ts'
 import { EVENTS } from './events.ts'
 import { runningHandlerOf } from './handler-scope.ts'
 import { PartitionAssigners } from './partition-assigners.ts'
-import { propertiesOf } from './settings.ts'
+import { handlerTimeoutOf, propertiesOf } from './settings.ts'
 import type { RunSettings } from './settings.ts'
 import { Subscriptions } from './subscriptions.ts'
 
@@ -27,6 +28,7 @@ export class Lifecycle {
   readonly #config: ConsumerConfig
   readonly #properties: ClientProperties
   readonly #retry: RetryOptions
+  readonly #handlerTimeout: HandlerTimeout
   /** Serves the calls outside a run. A run takes it over, so that it reuses the connections. */
   #core: Promise<Consumer> | null = null
   /** The runs that have not ended, oldest first. A run starts after the one before it has ended. */
@@ -34,6 +36,7 @@ export class Lifecycle {
 
   constructor(context: ClientContext, config: ConsumerConfig) {
     this.#properties = propertiesOf(config)
+    this.#handlerTimeout = handlerTimeoutOf(config)
     this.#context = context
     this.#config = { ...config }
     this.#retry = { ...context.retry, ...config.retry }
@@ -78,6 +81,7 @@ export class Lifecycle {
     const deps = {
       groupId,
       settings,
+      handlerTimeout: this.#handlerTimeout,
       emitter: this.emitter,
       logger: this.#context.logger,
       assigners: partitionAssigners,

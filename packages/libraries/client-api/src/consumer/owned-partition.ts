@@ -8,6 +8,8 @@ export class OwnedPartition {
   running: Promise<void> | null = null
   isPaused = false
   isBackingOff = false
+  /** The last batch ended without a handled record. */
+  isStuck = false
   /** Failures of the handler since it last made progress. */
   failures = 0
   /** The maximum number of records in the next batch. */

@@ -1,8 +1,10 @@
 /** One membership in the group, from joining until the consumer stops or crashes. It owns its core consumer. */
 import { DeadlineError } from '@kavka/client'
 import type { Consumer, OffsetToCommit } from '@kavka/client'
+import { TimeSlicer } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { Emitter } from '../base/emitter.ts'
+import type { HandlerTimeout } from '../base/handler-timeout.ts'
 import { KafkaJSNonRetriableError, KafkaJSProtocolError } from '../errors/kafkajs-errors.ts'
 import { protocolError, translateError } from '../errors/translate-error.ts'
 import type { PartitionAssigner } from '../types/assigners.ts'
@@ -20,7 +22,7 @@ import type { Selection } from './partition-arguments.ts'
 import type { RunSettings } from './settings.ts'
 import { startsAtBeginning } from './subscriptions.ts'
 import type { SubscribedTopic } from './subscriptions.ts'
-import { TimeSlice } from './time-slice.ts'
+import { startWatchdog } from './watchdog.ts'
 
 export interface SessionDeps {
   readonly emitter: Emitter
@@ -28,6 +30,7 @@ export interface SessionDeps {
   readonly assigners: readonly PartitionAssigner[]
   readonly topics: ReadonlyMap<string, SubscribedTopic>
   readonly settings: RunSettings
+  readonly handlerTimeout: HandlerTimeout
   readonly controls: Controls
   readonly setPaused: (selections: readonly Selection[], isPaused: boolean) => void
   /** Called once, before the first handler. */
@@ -46,7 +49,7 @@ export class Session {
   readonly #commits: Commits
   readonly #dispatcher: Dispatcher
   readonly #events: GroupEvents
-  readonly #slice: TimeSlice
+  readonly #slice: TimeSlicer
   /** The identity at the last assignment, or null before the first one. */
   #assignedAs: Consumer['groupMetadata'] | null = null
   /** True from the loss of the partitions until their handlers have ended and the member has joined again. */
@@ -54,6 +57,10 @@ export class Session {
   /** Infinite until the first assignment. */
   #startDeadlineMs = Infinity
   #isEnding = false
+  /** Set from a handler's deadline until all handlers have returned. Resolves when the partitions are dropped. */
+  #expiry: Promise<void> | null = null
+  /** Ends the wait of `#drain`. */
+  #abandonHandlers = (): void => {}
   #failure: Error | null = null
   #isUnreachable = false
 
@@ -63,16 +70,17 @@ export class Session {
     this.#deps = deps
     this.#commits = new Commits(core, this.#owned, emitter, settings)
     this.#events = new GroupEvents(core, emitter, logger.namespace('ConsumerGroup'))
-    this.#slice = new TimeSlice(core.client.scheduler)
+    this.#slice = new TimeSlicer(core.client.scheduler)
     this.#dispatcher = new Dispatcher({
       core,
       emitter,
       settings,
       setPaused,
       commits: this.#commits,
+      handlerTimeout: deps.handlerTimeout,
       slice: this.#slice,
       logger: logger.namespace('Runner'),
-      isRunning: () => !this.#isEnding,
+      isRunning: () => !this.#isEnding && this.#expiry === null,
       commitOffsets: (offsets) => this.commitOffsets(offsets),
       flush: () => this.#flush(),
       autoCommit: () => this.#autoCommit(),
@@ -82,20 +90,30 @@ export class Session {
 
   /** Consumes until `stop` or a failure, and then leaves the group. Resolves with the failure, or with null. */
   async run(): Promise<Error | null> {
+    const watchdog = startWatchdog({
+      core: this.#core,
+      dispatcher: this.#dispatcher,
+      handlerTimeout: this.#deps.handlerTimeout,
+      logger: this.#deps.logger.namespace('Runner'),
+      expire: () => (this.#expiry = this.#expire()),
+    })
+    const isIdle = (): boolean => this.#dispatcher.partitions.every(({ isPaused }) => isPaused)
     try {
       this.#subscribe()
       await this.#start()
       while (!this.#isEnding) {
-        await this.#core.prefetch(IDLE_WAIT_MS)
+        await this.#core.prefetch(Math.min(IDLE_WAIT_MS, this.#events.reportIdleFetches(isIdle)))
         if (this.#followMoves()) void this.#autoCommit()
         this.#dispatcher.dispatch()
-        // Fast handlers finish all buffered batches in this tick, so that one fetch covers their partitions.
         await this.#slice.next()
+        // The next `prefetch` joins the group again.
+        if (this.#expiry !== null) await this.#drain()
       }
     } catch (error) {
       this.#fail(error)
     }
-    await this.#dispatcher.drained()
+    await this.#drain()
+    watchdog.cancel()
     await this.#release([...this.#owned.values()])
     if (this.#isUnreachable) this.#core.abort()
     else await this.#core.close().catch((error: unknown) => this.#fail(error))
@@ -107,7 +125,30 @@ export class Session {
 
   stop(): void {
     this.#isEnding = true
+    if (this.#expiry !== null) this.#abandonHandlers()
     this.#core.wakeup()
+  }
+
+  /** Commits the records that were handled in time, and lets the other members have the partitions. */
+  async #expire(): Promise<void> {
+    for (const batch of this.#dispatcher.batches) batch.isExpired = true
+    for (const one of this.#owned.values()) one.ownership = 'lost'
+    if (this.#isEnding) this.#abandonHandlers()
+    this.#core.wakeup()
+    await this.#autoCommit()
+    // After a failure, the instance ID may belong to another member.
+    this.#core.expire({ removesStaticMember: this.#failure === null })
+  }
+
+  /** Waits for the running handlers. A session that ends does not wait beyond their deadline. */
+  async #drain(): Promise<void> {
+    await new Promise<void>((resolve, reject) => {
+      this.#abandonHandlers = resolve
+      if (this.#isEnding && this.#expiry !== null) resolve()
+      else this.#dispatcher.drained().then(resolve, reject)
+    })
+    await this.#expiry
+    if (!this.#isEnding) this.#expiry = null
   }
 
   get clusterId(): string | null {
@@ -128,7 +169,8 @@ export class Session {
   }
 
   async commitOffsets(offsets: readonly OffsetToCommit[]): Promise<void> {
-    if (this.#isFenced || this.#assignedAs === null) throw protocolError(ErrorCode.UNKNOWN_MEMBER_ID)
+    if (this.#isFenced || this.#expiry !== null || this.#assignedAs === null)
+      throw protocolError(ErrorCode.UNKNOWN_MEMBER_ID)
     await this.#commits.commit(offsets).catch((error: unknown) => {
       throw translateError(error)
     })
@@ -146,6 +188,7 @@ export class Session {
       if (offset < 0) this.#core.seekToTime(one.partition, offset)
       else this.#core.seek(one.partition, offset)
       one.seeks++
+      one.isStuck = false
       one.hasMoved = true
     }
     this.#core.wakeup()
@@ -155,6 +198,13 @@ export class Session {
     const { assigners, logger } = this.#deps
     const topics = [...this.#deps.topics.keys()]
     const { groupId } = this.#core.groupMetadata
+    if (topics.length === 0)
+      logger
+        .namespace('Consumer')
+        .warn(
+          'The consumer has no topics. Call subscribe before run, with a name or with a pattern that matches a topic',
+          { groupId },
+        )
     this.#core.subscribe(
       topics,
       {

@@ -1,42 +1,12 @@
 /** Checks the options of `consumer()` and `run()`, and applies kafkajs's defaults. */
 import type { ClientProperties } from '@kavka/client'
-import { checkOptions, invalid, numberOf } from '../base/arguments.ts'
+import { flagOf, invalid, numberOf } from '../base/arguments.ts'
+import { HANDLER_TIMEOUT_MS, HandlerTimeout } from '../base/handler-timeout.ts'
 import type { ConsumerConfig, ConsumerRunConfig, EachBatchHandler, EachMessageHandler } from '../types/consumer.ts'
-
-const OPTIONS: readonly (keyof ConsumerConfig)[] = [
-  'groupId',
-  'partitionAssigners',
-  'metadataMaxAge',
-  'sessionTimeout',
-  'rebalanceTimeout',
-  'heartbeatInterval',
-  'maxBytesPerPartition',
-  'minBytes',
-  'maxBytes',
-  'maxWaitTimeInMs',
-  'retry',
-  'allowAutoTopicCreation',
-  'maxInFlightRequests',
-  'readUncommitted',
-  'rackId',
-  'groupInstanceId',
-  'groupProtocol',
-  'groupRemoteAssignor',
-]
-
-const RUN_OPTIONS: readonly (keyof ConsumerRunConfig)[] = [
-  'autoCommit',
-  'autoCommitInterval',
-  'autoCommitThreshold',
-  'eachBatchAutoResolve',
-  'partitionsConsumedConcurrently',
-  'eachBatch',
-  'eachMessage',
-  'signal',
-]
 
 /** The protocol's and the timers' limit, less the margin that the core adds to a request's timeout. */
 const NUMBER_MAX = 2 ** 31 - 10_000
+const SESSION_MS = 30_000
 
 export interface RunSettings {
   readonly autoCommit: boolean
@@ -50,7 +20,6 @@ export interface RunSettings {
 }
 
 export function propertiesOf(config: ConsumerConfig): ClientProperties {
-  checkOptions('consumer', config, OPTIONS)
   if (typeof config.groupId !== 'string' || config.groupId === '')
     throw invalid('Consumer groupId must be a non-empty string.')
   const number = (name: keyof ConsumerConfig, fallback: number): number =>
@@ -60,7 +29,7 @@ export function propertiesOf(config: ConsumerConfig): ClientProperties {
     if (typeof value !== 'string') throw invalid(`Invalid ${name}: expected a string`)
     return value === '' ? {} : { [property]: value }
   }
-  const [sessionMs, heartbeatMs] = [number('sessionTimeout', 30_000), number('heartbeatInterval', 3_000)]
+  const [sessionMs, heartbeatMs] = [number('sessionTimeout', SESSION_MS), number('heartbeatInterval', 3_000)]
   if (heartbeatMs >= sessionMs)
     throw invalid(`Consumer heartbeatInterval (${heartbeatMs}) must be lower than sessionTimeout (${sessionMs}).`)
   checkProtocol(config)
@@ -99,7 +68,6 @@ function checkProtocol({ groupProtocol = 'classic', groupRemoteAssignor, partiti
 }
 
 export function runSettingsOf(config: ConsumerRunConfig): RunSettings {
-  checkOptions('run', config, RUN_OPTIONS)
   for (const name of ['eachMessage', 'eachBatch'] as const)
     if (typeof (config[name] ?? Function) !== 'function') throw invalid(`Invalid ${name}: expected a function`)
   const concurrency = numberOf('partitionsConsumedConcurrently', config.partitionsConsumedConcurrently, 1)
@@ -115,9 +83,11 @@ export function runSettingsOf(config: ConsumerRunConfig): RunSettings {
   }
 }
 
-/** Rejects other types, because the text "false" would count as true. */
-export function flagOf(name: string, value: unknown, fallback: boolean): boolean {
-  const flag = value ?? fallback
-  if (typeof flag !== 'boolean') throw invalid(`Invalid ${name}: expected true or false, not ${JSON.stringify(value)}`)
-  return flag
+/** kafkajs gives a handler `sessionTimeout`, so the default is never shorter. */
+export function handlerTimeoutOf({ handlerTimeout, rebalanceTimeout, sessionTimeout }: ConsumerConfig): HandlerTimeout {
+  const rebalanceMs = numberOf('rebalanceTimeout', rebalanceTimeout, HANDLER_TIMEOUT_MS)
+  return new HandlerTimeout(
+    handlerTimeout,
+    Math.max(rebalanceMs, numberOf('sessionTimeout', sessionTimeout, SESSION_MS)),
+  )
 }

@@ -3,10 +3,9 @@ import { types } from 'node:util'
 import type { Consumer, KafkaClient } from '@kavka/client'
 import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
-import { checkOptions, invalid } from '../base/arguments.ts'
+import { flagOf, invalid } from '../base/arguments.ts'
 import { protocolError } from '../errors/translate-error.ts'
 import type { ConsumerSubscribeTopic, ConsumerSubscribeTopics } from '../types/consumer.ts'
-import { flagOf } from './settings.ts'
 
 export interface SubscribedTopic {
   readonly fromBeginning: boolean
@@ -47,7 +46,6 @@ export class Subscriptions {
 }
 
 function wantedOf(subscription: Partial<ConsumerSubscribeTopics & ConsumerSubscribeTopic>): (string | RegExp)[] {
-  checkOptions('subscribe', subscription, ['topics', 'topic', 'fromBeginning', 'signal'])
   const { topic, topics = topic ? [topic] : undefined } = subscription
   if (topics === undefined) throw invalid('Missing required argument "topics"')
   if (!Array.isArray(topics)) throw invalid('Argument "topics" must be an array')

@@ -23,13 +23,20 @@ const EVENTS: ProducerEvents = {
 }
 
 export function createProducer(context: ClientContext, config: ProducerConfig): Producer {
-  const { isIdempotent, createsTopics, plain, transactional } = settingsOf(context, config)
+  const { isIdempotent, createsTopics, pendingLimits, recordBytesMax, plain, transactional } = settingsOf(
+    context,
+    config,
+  )
   const logger = context.logger.namespace('Producer')
   const emitter = new Emitter('producer', EVENTS, logger)
   const partitioning = new Partitioning(config.createPartitioner ?? Partitioners.DefaultPartitioner)
+  const rules = { partitioning, recordBytesMax, optionNames: context.options }
   const creator = (own: ClientProperties) => async (): Promise<CoreProducer> => {
     const { properties, deps } = await context.open(emitter, config)
-    return new CoreProducer({ ...properties, ...own }, { ...deps, createsTopics, keepsOrder: true })
+    return new CoreProducer(
+      { ...properties, ...own },
+      { ...deps, createsTopics, pendingLimits, keepsOrder: true, keepsCallsWhole: own === plain },
+    )
   }
   const main = new LazyCore(creator(plain), (core) => core.client.refresh())
   let transactions: TransactionSeries | null = null
@@ -50,7 +57,7 @@ export function createProducer(context: ClientContext, config: ProducerConfig): 
   }
 
   return {
-    ...senderOf({ partitioning, isIdempotent, core: connectedCore }),
+    ...senderOf({ ...rules, isIdempotent, core: connectedCore }),
     connect: async (options) => {
       const signal = options?.signal
       signal?.throwIfAborted()
@@ -65,7 +72,7 @@ export function createProducer(context: ClientContext, config: ProducerConfig): 
     transaction: async (options) => {
       if (transactional === null) throw invalid('Must provide transactional id for transactional producer')
       const create = creator(transactional)
-      transactions ??= new TransactionSeries({ create, partitioning, checkConnected: connectedCore, logger })
+      transactions ??= new TransactionSeries({ create, rules, checkConnected: connectedCore, logger })
       return await transactions.begin(options?.signal)
     },
     isIdempotent: () => isIdempotent,

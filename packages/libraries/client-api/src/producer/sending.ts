@@ -1,26 +1,30 @@
 /** `send` and `sendBatch`, for a producer and for a transaction. */
-import { BrokerError } from '@kavka/client'
+import { BrokerError, recordBytes } from '@kavka/client'
 import type { PartitionResult, Producer as CoreProducer, SendOptions as CoreOptions, TopicRecords } from '@kavka/client'
 import { systemScheduler } from '@kavka/kernel'
-import { COMPRESSION_CODECS } from '@kavka/protocol'
+import { COMPRESSION_CODECS, ErrorCode } from '@kavka/protocol'
 import { abortable } from '../base/abortable.ts'
-import { checkOptions, invalid, numberOf } from '../base/arguments.ts'
+import { invalid, numberOf } from '../base/arguments.ts'
+import type { OptionNames } from '../base/options.ts'
 import {
   KafkaJSNonRetriableError,
   KafkaJSNumberOfRetriesExceeded,
   KafkaJSProtocolError,
 } from '../errors/kafkajs-errors.ts'
-import { translateError } from '../errors/translate-error.ts'
+import { protocolError, translateError } from '../errors/translate-error.ts'
 import type { Message, RecordMetadata, Sender, SendOptions, TopicMessages } from '../types/producer.ts'
 import { describeValue, integerOf, recordOf } from './messages.ts'
 import type { Partitioning } from './partitioning.ts'
 import { INT32_MAX } from './settings.ts'
 
-const SEND_OPTIONS = ['topic', 'messages', 'acks', 'timeout', 'compression', 'signal']
-const BATCH_OPTIONS = ['topicMessages', 'acks', 'timeout', 'compression', 'signal']
-
-interface SendTarget {
+/** Shared by a producer and its transactions. */
+export interface SendRules {
   readonly partitioning: Partitioning
+  readonly optionNames: OptionNames
+  readonly recordBytesMax: number
+}
+
+interface SendTarget extends SendRules {
   readonly isIdempotent: boolean
   /** Throws if sending is not possible now. */
   readonly core: () => CoreProducer
@@ -30,11 +34,11 @@ interface SendTarget {
 export function senderOf(target: SendTarget): Sender {
   return {
     send: async (record) => {
-      checkOptions('send', record, SEND_OPTIONS)
+      target.optionNames.check('send', record)
       return await sendAll(target, [record], record)
     },
     sendBatch: async (batch) => {
-      checkOptions('sendBatch', batch, BATCH_OPTIONS)
+      target.optionNames.check('sendBatch', batch)
       const { topicMessages = [] } = batch
       if (!Array.isArray(topicMessages)) throw invalid('Invalid topicMessages: expected an array')
       return await sendAll(target, topicMessages, batch)
@@ -50,6 +54,7 @@ function sendAll(target: SendTarget, list: readonly TopicMessages[], call: SendO
   for (const [topic, messages] of messagesByTopic(list)) {
     // `Array.from` also visits the holes of a sparse array.
     const records = Array.from(messages, (message, index) => recordOf(message, topic, index, nowMs))
+    if (target.recordBytesMax < Infinity) checkSizes(topic, records, target.recordBytesMax)
     if (records.length > 0) topics.push(target.partitioning.topicRecords(topic, messages, records, signal))
   }
   const core = target.core()
@@ -61,6 +66,13 @@ function sendAll(target: SendTarget, list: readonly TopicMessages[], call: SendO
   return abortable(sent, signal)
 }
 
+function checkSizes(topic: string, records: TopicRecords['records'], bytesMax: number): void {
+  const index = records.findIndex((record) => recordBytes(record) > bytesMax)
+  if (index < 0) return
+  const problem = `messages[${index}] has ${recordBytes(records[index]!)} bytes, but maxRequestSize allows ${bytesMax}`
+  throw protocolError(ErrorCode.MESSAGE_TOO_LARGE, `Failed to send to topic "${topic}": ${problem}`)
+}
+
 function coreOptionsOf(
   { acks: givenAcks, timeout, compression, signal }: SendOptions,
   isIdempotent: boolean,
@@ -69,7 +81,7 @@ function coreOptionsOf(
   if (!(Math.abs(acks) <= 1)) throw invalid(`Invalid acks: expected -1, 0 or 1, but got ${describeValue(givenAcks)}`)
   if (isIdempotent && acks !== -1)
     throw invalid('Invalid acks: an idempotent or transactional producer requires acks -1 for its EoS guarantees')
-  const codec = COMPRESSION_CODECS[integerOf(compression ?? 0)]
+  const codec = COMPRESSION_CODECS[integerOf(compression || 0)]
   if (codec === undefined)
     throw invalid(`Invalid compression: expected a value of CompressionTypes, but got ${describeValue(compression)}`)
   if (signal !== undefined && typeof signal?.throwIfAborted !== 'function')

@@ -6,12 +6,12 @@ import { translateError } from '../errors/translate-error.ts'
 import type { Logger } from '../types/logger.ts'
 import type { Transaction } from '../types/producer.ts'
 import { disconnectedError, LazyCore } from './lazy-core.ts'
-import type { Partitioning } from './partitioning.ts'
+import type { SendRules } from './sending.ts'
 import { beginTransaction, transactionError } from './transaction.ts'
 
 interface SeriesDeps {
   readonly create: () => Promise<CoreProducer>
-  readonly partitioning: Partitioning
+  readonly rules: SendRules
   readonly checkConnected: () => void
   readonly logger: Logger
 }

@@ -3,17 +3,16 @@ import { BrokerError, NON_MEMBER } from '@kavka/client'
 import type { GroupMetadata, OffsetToCommit, Producer as CoreProducer } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import { abortable } from '../base/abortable.ts'
-import { checkOptions, invalid, offsetOf } from '../base/arguments.ts'
+import { invalid, offsetOf } from '../base/arguments.ts'
+import { throwIfHandlerExpired } from '../consumer/handler-scope.ts'
 import { protocolError, translateError } from '../errors/translate-error.ts'
 import type { Offsets, Transaction, TransactionOffsets } from '../types/producer.ts'
 import { describeValue, integerOf } from './messages.ts'
-import type { Partitioning } from './partitioning.ts'
+import type { SendRules } from './sending.ts'
 import { senderOf } from './sending.ts'
 
-const OFFSET_OPTIONS = ['consumerGroupId', 'consumer', 'topics', 'signal']
-
 interface TransactionDeps {
-  readonly partitioning: Partitioning
+  readonly rules: SendRules
   /** Throws if the producer is not connected. */
   readonly checkConnected: () => void
   /** Called once. `isClean` is false if the abort failed, so that the coordinator may still have the transaction. */
@@ -65,10 +64,11 @@ export function beginTransaction(core: CoreProducer, deps: TransactionDeps): Tra
     return core
   }
   return {
-    ...senderOf({ partitioning: deps.partitioning, isIdempotent: true, core: openCore }),
+    ...senderOf({ ...deps.rules, isIdempotent: true, core: openCore }),
     sendOffsets: async (options) => {
       check('open')
-      checkOptions('sendOffsets', options, OFFSET_OPTIONS)
+      deps.rules.optionNames.check('sendOffsets', options)
+      throwIfHandlerExpired()
       options.signal?.throwIfAborted()
       await abortable(track(core.sendOffsetsToTransaction(offsetsOf(options), groupOf(options))), options.signal)
     },

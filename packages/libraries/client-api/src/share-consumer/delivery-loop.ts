@@ -1,12 +1,15 @@
 /** Feeds the records of a share group to a pool of handlers, and keeps their locks until the handlers have finished. */
 import { AcknowledgeType } from '@kavka/client'
 import type { ShareConsumer, ShareRecord } from '@kavka/client'
+import { TimeSlicer } from '@kavka/kernel'
 import type { TopicPartition } from '@kavka/protocol'
-import { TimeSlice } from '../consumer/time-slice.ts'
+import type { HandlerTimeout } from '../base/handler-timeout.ts'
+import type { HandlerPool } from './handler-pool.ts'
 
 export interface Work {
   /** Resolves with the acknowledgment, and never rejects. */
-  readonly handle: (record: ShareRecord) => Promise<AcknowledgeType>
+  readonly handle: (record: ShareRecord, heartbeat: () => Promise<void>) => Promise<AcknowledgeType>
+  readonly timeout: HandlerTimeout
   readonly concurrency: number
   /** The limit for records that wait for a handler. */
   readonly prefetchMax: number
@@ -24,37 +27,52 @@ const RENEW_AT_FRACTION = 1 / 3
 export class DeliveryLoop {
   readonly #core: ShareConsumer
   readonly #work: Work
-  readonly #slice: TimeSlice
+  readonly #slice: TimeSlicer
   /** The waiting and running records whose lock is valid, with the time of their last renewal. */
   readonly #locks = new Map<ShareRecord, number>()
-  readonly #running = new Set<Promise<void>>()
+  readonly #running: HandlerPool
   #waiting: ShareRecord[] = []
   /** The moving average of the handler's duration, or null before the first record. */
   #durationMs: number | null = null
   #isStopping = false
 
-  constructor(core: ShareConsumer, work: Work) {
+  constructor(core: ShareConsumer, work: Work, running: HandlerPool) {
+    this.#running = running
     this.#core = core
     this.#work = work
-    this.#slice = new TimeSlice(core.client.scheduler)
+    this.#slice = new TimeSlicer(core.client.scheduler)
   }
 
-  /** Settles after `stop` or a fatal error, when no handler is running. */
+  /** Settles after `stop` or a fatal error, or when all handlers are late. Only late handlers are then running. */
   async run(): Promise<void> {
     try {
-      while (!this.#isStopping || this.#running.size > 0) {
+      while (!this.#isStopping || this.#running.hasTimely) {
         this.#renewLocks()
-        const records = await this.#core.acquire(this.#locks.size > 0 ? TICK_MS : IDLE_TICK_MS, this.#room)
+        const records = await this.#core.acquire(
+          this.#locks.size + this.#running.size > 0 ? TICK_MS : IDLE_TICK_MS,
+          this.#room,
+        )
         for (const record of records) {
           this.#locks.set(record, this.#nowMs)
           this.#waiting.push(record)
         }
+        this.#releaseLate()
         this.#dispatch()
       }
     } finally {
       this.stop()
-      await Promise.all(this.#running)
+      while (this.#running.hasTimely) {
+        await this.#core.client.pause(TICK_MS)
+        this.#releaseLate()
+      }
     }
+  }
+
+  /** A member without a free handler must leave, because it may be the only one that is assigned its partitions. */
+  #releaseLate(): void {
+    for (const record of this.#running.expire(this.#nowMs))
+      if (this.#locks.has(record)) this.#acknowledge(record, AcknowledgeType.RELEASE)
+    if (this.#running.lateCount >= this.#work.concurrency) this.#isStopping = true
   }
 
   /** Starts no further handler. */
@@ -100,19 +118,19 @@ export class DeliveryLoop {
   }
 
   #start(record: ShareRecord): void {
+    this.#running.start(record, this.#nowMs)
+    const heartbeat = async (): Promise<void> => this.#running.noteProgress(record, this.#nowMs)
     // The handler starts after it is counted, because it may call `stop` at once.
-    const running: Promise<void> = Promise.resolve().then(async () => {
-      if (this.#slice.isOver(this.#nowMs)) await this.#slice.next()
+    void Promise.resolve().then(async () => {
+      if (this.#slice.isOver) await this.#slice.next()
       const startedMs = this.#nowMs
-      const type = this.#isStopping ? AcknowledgeType.RELEASE : await this.#work.handle(record)
+      const type = this.#isStopping ? AcknowledgeType.RELEASE : await this.#work.handle(record, heartbeat)
       const tookMs = this.#nowMs - startedMs
       this.#durationMs = (this.#durationMs ?? tookMs) * (1 - DURATION_WEIGHT) + tookMs * DURATION_WEIGHT
-      this.#running.delete(running)
-      this.#acknowledge(record, type)
+      if (this.#running.finish(record, startedMs + tookMs)) this.#acknowledge(record, type)
       this.#dispatch()
       if (this.#waiting.length === 0) this.#core.wakeup()
     })
-    this.#running.add(running)
   }
 
   #acknowledge(record: ShareRecord, type: AcknowledgeType): void {

@@ -10,7 +10,7 @@ export class Delivery {
   #chosen: AcknowledgeType | null = null
   #isFinished = false
 
-  constructor(record: ShareRecord) {
+  constructor(record: ShareRecord, heartbeat: () => Promise<void>) {
     const { topic, partition, offset, deliveryCount } = record
     const choose = (name: string, type: AcknowledgeType) => (): void => {
       if (this.#isFinished)
@@ -22,6 +22,7 @@ export class Delivery {
       partition,
       message: kafkaMessageOf(record),
       deliveryCount,
+      heartbeat,
       release: choose('release', AcknowledgeType.RELEASE),
       reject: choose('reject', AcknowledgeType.REJECT),
     }

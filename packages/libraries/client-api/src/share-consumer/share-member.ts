@@ -1,11 +1,13 @@
 /** The state of a share consumer: its subscription, its connection and its current run. */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { AcknowledgeType } from '@kavka/client'
-import type { ClientProperties, ShareRecord } from '@kavka/client'
-import { checkOptions, invalid, numberOf } from '../base/arguments.ts'
+import type { ClientProperties } from '@kavka/client'
+import { invalid, numberOf } from '../base/arguments.ts'
 import type { ClientContext } from '../base/context.ts'
 import { Emitter } from '../base/emitter.ts'
+import { HandlerTimeout } from '../base/handler-timeout.ts'
 import { LazyClient } from '../base/lazy-client.ts'
+import type { OptionNames } from '../base/options.ts'
 import { translateError } from '../errors/translate-error.ts'
 import type { Logger } from '../types/logger.ts'
 import type {
@@ -48,6 +50,8 @@ export class ShareMember {
   readonly emitter: Emitter
   readonly #groupId: string
   readonly #prefetchMax: number
+  readonly #options: OptionNames
+  readonly #timeout: HandlerTimeout
   readonly #properties: ClientProperties
   readonly #open: () => ReturnType<ClientContext['open']>
   readonly #client: LazyClient
@@ -57,7 +61,9 @@ export class ShareMember {
   #active: Active | null = null
 
   constructor(context: ClientContext, config: ShareConsumerConfig) {
-    checkOptions('shareConsumer', config, ['groupId', 'maxPrefetch', 'maxBytes', 'rackId', 'metadataMaxAge', 'retry'])
+    context.options.check('shareConsumer', config)
+    this.#options = context.options
+    this.#timeout = new HandlerTimeout(config.handlerTimeout)
     const { groupId, retry, metadataMaxAge } = config
     if (typeof groupId !== 'string' || groupId === '')
       throw invalid('Share consumer groupId must be a non-empty string')
@@ -80,17 +86,18 @@ export class ShareMember {
   }
 
   async subscribe(subscription: ShareConsumerSubscription): Promise<void> {
+    this.#options.check('subscribe', subscription)
     const topics = await topicsOf(subscription, this.#client)
     if (this.#active !== null) throw invalid('Cannot subscribe to topics while the share consumer is running')
     for (const topic of topics) this.#topics.add(topic)
   }
 
   run(config: ShareConsumerRunConfig): void {
-    checkOptions('run', config, ['eachMessage', 'concurrency', 'signal'])
+    this.#options.check('shareConsumer.run', config)
     const { eachMessage, signal } = config
     if (typeof eachMessage !== 'function') throw invalid('The eachMessage option of run must be a function')
-    const handle = async (record: ShareRecord): Promise<AcknowledgeType> => {
-      const delivery = new Delivery(record)
+    const handle: Work['handle'] = async (record, heartbeat) => {
+      const delivery = new Delivery(record, heartbeat)
       try {
         await this.#caller.run(delivery, eachMessage, delivery.payload)
         return delivery.finish(AcknowledgeType.ACCEPT)
@@ -107,14 +114,14 @@ export class ShareMember {
 
   /** The request for the next record accepts the previous one. */
   async *messages(options: { readonly signal?: AbortSignal }): AsyncGenerator<ShareMessagePayload, void, undefined> {
-    checkOptions('messages', options, ['signal'])
+    this.#options.check('shareConsumer.messages', options)
     if (options.signal?.aborted) return
     let offered = Promise.withResolvers<ShareMessagePayload | null>()
     let finish: (fallback: AcknowledgeType) => void = () => {}
     let isInterrupted = false
-    const handle = (record: ShareRecord): Promise<AcknowledgeType> =>
+    const handle: Work['handle'] = (record, heartbeat) =>
       new Promise((resolve) => {
-        const delivery = new Delivery(record)
+        const delivery = new Delivery(record, heartbeat)
         finish = (fallback) => resolve(delivery.finish(fallback))
         offered.resolve(delivery.payload)
       })
@@ -167,7 +174,7 @@ export class ShareMember {
     this.emitter.emit(EVENTS.DISCONNECT)
   }
 
-  #start(work: Omit<Work, 'prefetchMax'>, signal: AbortSignal | undefined, interrupt: () => void): Active {
+  #start(work: Pick<Work, 'handle' | 'concurrency'>, signal: AbortSignal | undefined, interrupt: () => void): Active {
     signal?.throwIfAborted()
     if (this.#active !== null) throw invalid('The share consumer is already running. Call stop first')
     if (this.#topics.size === 0)
@@ -179,7 +186,7 @@ export class ShareMember {
       open: this.#open,
       properties: this.#properties,
       topics: [...this.#topics],
-      work: { ...work, prefetchMax: this.#prefetchMax },
+      work: { ...work, prefetchMax: this.#prefetchMax, timeout: this.#timeout },
       logger: this.logger,
       signal,
       acknowledgmentFailed: (partition, lost, error) => {

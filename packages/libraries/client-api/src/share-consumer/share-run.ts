@@ -1,11 +1,17 @@
-/** One membership in a share group, from `run` until `stop` or a crash. */
+/** A share consumer from `run` until `stop` or a crash. It leaves its group while all its handlers are late. */
 import { ShareConsumer } from '@kavka/client'
 import type { ClientDeps, ClientProperties } from '@kavka/client'
+import { every, sleep, systemScheduler } from '@kavka/kernel'
 import type { TopicPartition } from '@kavka/protocol'
+import { StallLog } from '../base/stall-log.ts'
 import { translateError } from '../errors/translate-error.ts'
 import type { Logger } from '../types/logger.ts'
 import { DeliveryLoop } from './delivery-loop.ts'
 import type { Work } from './delivery-loop.ts'
+import { HandlerPool } from './handler-pool.ts'
+
+const STALL_CHECK_MS = 5_000
+const REJOIN_CHECK_MS = 100
 
 export interface RunOptions {
   readonly open: () => Promise<{ properties: ClientProperties; deps: ClientDeps }>
@@ -21,12 +27,13 @@ export class ShareRun {
   /** Resolves after the member has left, with the error that ended it or null. */
   readonly ended: Promise<Error | null>
   #loop: DeliveryLoop | null = null
+  #core: ShareConsumer | null = null
   #isStopped = false
 
   constructor(options: RunOptions) {
     const { signal } = options
     signal?.addEventListener('abort', this.stop)
-    this.ended = this.#consume(options)
+    this.ended = this.#run(options)
       .then(() => null, translateError)
       .finally(() => signal?.removeEventListener('abort', this.stop))
   }
@@ -36,9 +43,29 @@ export class ShareRun {
     this.#loop?.stop()
   }
 
-  async #consume({ open, properties, topics, work, logger, acknowledgmentFailed }: RunOptions): Promise<void> {
+  async #run(options: RunOptions): Promise<void> {
+    const { open, work, logger } = options
     const opened = await open()
-    if (this.#isStopped) return
+    const handlers = new HandlerPool(work.timeout, logger)
+    const stalls = new StallLog(logger)
+    const watchdog = every(systemScheduler, STALL_CHECK_MS, () =>
+      stalls.update([...handlers.obstacles, ...(this.#core?.obstacles ?? [])], systemScheduler.monotonicMs()),
+    )
+    try {
+      while (!this.#isStopped) {
+        if (handlers.lateCount < work.concurrency) await this.#consume(options, opened, handlers)
+        else await sleep(systemScheduler, REJOIN_CHECK_MS)
+      }
+    } finally {
+      watchdog.cancel()
+    }
+  }
+
+  async #consume(
+    { properties, topics, work, logger, acknowledgmentFailed }: RunOptions,
+    opened: Awaited<ReturnType<RunOptions['open']>>,
+    handlers: HandlerPool,
+  ): Promise<void> {
     // Without a retry count, the member waits for the end of any outage.
     const { retryPolicy: _unused, ...deps } = opened.deps
     const core = new ShareConsumer(
@@ -51,7 +78,8 @@ export class ShareRun {
       topics,
       { ...deps, warn: (message) => logger.warn(message) },
     )
-    const loop = (this.#loop = new DeliveryLoop(core, work))
+    this.#core = core
+    const loop = (this.#loop = new DeliveryLoop(core, work, handlers))
     core.onAcknowledged((partition, offsets, error) => {
       if (error === null) return
       loop.forgetLocks(partition, offsets)
@@ -59,7 +87,10 @@ export class ShareRun {
     })
     try {
       await loop.run()
+      if (!this.#isStopped)
+        logger.error('All handlers have exceeded handlerTimeout. Leaving the share group until one returns')
     } finally {
+      this.#core = null
       // The listener has reported any lost acknowledgments, and the coordinator expires the member.
       await core.close().catch((error: Error) => logger.warn(`Failed to leave the share group: ${error.message}`))
     }

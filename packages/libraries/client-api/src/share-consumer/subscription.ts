@@ -1,11 +1,10 @@
 import { types } from 'node:util'
-import { checkOptions, invalid } from '../base/arguments.ts'
+import { invalid } from '../base/arguments.ts'
 import type { LazyClient } from '../base/lazy-client.ts'
 import type { ShareConsumerSubscription } from '../types/share-consumer.ts'
 
 /** Returns the topic names of a subscription. Share groups have no patterns, so a pattern is matched once. */
 export async function topicsOf(subscription: ShareConsumerSubscription, client: LazyClient): Promise<string[]> {
-  checkOptions('subscribe', subscription, ['topics', 'topic', 'signal'])
   if ((subscription as { readonly fromBeginning?: unknown }).fromBeginning)
     throw invalid('A share consumer has no fromBeginning option. Set share.auto.offset.reset=earliest on the group')
   const wanted: unknown = subscription.topics ?? [subscription.topic]

@@ -4,6 +4,7 @@ import { buildBatch, ErrorCode } from '@kavka/protocol'
 import type { FetchRequest, JoinGroupRequest, OffsetCommitRequest, Uuid } from '@kavka/protocol'
 import { Kafka } from '../kafka.ts'
 import type { Consumer, ConsumerConfig } from '../types/consumer.ts'
+import type { KafkaConfig } from '../types/kafka.ts'
 import { logLevel } from '../types/logger.ts'
 import type { LogEntry, LoggerEntryContent } from '../types/logger.ts'
 
@@ -51,10 +52,14 @@ export class GroupBroker {
   }
 
   /** Returns a consumer that is subscribed to the topic. */
-  async consumer(config: Partial<ConsumerConfig> = {}, fromBeginning = true): Promise<Consumer> {
+  async consumer(
+    config: Partial<ConsumerConfig> = {},
+    fromBeginning = true,
+    client: Partial<KafkaConfig> = {},
+  ): Promise<Consumer> {
     const retry = { retries: 1, initialRetryTime: 1 }
     const logCreator = () => (entry: LogEntry) => void this.logs.push(entry.log)
-    const kafka = new Kafka({ brokers: [this.mock.address], logLevel: logLevel.WARN, logCreator, retry })
+    const kafka = new Kafka({ brokers: [this.mock.address], logLevel: logLevel.WARN, logCreator, retry, ...client })
     const consumer = kafka.consumer({ groupId: 'g', heartbeatInterval: 5, maxWaitTimeInMs: 60_000, ...config })
     this.#consumers.push(consumer)
     await consumer.subscribe({ topic: 't', fromBeginning })

@@ -28,6 +28,8 @@ export class ProduceBroker {
     ['t', [1]],
     ['three', [1, 1, 1]],
   ])
+  /** The settings that DescribeConfigs returns for every topic. */
+  settings: Record<string, string> = {}
   /** Returns the error code of a batch. */
   errorOf: (values: readonly string[]) => number = () => ErrorCode.NONE
   readonly #nextSequences = new Map<string, number>()
@@ -43,6 +45,9 @@ export class ProduceBroker {
       InitProducerId: ({ producerEpoch }) => ({ producerId: 7, producerEpoch: producerEpoch + 1 }),
       AddPartitionsToTxn: () => ({}),
       AddOffsetsToTxn: () => ({}),
+      DescribeConfigs: (): object => ({
+        results: [{ configs: Object.entries(this.settings).map(([name, value]) => ({ name, value })) }],
+      }),
       EndTxn: () => ({}),
       Produce: (request) => this.#produce(request),
     }

@@ -17,6 +17,12 @@ export interface ConsumerConfig {
   sessionTimeout?: number
   /** The time that a rebalance waits for a running handler. Default: 60,000 ms. */
   rebalanceTimeout?: number
+  /**
+   * The time for which a handler may run without calling `heartbeat` or `resolveOffset`. The consumer then leaves its
+   * group until the handler returns. Default: `rebalanceTimeout` if that is set, or else 300,000 ms, but at least
+   * `sessionTimeout`. The default grows to twice the duration of a handler that returns late.
+   */
+  handlerTimeout?: number
   /** Default: 3,000 ms. */
   heartbeatInterval?: number
   /** Default: 1 MiB. */
@@ -84,7 +90,7 @@ export interface EachMessagePayload {
   topic: string
   partition: number
   message: KafkaMessage
-  /** Heartbeats are sent in the background. Rejects if the member has lost the partition. */
+  /** Restarts `handlerTimeout`. Rejects if the member has lost the partition. */
   heartbeat(): Promise<void>
   /** Pauses the partition, and returns a function that resumes it. */
   pause(): () => void
@@ -94,7 +100,7 @@ export interface EachBatchPayload {
   batch: Batch
   /** Marks the records up to and including this offset as handled. */
   resolveOffset(offset: string): void
-  /** Heartbeats are sent in the background. Rejects if a rebalance is waiting for this batch to end. */
+  /** Restarts `handlerTimeout`. Rejects if a rebalance is waiting for this batch to end. */
   heartbeat(): Promise<void>
   pause(): () => void
   /** Commits `offsets`, or else the resolved offsets if `autoCommitInterval` or `autoCommitThreshold` is reached. */

@@ -3,6 +3,7 @@
 export type ValueOf<T> = T[keyof T]
 
 export interface InstrumentationEvent<Payload> {
+  /** A number at run time. As in kafkajs, it is declared as a string. */
   id: string
   type: string
   timestamp: number

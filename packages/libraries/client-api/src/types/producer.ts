@@ -33,6 +33,16 @@ export interface ProducerConfig {
   bufferMemory?: number
   /** The maximum time in milliseconds that a send waits for buffer space. Default: 60,000. */
   maxBlockTime?: number
+  /**
+   * The memory of unsettled sends above which a send is rejected at once. The default is 512 MiB, at least twice
+   * `bufferMemory`, and four times as much for a burst in one event-loop tick.
+   */
+  maxPendingBytes?: number
+  /**
+   * The size limit of a Produce request. Default: 1,046,528 bytes. A larger record is rejected if this option is set,
+   * and is otherwise sent alone.
+   */
+  maxRequestSize?: number
 }
 
 /** An array repeats the header. A header whose value is undefined is omitted. */

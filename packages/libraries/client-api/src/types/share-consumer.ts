@@ -22,6 +22,11 @@ export interface ShareConsumerConfig {
   maxPrefetch?: number
   /** The size limit of one fetch. Default: 10 MiB. */
   maxBytes?: number
+  /**
+   * The time for which a handler may run without calling `heartbeat`. Its record is then released. The default is
+   * 300,000 ms, doubles with each delivery, and grows to twice the duration of a handler that returns late.
+   */
+  handlerTimeout?: number
   rackId?: string
   metadataMaxAge?: number
   /** Applies to `connect` and `subscribe`. A running consumer retries until it is stopped. */
@@ -40,6 +45,8 @@ export interface ShareMessagePayload {
   message: KafkaMessage
   /** The number of deliveries, including this one. */
   deliveryCount: number
+  /** Restarts `handlerTimeout`. */
+  heartbeat: () => Promise<void>
   /** Has the record redelivered after the handler has finished. */
   release: () => void
   /** Has the record archived, or written to the group's dead-letter queue (DLQ), after the handler has finished. */

@@ -39,6 +39,10 @@ class OrderedCalls implements AsyncStage {
     return this.#calls.length === 0
   }
 
+  get awaited(): Origin | null {
+    return this.#calls[0]?.status === 'pending' ? this.#calls[0].origin : null
+  }
+
   get isFull(): boolean {
     return this.#calls.length >= this.#concurrency
   }

@@ -14,6 +14,8 @@ export interface Origin {
 
 /** An operator that holds records back until their asynchronous calls complete. */
 export interface AsyncStage {
+  /** The origin of the oldest call, if that is still running. */
+  readonly awaited: Origin | null
   readonly isEmpty: boolean
   readonly isFull: boolean
   /** Whether the oldest call has completed. */

@@ -1,7 +1,7 @@
 /** The one loop that changes tasks, processes records and commits. Nothing else does, so these never overlap. */
-import { abortable } from '@kavka/client-api/connection'
-import { exponentialBackoffMs } from '@kavka/kernel'
-import type { Signal } from '@kavka/kernel'
+import { abortable, StallLog } from '@kavka/client-api/connection'
+import { every, exponentialBackoffMs } from '@kavka/kernel'
+import type { Signal, TimerHandle } from '@kavka/kernel'
 import { changelogTopicOf } from '../operators/store-serdes.ts'
 import type { StateDirectory } from '../state/state-directory.ts'
 import type { Environment } from './base/environment.ts'
@@ -22,6 +22,7 @@ import { WatermarkPoller } from './time/watermark-poller.ts'
 
 const RECOVERY_BACKOFF_MS = 50
 const RECOVERY_BACKOFF_MS_MAX = 5_000
+const STALL_CHECK_MS = 10_000
 const REPEATED_RECOVERY_ADVICE =
   '. If this repeats, raise transactionTimeout, and check that no other instance uses a copy of the state directory'
 
@@ -49,6 +50,7 @@ export class ProcessingLoop {
   #housekeepingMs = Infinity
   #recoveriesSinceCommit = 0
   #firstIndex = 0
+  #stallCheck: TimerHandle | null = null
 
   constructor(environment: Environment, directory: StateDirectory, controls: LoopControls) {
     this.#environment = environment
@@ -68,6 +70,7 @@ export class ProcessingLoop {
     this.membership.start()
     new WatermarkPoller(this.#environment, this.#controls.ending).start(() => this.tasks.running)
     this.#scheduleHousekeeping()
+    this.#logStalls()
     while (!this.#controls.ending.aborted) {
       try {
         await this.#step()
@@ -91,6 +94,7 @@ export class ProcessingLoop {
   }
 
   async release(): Promise<void> {
+    this.#stallCheck?.cancel()
     this.membership.stop()
     this.#writer.close()
     await this.tasks.release()
@@ -230,6 +234,18 @@ export class ProcessingLoop {
     const backoffMs = exponentialBackoffMs(this.#recoveriesSinceCommit++, RECOVERY_BACKOFF_MS, RECOVERY_BACKOFF_MS_MAX)
     await abortable(admin.pause(backoffMs), ending)
     await abortable(this.membership.resume(), ending)
+  }
+
+  /** Uses a timer, because a commit blocks the loop while it waits for a task. */
+  #logStalls(): void {
+    const { scheduler, logger } = this.#environment
+    const stalls = new StallLog(logger)
+    this.#stallCheck = every(scheduler, STALL_CHECK_MS, () =>
+      stalls.update(
+        this.tasks.running.flatMap((task) => task.obstacles),
+        scheduler.monotonicMs(),
+      ),
+    )
   }
 
   #scheduleHousekeeping(): void {

@@ -6,6 +6,16 @@ export class PendingWork {
   #waiter: PromiseWithResolvers<void> | null = null
   /** True while a timer callback runs or a serde loads a schema. The task then does nothing else. */
   isBlocked = false
+  #blockCount = 0
+
+  /** Describes the call that the task waits for. The text differs for each call. */
+  get awaited(): string | null {
+    if (this.isBlocked) return `timer callback or schema lookup ${this.#blockCount}`
+    const origin = this.#stages.find(({ awaited }) => awaited !== null)?.awaited ?? null
+    if (origin === null) return null
+    const { record, timestamp } = origin
+    return `mapValuesAsync for ${record === null ? `timestamp ${timestamp}` : `${record.topic}-${record.partition} at offset ${record.offset}`}`
+  }
 
   get isIdle(): boolean {
     return !this.isBlocked && !this.hasCalls
@@ -49,6 +59,7 @@ export class PendingWork {
 
   blockOn(work: PromiseLike<unknown>, failed: (error: unknown) => void): void {
     this.isBlocked = true
+    this.#blockCount++
     void Promise.resolve(work)
       .catch(failed)
       .finally(() => {

@@ -61,6 +61,10 @@ export class Task {
     return this.#context.failure === null ? this.#context.work.progress : Promise.resolve()
   }
 
+  get awaited(): string | null {
+    return this.#context.work.awaited
+  }
+
   /** The wall-clock time of the next timer, or Infinity. A timer waits for pending work. */
   get nextTimerMs(): number {
     return this.#context.work.isIdle ? this.#context.wallTimers.nextMs : Infinity

@@ -1,6 +1,7 @@
 /** Reads committed records from a changing set of partitions, each at an offset that its task chooses. */
 import { Consumer } from '@kavka/client'
 import type { TakenRecords } from '@kavka/client'
+import { StallLog } from '@kavka/client-api/connection'
 import { Signal } from '@kavka/kernel'
 import type { TopicPartition } from '@kavka/protocol'
 import type { Environment } from '../base/environment.ts'
@@ -26,7 +27,7 @@ export class PartitionReader {
   readonly #cursors = new Set<Cursor>()
   #isClosed = false
 
-  constructor({ properties, deps, fail }: Environment) {
+  constructor({ properties, deps, fail, logger }: Environment) {
     const consumerProperties = {
       ...properties,
       'enable.auto.commit': false,
@@ -37,7 +38,7 @@ export class PartitionReader {
       'fetch.max.wait.ms': FETCH_WAIT_MS,
     }
     this.#consumer = new Consumer(consumerProperties, deps)
-    this.#fetch().catch((error: unknown) => {
+    this.#fetch(new StallLog(logger)).catch((error: unknown) => {
       if (!this.#isClosed) fail(error)
     })
   }
@@ -82,13 +83,18 @@ export class PartitionReader {
     this.#consumer.abort()
   }
 
-  async #fetch(): Promise<void> {
+  async #fetch(stalls: StallLog): Promise<void> {
+    let checkedMs = -Infinity
     while (!this.#isClosed) {
       // The consumer would fail for a partition that is out of range, but its task decides what happens.
       const lost = [...this.#cursors].filter((cursor) => this.isOutOfRange(cursor))
       for (const cursor of lost) this.remove(cursor)
       await this.#consumer.prefetch(UNLIMITED_MS)
       this.changed.notify()
+      const nowMs = this.#consumer.client.scheduler.monotonicMs()
+      if (nowMs - checkedMs < FETCH_WAIT_MS) continue
+      checkedMs = nowMs
+      stalls.update(this.#consumer.obstacles, nowMs)
     }
   }
 }

@@ -1,5 +1,5 @@
 /** An active task whose state is restored: it feeds the pure `Task`, and collects what a commit needs. */
-import type { CommittedOffset, OffsetToCommit } from '@kavka/client'
+import type { CommittedOffset, Obstacle, OffsetToCommit } from '@kavka/client'
 import { assertPresent } from '@kavka/kernel'
 import { changelogTopicOf } from '../../operators/store-serdes.ts'
 import type { Checkpoint } from '../../state/checkpoints.ts'
@@ -89,6 +89,13 @@ export class RunningTask {
 
   get hasStoppedCleanly(): boolean {
     return this.#task.hasStoppedCleanly
+  }
+
+  get obstacles(): Obstacle[] {
+    const { awaited } = this.#task
+    return awaited === null
+      ? []
+      : [{ subject: `task ${this.held.id} (${awaited})`, reason: 'the call has not returned' }]
   }
 
   /** On the wall clock. */

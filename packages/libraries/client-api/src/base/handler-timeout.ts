@@ -1,0 +1,28 @@
+/** The time for which a handler may run without reporting progress. */
+import { invalid, isUnset, numberOf } from './arguments.ts'
+
+/** The default of Kafka's `max.poll.interval.ms`. */
+export const HANDLER_TIMEOUT_MS = 300_000
+export const HANDLER_TIMEOUT_ADVICE = 'Call heartbeat() during long work, or increase handlerTimeout'
+
+export class HandlerTimeout {
+  ms: number
+  /** The default grows for slow handlers. Otherwise, their records would be redelivered forever. */
+  readonly #isDefault: boolean
+
+  constructor(option: unknown, defaultMs = HANDLER_TIMEOUT_MS) {
+    this.ms = numberOf('handlerTimeout', option, defaultMs)
+    this.#isDefault = isUnset(option)
+    if (this.ms === 0) throw invalid('Invalid handlerTimeout: expected a number above 0, or Infinity for no limit')
+  }
+
+  /** A share group archives a record after a few deliveries, which may all go to different members. */
+  msFor(deliveryCount: number): number {
+    return this.#isDefault ? this.ms * 2 ** (deliveryCount - 1) : this.ms
+  }
+
+  /** Called when a handler returns after its deadline. */
+  returnedAfter(durationMs: number): void {
+    if (this.#isDefault) this.ms = Math.max(this.ms, Math.ceil(2 * durationMs))
+  }
+}
