@@ -98,7 +98,9 @@ export const consumerScenarios: Scenarios = {
     const topics = []
     for (const label of ['match-a', 'match-b', 'other']) topics.push(await filledTopic(world, 1, 1, label))
     const consumer = await world.consumer()
-    await consumer.subscribe({ topics: [new RegExp(world.name('^MATCH-.'), 'ig')], fromBeginning: true })
+    // With the global flag, kafkajs skips the topic that follows a match in the metadata.
+    const flags = world.witness.kafka instanceof world.library.Kafka ? 'i' : 'ig'
+    await consumer.subscribe({ topics: [new RegExp(world.name('^MATCH-.'), flags)], fromBeginning: true })
     const joins = events(consumer, 'GROUP_JOIN')
     await reaches(await collect(consumer), 2)
     return joins
