@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import type { BrowserContextOptions } from 'playwright-core'
 import { launchBrowser } from './browser.ts'
 import { startConsoleCluster } from './console-cluster.ts'
+import { checkFirstStart } from './first-start.ts'
 import { openShop } from './shop.ts'
 import { accessTasks } from './tasks/access.ts'
 import { clusterTasks } from './tasks/cluster.ts'
@@ -45,9 +46,10 @@ await test('the web console', async (suite) => {
     () => cluster.stop(),
     () => browser.close(),
   )
-  cleanups.push(await openShop(cluster))
   const admin = await Visit.begin(browser, cluster.url(1))
   await admin.logIn('admin')
+  await suite.test('a first start shows no failure, and offers to create a topic', () => checkFirstStart(admin))
+  cleanups.push(await openShop(cluster))
 
   for (const [title, task] of Object.entries(TASKS).filter(([one]) => pattern.test(one))) {
     await suite.test(title, async (context) => {

@@ -58,6 +58,8 @@ export class TimelineRecorder {
   #leaders: { readonly of: MetadataImage['topics']; readonly counts: Leaders } | null = null
   /** Until this node is unfenced, the metadata images are a replay of past changes. */
   #isLive = false
+  /** The brokers that have a state on the timeline. */
+  readonly #joined = new Set<NodeId>()
   #checked: { readonly image: MetadataImage; readonly reach: string } | null = null
   #nextSampleMs = 0
   #tickDueMs = Infinity
@@ -176,10 +178,17 @@ export class TimelineRecorder {
     const { unreachable } = this.probes
     const topics = this.#traffic.sample()
     const total = [...topics.values()].reduce(addTraffic, [0, 0, 0])
-    const nodes = Array.from(this.#image.brokers.values(), ({ id, fenced }): RecordedSample['nodes'][number] => ({
-      id,
-      state: fenced ? 'fenced' : unreachable.includes(id) ? 'unreachable' : 'up',
-    })).toSorted((a, b) => a.id - b.id)
+    const brokers = [...this.#image.brokers.values()]
+    // A new broker is fenced from its registration until it has caught up, which is not a failure.
+    for (const { id, fenced } of brokers)
+      if (!this.#joined.has(id) && (!fenced || hasReplicas(this.#image, id))) this.#joined.add(id)
+    const nodes = brokers
+      .filter(({ id }) => this.#joined.has(id))
+      .map(({ id, fenced }): RecordedSample['nodes'][number] => ({
+        id,
+        state: fenced ? 'fenced' : unreachable.includes(id) ? 'unreachable' : 'up',
+      }))
+      .toSorted((a, b) => a.id - b.id)
     if (this.#leaders?.of !== this.#image.topics)
       this.#leaders = { of: this.#image.topics, counts: leadersIn(this.#image) }
     const isRecent = (ms: number | null): boolean => ms === null || timeMs - ms < HISTORY_MS
@@ -205,6 +214,12 @@ function blockedIn(
     }
   }
   return blocked
+}
+
+function hasReplicas({ topics }: MetadataImage, broker: NodeId): boolean {
+  return [...topics.byName.values()].some(({ partitions }) =>
+    partitions.some(({ replicas }) => replicas.includes(broker)),
+  )
 }
 
 function leadersIn(image: MetadataImage): Leaders {

@@ -23,7 +23,8 @@ export function NodeLanes({ samples, outages }: { samples: readonly TimelineSamp
       text: `Unavailable for ${formatDuration(durationMs)}`,
     }))
     .filter(({ endMs }) => endMs >= fromMs)
-  const lanes = [...nodeSpans(samples), ['Outages', unavailable] as const]
+  const brokers = [...nodeSpans(samples)].toSorted(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))
+  const lanes = [...brokers, ['Outages', unavailable] as const]
   return (
     <div className="lanes">
       {lanes.map(([name, spans]) => (

@@ -5,6 +5,7 @@ import { Loaded } from '../../components/loaded.tsx'
 import { PageHeader } from '../../components/page-header.tsx'
 import { ClusterStats } from './cluster-stats.tsx'
 import { EventsCard } from './events-card.tsx'
+import { GetStartedCard } from './get-started-card.tsx'
 import { Health } from './health.tsx'
 import { LaggingGroupsCard } from './lagging-groups-card.tsx'
 import { NodeCard } from './node-card.tsx'
@@ -27,6 +28,7 @@ export function OverviewScreen() {
         {(cluster) => (
           <>
             <Health overview={cluster} />
+            <GetStartedCard overview={cluster} />
             <ClusterStats overview={cluster} sample={timeline.data?.samples.at(-1)} />
             <LaggingGroupsCard />
             <Loaded query={timeline}>
