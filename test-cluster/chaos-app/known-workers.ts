@@ -25,10 +25,13 @@ const PROGRAMS = {
   client: () => [process.execPath, file('client-worker.mjs')],
   producer: () => [process.execPath, file('producer.mjs')],
   python: () => [pythonWith('confluent-kafka'), file('worker.py')],
+  sqlite: () => [pythonWith('confluent-kafka'), file('sqlite-worker.py')],
   php: () => ['php', '-d', `extension=${phpExtension()}`, file('worker.php')],
 }
 const TOPICS = ['--input', 'orders', '--output', 'invoices']
 const CHECK = ['--input', 'orders', '--check', 'cat invoices.txt']
+const QUERY = "import sqlite3; [print(id) for id, in sqlite3.connect('shop.db').execute('select id from invoices')]"
+const SQLITE = ['--input', 'orders', '--check', `python3 -S -c "${QUERY}"`]
 
 function worker(program: keyof typeof PROGRAMS, variant: string, bug: KnownWorker['bug'], flags = TOPICS): KnownWorker {
   return { name: `${program}/${variant}`, command: () => [...PROGRAMS[program](), variant], flags, bug }
@@ -43,6 +46,8 @@ export const KNOWN_WORKERS: readonly KnownWorker[] = [
   worker('kafkajs', 'hangs', ['drop-response', 'no-progress']),
   worker('kafkajs', 'file', null, CHECK),
   worker('kafkajs', 'file-commits-first', ['kill-after-commit', 'early-commit'], CHECK),
+  worker('kafkajs', 'file-auto-commit', ['kill-after-commit', 'early-commit'], CHECK),
+  worker('kafkajs', 'file-stores-offsets', null, [...CHECK, '--exactly-once']),
   worker('client', 'correct', null),
   worker('client', 'transactional', null, [...TOPICS, '--exactly-once']),
   worker('producer', 'correct', null, ['--exactly-once']),
@@ -53,6 +58,10 @@ export const KNOWN_WORKERS: readonly KnownWorker[] = [
   worker('python', 'auto-commit', ['kill-after-commit', 'early-commit']),
   worker('python', 'acks-1', ['isolate-leader', 'weak-acks']),
   worker('python', 'random-group', ['kill-before-commit', 'new-group']),
+  worker('sqlite', 'correct', null, SQLITE),
+  worker('sqlite', 'auto-commit', ['kill-after-commit', 'early-commit'], SQLITE),
+  worker('sqlite', 'seeks', null, SQLITE),
+  worker('sqlite', 'seeks-with-auto-commit', null, SQLITE),
   worker('php', 'correct', null),
   worker('php', 'no-flush', ['kill-after-commit', 'early-commit']),
   worker('php', 'acks-0', ['kill-leader', 'weak-acks']),

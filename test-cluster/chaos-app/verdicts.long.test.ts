@@ -22,6 +22,18 @@ test.concurrent.each(['kafkajs/file-commits-first', 'producer/acks-1'])(
   120_000,
 )
 
+test.concurrent('finds a background commit that precedes a database write', async () => {
+  const { experiments } = await judgeWorker(named('kafkajs/file-auto-commit'))
+  const { findings, timeline } = experiments[1]!
+  expect(findings[0]).toMatchObject({ cause: 'early-commit', fix: expect.stringContaining('With kafkajs') })
+  expect(timeline.map(({ text }) => text)).toContain('The commit covers a record that is not in the output.')
+}, 120_000)
+
+test.concurrent('passes a worker that recognizes a repeated record by its offset', async () => {
+  const { headline } = await judgeWorker(named('kafkajs/file-stores-offsets'), 'kill-before-commit')
+  expect(headline).toBe('PASSED: no record was lost or duplicated in 1 experiment.')
+}, 120_000)
+
 test.concurrent('does not judge a program that fails without faults', async () => {
   const command = () => ['sh', '-c', 'echo no database >&2; exit 3']
   expect(await judgeWorker({ ...named('kafkajs/correct'), command })).toMatchObject({

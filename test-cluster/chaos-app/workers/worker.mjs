@@ -1,5 +1,5 @@
 // Turns orders into invoices with kafkajs. The argument selects a variant; see ../known-workers.ts.
-import { appendFileSync } from 'node:fs'
+import { appendFileSync, readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Kafka, logLevel, Partitioners } from 'kafkajs'
 
@@ -11,10 +11,16 @@ const producer = kafka.producer({
   maxInFlightRequests: 1,
   retry: { retries: ['ignores-errors', 'hangs'].includes(variant) ? 0 : 10 },
 })
-const consumer = kafka.consumer({ groupId: 'billing', sessionTimeout: 45_000, maxWaitTimeInMs: 500 })
+const consumer = kafka.consumer({
+  groupId: 'billing',
+  sessionTimeout: 45_000,
+  maxWaitTimeInMs: 500,
+  // A heartbeat waits behind a pending commit and blocks the handler. librdkafka's heartbeats do not.
+  ...(variant === 'file-auto-commit' && { heartbeatInterval: 30_000, maxWaitTimeInMs: 50 }),
+})
 consumer.on(consumer.events.CRASH, () => process.exit(1))
 
-async function bill(value) {
+async function bill(value, source) {
   let order
   try {
     order = JSON.parse(value)
@@ -22,8 +28,10 @@ async function bill(value) {
     return
   }
   if (variant.startsWith('file')) {
-    await sleep(5)
-    return appendFileSync('invoices.txt', `${order.id}\n`)
+    await sleep(variant === 'file-auto-commit' ? 50 : 5)
+    if (variant === 'file-stores-offsets' && readFileSync('invoices.txt', { flag: 'a+' }).includes(` ${source}\n`))
+      return
+    return appendFileSync('invoices.txt', `${order.id} ${source}\n`)
   }
   try {
     const messages = [{ key: order.id, value: JSON.stringify({ order: order.id }) }]
@@ -37,10 +45,15 @@ async function bill(value) {
 await producer.connect()
 await consumer.connect()
 await consumer.subscribe({ topic: 'orders', fromBeginning: true })
+// Like librdkafka's auto-commit: a timer commits the offsets of the records that the handler has received.
+const received = new Map()
+if (variant === 'file-auto-commit')
+  setInterval(() => consumer.commitOffsets([...received.values()]).catch(() => {}), 2_000)
 await consumer.run({
+  autoCommit: variant !== 'file-auto-commit',
   eachMessage: async ({ topic, partition, message }) => {
-    if (variant.endsWith('commits-first'))
-      await consumer.commitOffsets([{ topic, partition, offset: String(Number(message.offset) + 1) }])
-    await bill(message.value)
+    received.set(partition, { topic, partition, offset: String(Number(message.offset) + 1) })
+    if (variant.endsWith('commits-first')) await consumer.commitOffsets([received.get(partition)])
+    await bill(message.value, `${partition}/${message.offset}`)
   },
 })

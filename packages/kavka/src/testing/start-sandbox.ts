@@ -1,9 +1,12 @@
 /** The cluster of `kavka chaos app`: a test cluster whose client requests pass through an interceptor. */
 import type { Interceptor, Sandbox, SandboxOptions } from '@kavka/chaos'
 import type { NodeParts } from '@kavka/node'
-import type { Uuid } from '@kavka/protocol'
+import { buildBatch, ErrorCode, errorName } from '@kavka/protocol'
+import type { TopicPartition, Uuid } from '@kavka/protocol'
 import type { Member } from './member.ts'
 import { runCluster } from './run-cluster.ts'
+
+const TIMEOUT_MS = 10_000
 
 export async function startSandbox({ port, partitions, interceptor }: SandboxOptions): Promise<Sandbox> {
   const properties = {
@@ -19,16 +22,43 @@ export async function startSandbox({ port, partitions, interceptor }: SandboxOpt
     'kavka.rest.proxy.enable': false,
   }
   try {
-    return await runCluster(
+    const members = new Map<number, Member>()
+    const cluster = await runCluster(
       { nodes: 3, properties },
-      { firstPort: port, assembled: (member, parts) => intercept(member, parts, interceptor) },
+      {
+        firstPort: port,
+        assembled: (member, parts) => {
+          members.set(member.id, member)
+          intercept(member, parts, interceptor)
+        },
+      },
     )
+    const startLogsAt: Sandbox['startLogsAt'] = async (topic, offsets) => {
+      for (const [partition, offset] of offsets.entries())
+        if (offset > 0)
+          await startLogAt(members.get(cluster.leader(topic, partition).id)!, { topic, partition }, offset)
+    }
+    return Object.assign(cluster, { startLogsAt })
   } catch (error) {
     if (port === null || !String(error).includes('EADDRINUSE')) throw error
     throw new Error(`One of the ports ${port} to ${port + 2} is in use. Stop its process, or change --port.`, {
       cause: error,
     })
   }
+}
+
+/** One empty batch covers the skipped offsets, and is then deleted. A client may not write such a batch. */
+async function startLogAt(leader: Member, topicPartition: TopicPartition, offset: number): Promise<void> {
+  const { replicas } = leader.parts!.broker!
+  const entries = [{ topicPartition, topicId: null, records: buildBatch([], { lastOffsetDelta: offset - 1 }) }]
+  const failure = [
+    ...(await replicas.append({ acks: -1, timeoutMs: TIMEOUT_MS, origin: 'coordinator', entries })),
+    ...(await replicas.deleteRecords([{ topicPartition, offset }], TIMEOUT_MS)),
+  ].find(({ errorCode }) => errorCode !== ErrorCode.NONE)
+  if (failure !== undefined)
+    throw new Error(
+      `Failed to start ${topicPartition.topic}-${topicPartition.partition} at offset ${offset} (${errorName(failure.errorCode)}).`,
+    )
 }
 
 function intercept(member: Member, parts: NodeParts, interceptor: Interceptor): void {
@@ -40,9 +70,12 @@ function intercept(member: Member, parts: NodeParts, interceptor: Interceptor): 
     const intercepted: typeof handler.handle = async (request, context) => {
       const close = { kind: 'close', reason: 'injected by kavka chaos app' } as const
       let handled: Awaited<ReturnType<typeof handler.handle>> = close
+      const { name = 'unknown' } = context.clientSoftware ?? {}
       const disposition = await interceptor({
         apiKey,
         nodeId: member.id,
+        clientId: context.clientId,
+        softwareName: name === 'unknown' ? null : name,
         request,
         topicNameOf: (id) => parts.metadata.loader.publishedImage.topics.byId.get(id as Uuid)?.name ?? null,
         execute: async () => {

@@ -70,7 +70,7 @@ function experimentsOf(wanted: readonly string[] | undefined): readonly string[]
 /** The arguments that run one experiment again, quoted for a POSIX shell. */
 export function repeatArguments(command: readonly string[], flags: AppFlags, experiment: string): string {
   const defaults: Partial<AppFlags> = APP_DEFAULTS
-  const words = (['input', 'output', 'check', 'record', 'partitions', 'port', 'timeout'] as const)
+  const words = (['input', 'output', 'check', 'record', 'partitions', 'port', 'timeout', 'report'] as const)
     .filter((name) => flags[name] !== defaults[name])
     .flatMap((name) => [flags[name] ?? []].flat().flatMap((value) => [`--${name}`, value]))
   return [...words, ...(flags.exactlyOnce ? ['--exactly-once'] : []), '--experiment', experiment, '--', ...command]

@@ -1,12 +1,15 @@
 /** The verdict of an application test, as text and as a page. */
 import { formatAsSeconds, visibleLine } from '@kavka/kernel'
-import { escapeHtml, htmlPage, htmlTable } from '../report/html-page.ts'
+import { faultColor } from '../report/colors.ts'
+import { escapeHtml, htmlFinding, htmlPage, htmlTable } from '../report/html-page.ts'
+import type { AppResult, ExperimentResult } from './app-result.ts'
 import type { Finding } from './findings.ts'
-import type { AppResult, ExperimentResult } from './test-application.ts'
+
+type Facts = Readonly<Record<string, string>>
 
 const HEAD = ['EXPERIMENT', 'RESULT', 'RECORDS', 'LOST', 'STALLED', 'DUPLICATED', 'TIME']
-const TEXT_IDS_MAX = 4
-const PAGE_IDS_MAX = 1_000
+const SUMMARY_IDS_MAX = 4
+const DETAIL_IDS_MAX = 1_000
 
 export function appText(
   { experiments, headline }: AppResult,
@@ -24,11 +27,14 @@ export function appText(
       explained.add(finding.cause)
       blocks.push([
         `${result.name}: ${finding.summary}`,
-        ...detailsOf(finding, result, TEXT_IDS_MAX),
+        ...factLines(factsOf(finding, result)),
         ...(finding.kind === 'stalled' ? outputLines(result) : []),
       ])
     }
   }
+  for (const { name, untested } of experiments)
+    for (const { subject, reason, advice } of untested)
+      blocks.push([`${name} could not test ${subject}.`, ...factLines({ Reason: reason, Advice: advice })])
   const paragraphs = [...blocks, [headline]].filter(({ length }) => length > 0)
   return [
     table(HEAD, experiments.map(rowOf)),
@@ -37,22 +43,56 @@ export function appText(
 }
 
 export function appPage({ outcome, headline, experiments }: AppResult, dateMs: number): string {
-  const body = [htmlTable(HEAD, experiments.map(rowOf)), ...experiments.flatMap(sectionOf)].join('\n')
+  const body = [
+    ...experiments.flatMap((result) => findingsHtml(result, true)),
+    ...experiments.flatMap(untestedHtml),
+    '<h2>Experiments</h2>',
+    htmlTable(
+      HEAD.map((head) => head[0] + head.slice(1).toLowerCase()),
+      experiments.map(rowOf),
+    ),
+    ...experiments.flatMap(sectionOf),
+  ].join('\n')
   return htmlPage({ title: 'Application chaos test', dateMs, outcome, headline, body })
 }
 
-function sectionOf(result: ExperimentResult): string[] {
-  const { name, reason, findings, timeline } = result
+function findingsHtml(result: ExperimentResult, fails: boolean): string[] {
   // The page gets shared, and the command line may contain a password.
-  const repeat = `the same command with --experiment ${name}`
+  const repeat = `the same command with --experiment ${result.name}`
+  return result.findings
+    .filter((one) => one.fails === fails)
+    .map((one) => boxOf(`${result.name}: ${one.summary}`, factsOf(one, { ...result, repeat })))
+}
+
+function untestedHtml({ name, outcome, reason, untested }: ExperimentResult): string[] {
+  if (outcome === 'inconclusive') return [boxOf(`${name} did not complete.`, { Reason: reason! })]
+  return untested.map((one) =>
+    boxOf(`${name} could not test ${one.subject}.`, { Reason: one.reason, Advice: one.advice }),
+  )
+}
+
+function boxOf(heading: string, facts: Facts): string {
+  return htmlFinding(
+    visibleLine(heading),
+    Object.fromEntries(Object.entries(facts).map(([name, text]) => [name, visibleLine(text)])),
+  )
+}
+
+function sectionOf(result: ExperimentResult): string[] {
+  const { name, fault, reason, findings, timeline } = result
   const element = (tag: string, lines: readonly string[]): string =>
     lines.length === 0 ? '' : `<${tag}>${escapeHtml(lines.map(visibleLine).join('\n'))}</${tag}>`
+  const swatch = fault === null ? '' : `<span style="color: ${faultColor(name)}" aria-hidden="true">■</span> `
   return [
-    element('h2', [name]),
+    `<h2>${swatch}${escapeHtml(name)}</h2>`,
     element('p', reason === null ? [] : [reason]),
-    ...findings.map(
-      (one) => element('p', [one.summary]) + element('pre', detailsOf(one, { ...result, repeat }, PAGE_IDS_MAX)),
-    ),
+    ...findingsHtml(result, false),
+    ...findings
+      .filter(({ ids }) => ids.length > SUMMARY_IDS_MAX)
+      .map(
+        ({ kind, ids }) =>
+          `<details><summary>IDs of the ${kind} records</summary>${element('pre', [idList(ids, DETAIL_IDS_MAX)])}</details>`,
+      ),
     timeline.length === 0
       ? ''
       : htmlTable(
@@ -63,27 +103,25 @@ function sectionOf(result: ExperimentResult): string[] {
   ]
 }
 
-function rowOf({ name, outcome, records, findings, durationMs }: ExperimentResult): string[] {
+function rowOf({ name, outcome, records, findings, untested, durationMs }: ExperimentResult): string[] {
   if (outcome === 'skipped' || outcome === 'inconclusive') return [name, outcome, '-', '-', '-', '-', '-']
   const counts = ['lost', 'stalled', 'duplicated'].map(
     (kind) => findings.find((one) => one.kind === kind)?.ids.length ?? 0,
   )
-  return [
-    name,
-    outcome === 'violated' ? 'FAILED' : outcome,
-    ...[records, ...counts].map(String),
-    formatAsSeconds(durationMs),
-  ]
+  const result = outcome === 'violated' ? 'FAILED' : untested.length > 0 ? 'partly tested' : outcome
+  return [name, result, ...[records, ...counts].map(String), formatAsSeconds(durationMs)]
 }
 
-function detailsOf({ ids, evidence, fix }: Finding, { fault, repeat }: ExperimentResult, idsMax: number): string[] {
-  return [
-    `  IDs:      ${ids.slice(0, idsMax).join(', ')}${ids.length > idsMax ? ` and ${ids.length - idsMax} more` : ''}`,
-    `  Fault:    ${fault}`,
-    `  Evidence: ${evidence}`,
-    `  Fix:      ${fix}`,
-    `  Repeat:   ${repeat}`,
-  ]
+function factsOf({ ids, evidence, fix }: Finding, { fault, repeat }: ExperimentResult): Facts {
+  return { Fix: fix, Fault: fault!, Evidence: evidence, IDs: idList(ids, SUMMARY_IDS_MAX), Repeat: repeat! }
+}
+
+function factLines(facts: Facts): string[] {
+  return Object.entries(facts).map(([name, text]) => `  ${`${name}:`.padEnd(10)}${text}`)
+}
+
+function idList(ids: readonly string[], idsMax: number): string {
+  return `${ids.slice(0, idsMax).join(', ')}${ids.length > idsMax ? ` and ${ids.length - idsMax} more` : ''}`
 }
 
 function outputLines({ lastLines, logFile }: ExperimentResult): string[] {

@@ -7,16 +7,17 @@ test('an unfinished last record does not lower the expected output', async () =>
   const output = (topic: string): string[] => (topic === 'postings' ? ids.flatMap((id) => [id, id]) : ids).slice(0, -1)
   const trial = {
     options: { partitions: 1, record: '{id}', outputs: ['postings', 'invoices'], check: null },
-    deps: { random: { below: () => 0 }, scheduler: { wallMs: () => 0 } },
+    deps: { random: { below: () => 0 } },
     program: { exited: null, isStarted: true },
     traffic: { fetchedPartitions: new Set([0]), ledger: { writes: [] } },
+    offsets: { start: [700] },
+    writeInput: (records: { key: string }[]) => ids.push(...records.map(({ key }) => key)),
     cluster: {
-      produce: (_: string, ...records: { key: string }[]) => ids.push(...records.map(({ key }) => key)),
       records: (topic: string) =>
         output(topic).map((id) => ({ keyBytes: () => Buffer.from(id), valueBytes: () => null, headers: {} })),
     },
     elapsedMs: 0,
-    groups: () => [{ members: [], offsets: [{ topic: 'orders', partition: 0, offset: ids.length }] }],
+    groups: () => [{ members: [], offsets: [{ topic: 'orders', partition: 0, offset: 700 + ids.length }] }],
     memberCount: () => 1,
     until: (condition: () => Promise<boolean>) => condition(),
     startProgram: () => {},

@@ -6,6 +6,8 @@ import type { Fault, Trial } from './trial.ts'
 import type { AffectedRecord, Baseline, Tally, Workload } from './workload.ts'
 
 const WAVE_RECORDS_PER_PARTITION = 5
+/** Limits the rows that a fast program adds to its database. A program that outruns it also outruns a kill. */
+const BACKLOG_RECORDS_MAX = 500
 /** This many exits without progress are a crash loop. */
 const EXITS_MAX = 5
 /** How long the output of a committed record may still be in flight, in addition to the program's usual delay. */
@@ -20,6 +22,8 @@ export class ConsumerWorkload implements Workload {
   readonly #ids: string[] = []
   #baseline: Baseline | null
   #sightings: Sightings = []
+  /** The backlog that `saturatedAt` keeps. It only grows. */
+  #backlogWaves = 1
   #processed = 0
   #progressMs = 0
   /** The exits since the last progress. */
@@ -43,7 +47,7 @@ export class ConsumerWorkload implements Workload {
     await this.#processWave()
     const outputDelayMs = trial.elapsedMs - fedMs
     if (commitsAll) await this.#awaitCommits()
-    const commitsSome = [...(await this.#committedOffsets()).values()].some((offset) => offset > 0)
+    const commitsSome = (await this.#committedRecords()) > 0
     await this.#missing()
     this.#baseline = {
       commits: commitsAll ? 'all' : commitsSome ? 'some' : 'none',
@@ -72,21 +76,49 @@ export class ConsumerWorkload implements Workload {
     })
   }
 
-  /** Keeps a small backlog, whatever the speed of the program. */
-  async keepBusy(): Promise<void> {
-    if ((await this.#missing()).length < WAVE_RECORDS_PER_PARTITION * this.#trial.options.partitions) await this.feed()
+  /** Like `at`, but with a backlog that grows until the program is never idle. */
+  saturatedAt(moment: Moment, fault: Fault): Promise<void> {
+    return this.#trial.at(moment, fault, async () => {
+      await this.#supervise()
+      const waves = Math.floor((await this.#missing()).length / this.#waveRecords)
+      if (waves < this.#backlogWaves / 2 && 2 * this.#backlogWaves * this.#waveRecords <= BACKLOG_RECORDS_MAX)
+        this.#backlogWaves *= 2
+      if (waves < this.#backlogWaves) await this.feed(this.#backlogWaves - waves)
+    })
   }
 
-  /** Writes one wave of records to every partition. */
-  async feed(): Promise<void> {
-    const { cluster, options, deps } = this.#trial
-    const records = Array.from({ length: WAVE_RECORDS_PER_PARTITION * options.partitions }, (_, index) => {
+  /** Keeps a small backlog, whatever the speed of the program. */
+  async keepBusy(): Promise<void> {
+    if ((await this.#missing()).length < this.#waveRecords) await this.feed()
+  }
+
+  /** Feeds a wave, and returns whether the program finishes it on any partition in time. */
+  async processesNewRecords(withinMs: number): Promise<boolean> {
+    await this.feed()
+    const lastIds = this.#ids.slice(-this.#trial.options.partitions)
+    return this.#trial.until(async () => {
+      const missing = await this.#missing()
+      return lastIds.some((id) => !missing.includes(id))
+    }, withinMs)
+  }
+
+  async hasCommittedUnprocessed(): Promise<boolean> {
+    const locate = await this.#locator()
+    return (await this.#missing())
+      .map(locate)
+      .some(({ input }) => input !== null && (input.committed ?? 0) > input.offset)
+  }
+
+  /** Writes waves of records to every partition. */
+  async feed(waves = 1): Promise<void> {
+    const { options } = this.#trial
+    const records = Array.from({ length: waves * this.#waveRecords }, (_, index) => {
       const id = this.#idPrefix + String(this.#ids.length + 1).padStart(SEQUENCE_DIGITS, '0')
       this.#ids.push(id)
       const value = options.record.replaceAll('{id}', id)
-      return { key: id, value, partition: index % options.partitions, timestamp: deps.scheduler.wallMs() }
+      return { key: id, value, partition: index % options.partitions }
     })
-    await cluster.produce(this.#input, ...records)
+    await this.#trial.writeInput(records)
   }
 
   async finish(): Promise<Tally> {
@@ -203,6 +235,10 @@ export class ConsumerWorkload implements Workload {
     return missing
   }
 
+  get #waveRecords(): number {
+    return WAVE_RECORDS_PER_PARTITION * this.#trial.options.partitions
+  }
+
   get #isFetching(): boolean {
     return this.#trial.traffic.fetchedPartitions.size >= this.#trial.options.partitions
   }
@@ -213,9 +249,17 @@ export class ConsumerWorkload implements Workload {
 
   /** Includes the lag on other topics, through which a record may pass on its way to the output. */
   async #hasCommittedAll(): Promise<boolean> {
-    const committed = [...(await this.#committedOffsets()).values()].reduce((sum, offset) => sum + offset, 0)
+    const committed = await this.#committedRecords()
     const groups = await this.#trial.groups()
     return committed >= this.#ids.length && groups.every(({ members, lag }) => members.length === 0 || lag === 0)
+  }
+
+  async #committedRecords(): Promise<number> {
+    const { start } = this.#trial.offsets
+    return [...(await this.#committedOffsets())].reduce(
+      (sum, [partition, offset]) => sum + Math.max(0, offset - start[partition]!),
+      0,
+    )
   }
 
   async #committedOffsets(): Promise<Map<number, number>> {
@@ -254,14 +298,14 @@ export class ConsumerWorkload implements Workload {
   }
 
   async #notProcessedError(): Promise<Error> {
-    const { traffic, options } = this.#trial
+    const { traffic, options, offsets } = this.#trial
     const missing = await this.#missing()
     const sinks = [...options.outputs, ...(options.check === null ? [] : ['the output of --check'])].join(' or ')
     const others = [...traffic.writtenTopics].filter((topic) => !options.outputs.includes(topic))
     const advice =
       others.length > 0
         ? `The program wrote to ${others.join(', ')}; check --output.`
-        : `The program must accept the record ${options.record} (--record) and copy its ID to the output.`
+        : `The program must accept the record ${options.record} (--record) and copy its ID to the output. If it stores offsets, clear them: its database may be ahead of ${offsets.file}.`
     return new Error(
       `Without faults, ${missing.length} of ${this.#ids.length} IDs did not appear in ${sinks}. ${advice}`,
     )

@@ -2,6 +2,7 @@
 import { assert } from '@kavka/kernel'
 import type { AppOptions } from './app-options.ts'
 import { ConsumerWorkload } from './consumer-workload.ts'
+import { killAfterCommit } from './kill-after-commit.ts'
 import type { Trial } from './trial.ts'
 import type { Baseline, Workload } from './workload.ts'
 
@@ -15,8 +16,6 @@ export interface Experiment {
   readonly run: (trial: Trial, workload: Workload, baseline: Baseline) => Promise<string | void>
 }
 
-/** Below the default request timeout of the clients. */
-const HOLD_MS_MAX = 20_000
 const MALFORMED_VALUE = '{"malformed'
 
 export const APP_EXPERIMENTS: readonly Experiment[] = [
@@ -65,27 +64,13 @@ export function reasonToSkip({ needs }: Experiment, { input }: AppOptions, basel
   return needs === 'group' && !baseline.joinsGroup ? 'The program joins no consumer group.' : null
 }
 
-/**
- * A correct program cannot commit while its output is held. The hold outlasts the program's commit interval, so a
- * commit that does not wait for the output arrives during it.
- */
-async function killAfterCommit(trial: Trial, workload: Workload, { commitDelayMs }: Baseline): Promise<void> {
-  const { traffic, deps, options } = trial
-  traffic.holdWrites()
-  const holdMs = Math.min(1.5 * commitDelayMs + 1_500, HOLD_MS_MAX, options.timeoutMs)
-  const release = deps.scheduler.after(holdMs, () => traffic.releaseWrites())
-  try {
-    await workload.at('commit', async (commit) => {
-      trial.noteFault(`Killed the program just after ${commit.description}.`)
-      await Promise.all([trial.killProgram(), commit.execute()])
-      commit.close()
-    })
-  } finally {
-    release.cancel()
-  }
-}
-
 function killBeforeCommit(trial: Trial, workload: Workload, baseline: Baseline): Promise<void> {
+  if (baseline.commits === 'none')
+    trial.untested.push({
+      subject: 'a crash between storing the output and the offset',
+      reason: 'The program commits no offsets to the cluster, so the test cannot time the kill.',
+      advice: 'Check that the program stores both in one transaction, or stores the offset last.',
+    })
   return workload.at(baseline.commits === 'none' ? leaderMoment(baseline) : 'commit', async (request) => {
     trial.noteFault(`Killed the program just before ${request.description}.`)
     await trial.killProgram()
@@ -118,7 +103,17 @@ function leaderMoment({ writes }: Baseline): 'write' | 'fetch' {
   return writes ? 'write' : 'fetch'
 }
 
+function noteUnwatchedWrites({ traffic, untested }: Trial, { writes }: Baseline): void {
+  if (writes || traffic.writtenTopics.size === 0) return
+  untested.push({
+    subject: `writes to ${[...traffic.writtenTopics].join(', ')}`,
+    reason: 'The test follows only the writes to output topics, so the fault hit a fetch.',
+    advice: 'Name the topics with --output.',
+  })
+}
+
 function killLeader(trial: Trial, workload: Workload, baseline: Baseline): Promise<void> {
+  noteUnwatchedWrites(trial, baseline)
   return workload.at(leaderMoment(baseline), async (request) => {
     const { nodeId, description } = request
     const node = trial.cluster.node(nodeId)
@@ -132,6 +127,7 @@ function killLeader(trial: Trial, workload: Workload, baseline: Baseline): Promi
 }
 
 function isolateLeader(trial: Trial, workload: Workload, baseline: Baseline): Promise<void> {
+  noteUnwatchedWrites(trial, baseline)
   return workload.at(leaderMoment(baseline), async (request) => {
     const { nodeId, description, writes } = request
     const node = trial.cluster.node(nodeId)
@@ -175,8 +171,6 @@ function dropResponse(trial: Trial, workload: Workload): Promise<void> {
 }
 
 function feedMalformedRecord(trial: Trial): Promise<void> {
-  const { cluster, options, deps } = trial
-  trial.noteFault(`Wrote the value ${MALFORMED_VALUE} to ${options.input}-0.`)
-  const record = { key: 'malformed', value: MALFORMED_VALUE, partition: 0, timestamp: deps.scheduler.wallMs() }
-  return cluster.produce(options.input!, record)
+  trial.noteFault(`Wrote the value ${MALFORMED_VALUE} to ${trial.options.input}-0.`)
+  return trial.writeInput([{ key: 'malformed', value: MALFORMED_VALUE, partition: 0 }])
 }

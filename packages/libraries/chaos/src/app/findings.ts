@@ -1,24 +1,33 @@
 /** Explains lost, stalled and duplicated records from what the brokers saw. */
 import type { AppOptions } from './app-options.ts'
+import { adviceFor } from './client-advice.ts'
+import type { Clients } from './seen-clients.ts'
 import type { AffectedRecord, Tally } from './workload.ts'
 
 const CAUSES = {
   'early-commit': {
     what: 'the program committed offsets before it had finished processing',
-    fix: 'Commit an offset only after its output is acknowledged: await the send or flush first. With librdkafka, set enable.auto.offset.store=false or enable.auto.commit=false.',
+    fix: ({ consumer }) =>
+      `Commit an offset only after its output is stored or acknowledged. ${adviceFor(consumer, ({ commit }) => commit)}`,
   },
-  'weak-acks': { what: 'the producer does not wait for replication', fix: 'Set acks=all and enable.idempotence=true.' },
+  'weak-acks': {
+    what: 'the producer does not wait for replication',
+    fix: ({ producer }) => adviceFor(producer, ({ acks }) => acks),
+  },
   'ignored-write-error': {
     what: 'a write failed, and the program continued without it',
-    fix: 'Keep retries enabled, and check the result of every write. If a write fails, exit without committing.',
+    fix: ({ producer }) =>
+      `Keep retries enabled. ${adviceFor(producer, ({ writeErrors }) => writeErrors)} If a write fails, exit without committing.`,
   },
   'new-group': {
     what: 'the program joined a different consumer group at each start',
-    fix: 'Use a fixed group.id, and set auto.offset.reset=earliest.',
+    fix: ({ consumer }) =>
+      adviceFor(consumer, ({ groupId, fromStart }) => `use a fixed ${groupId}, and set ${fromStart}`),
   },
   'no-commits': {
     what: 'the program commits no offsets, and did not resume where it had stopped',
-    fix: 'Commit the offset of each processed record, and set auto.offset.reset=earliest.',
+    fix: ({ consumer }) =>
+      `Commit the offset of each processed record. ${adviceFor(consumer, ({ fromStart }) => `set ${fromStart}`)}`,
   },
   'skipped-records': {
     what: 'the program moved past records without processing them',
@@ -38,13 +47,13 @@ const CAUSES = {
   },
   'producer-retry': {
     what: 'the producer repeated a write that the broker had already stored',
-    fix: 'Set enable.idempotence=true, and leave retries to the client.',
+    fix: ({ producer }) => `${adviceFor(producer, ({ idempotence }) => idempotence)} Leave retries to the client.`,
   },
   redelivery: {
     what: 'the program processed uncommitted records again, as at-least-once delivery allows',
     fix: 'Make the processing idempotent, for example with a unique key, or write the output and the offsets in one transaction.',
   },
-} as const
+} satisfies Record<string, { what: string; fix: string | ((clients: Clients) => string) }>
 
 type Cause = keyof typeof CAUSES
 type Kind = 'lost' | 'stalled' | 'duplicated'
@@ -62,6 +71,7 @@ export interface Finding {
 
 export interface Circumstances extends Pick<AppOptions, 'input' | 'exactlyOnce'> {
   readonly experiment: string
+  readonly clients: Clients
   /** Whether the program joined a group after the fault that it had not used before. */
   readonly hasNewGroup: boolean
 }
@@ -73,12 +83,13 @@ export function findingsOf(tally: Tally, circumstances: Circumstances): Finding[
     const example = records.find(({ writes }) => writes.length > 0) ?? records[0]
     if (example === undefined) return []
     const cause = causeOf(kind, example, tally, circumstances)
+    const { what, fix } = CAUSES[cause]
     const subject = records.length === 1 ? '1 record was' : `${records.length} records were`
     return {
       kind,
       cause,
       fails: kind !== 'duplicated' || circumstances.exactlyOnce,
-      summary: `${subject} ${kind === 'stalled' ? 'not processed' : kind}: ${CAUSES[cause].what}.`,
+      summary: `${subject} ${kind === 'stalled' ? 'not processed' : kind}: ${what}.`,
       ids: records.map(({ id }) => id),
       evidence: [
         kind === 'duplicated' ? null : inputEvidence(example, circumstances),
@@ -88,7 +99,7 @@ export function findingsOf(tally: Tally, circumstances: Circumstances): Finding[
       ]
         .filter((sentence) => sentence !== null)
         .join(' '),
-      fix: CAUSES[cause].fix,
+      fix: typeof fix === 'string' ? fix : fix(circumstances.clients),
     }
   })
 }

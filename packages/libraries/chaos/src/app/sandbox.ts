@@ -4,6 +4,9 @@
 export interface BrokerCall {
   readonly apiKey: number
   readonly nodeId: number
+  readonly clientId: string
+  /** The name of the client library. Null if it sent none in ApiVersions. */
+  readonly softwareName: string | null
   readonly request: unknown
   /** Newer API versions identify topics by ID. */
   topicNameOf(topicId: string): string | null
@@ -46,6 +49,8 @@ export interface Sandbox {
   /** Resolves when the node leads no partition. Skips the broker session timeout of an isolated node. */
   failedOver(id: number): Promise<void>
   createTopic(name: string, options: { partitions: number }): Promise<void>
+  /** Moves the start of each empty partition to its offset, as if retention had deleted earlier records. */
+  startLogsAt(topic: string, offsets: readonly number[]): Promise<void>
   produce(
     topic: string,
     ...records: { key: string; value: string; partition: number; timestamp: number }[]

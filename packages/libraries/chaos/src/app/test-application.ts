@@ -1,37 +1,16 @@
 /** Runs the program without faults, and then once for each experiment. */
 import { join } from 'node:path'
-import type { Outcome } from '../outcome.ts'
 import type { AppDeps, AppOptions } from './app-options.ts'
+import type { AppResult, ExperimentResult } from './app-result.ts'
+import { appVerdictOf } from './app-verdict.ts'
 import { ConsumerWorkload } from './consumer-workload.ts'
 import { APP_EXPERIMENTS, reasonToSkip } from './experiments.ts'
 import { findingsOf } from './findings.ts'
-import type { Finding } from './findings.ts'
+import { InputOffsets } from './input-offsets.ts'
 import { ProducerWorkload } from './producer-workload.ts'
 import { Traffic } from './traffic.ts'
 import { Trial } from './trial.ts'
-import type { TrialEvent } from './trial.ts'
 import type { Baseline, Workload } from './workload.ts'
-
-export interface ExperimentResult {
-  readonly name: string
-  readonly outcome: Outcome | 'skipped'
-  /** Why the experiment was skipped or is inconclusive. */
-  readonly reason: string | null
-  readonly fault: string | null
-  readonly records: number
-  readonly findings: readonly Finding[]
-  readonly repeat: string | null
-  readonly durationMs: number
-  readonly timeline: readonly TrialEvent[]
-  readonly logFile: string | null
-  readonly lastLines: readonly string[]
-}
-
-export interface AppResult {
-  readonly outcome: Outcome
-  readonly headline: string
-  readonly experiments: readonly ExperimentResult[]
-}
 
 type Judgment = Pick<ExperimentResult, 'outcome'> & Partial<ExperimentResult>
 
@@ -41,6 +20,7 @@ const NOT_RUN = {
   fault: null,
   records: 0,
   findings: [],
+  untested: [],
   repeat: null,
   durationMs: 0,
   timeline: [],
@@ -83,6 +63,7 @@ export async function testApplication(options: AppOptions, deps: AppDeps): Promi
       const findings = findingsOf(tally, {
         ...options,
         experiment: name,
+        clients: trial.traffic.clients,
         hasNewGroup: trial.traffic.groups.size > groups,
       })
       if (tally.records === 0 && findings.length === 0)
@@ -90,11 +71,12 @@ export async function testApplication(options: AppOptions, deps: AppDeps): Promi
           outcome: 'skipped',
           reason: 'The program gave up its write, so no record was acknowledged. Check that it reports the error.',
         }
-      return { outcome: findings.some(({ fails }) => fails) ? 'violated' : 'passed', records: tally.records, findings }
+      if (findings.some(({ fails }) => fails)) return { outcome: 'violated', records: tally.records, findings }
+      return { outcome: 'passed', records: tally.records, findings, untested: trial.untested }
     })
     results.push({ ...result, repeat: result.findings.length > 0 ? deps.repeatCommand(name) : null })
   }
-  return { ...verdictOf(results, deps.signal.aborted), experiments: results }
+  return { ...appVerdictOf(results, deps.signal.aborted), experiments: results }
 }
 
 function workloadOf(trial: Trial, baseline: Baseline | null): Workload {
@@ -109,16 +91,18 @@ async function runTrial(
   judge: (trial: Trial) => Promise<Judgment>,
 ): Promise<ExperimentResult> {
   const { port, partitions, input, outputs } = options
-  const traffic = new Traffic(options)
   const logFile = join(options.reportDirectory, `${name}.log`)
   let trial: Trial | null = null
   let judgment: Judgment
   try {
+    const offsets = new InputOffsets(options.reportDirectory, partitions)
+    const traffic = new Traffic(options, offsets.start)
     const cluster = await deps.startSandbox({ port, partitions, interceptor: (call) => traffic.intercept(call) })
     try {
-      trial = new Trial(options, deps, { cluster, traffic, logFile })
+      trial = new Trial(options, deps, { cluster, traffic, offsets, logFile })
       for (const topic of input === null ? outputs : [input, ...outputs])
         await cluster.createTopic(topic, { partitions })
+      if (input !== null) await cluster.startLogsAt(input, offsets.start)
       judgment = await judge(trial)
     } finally {
       await trial?.killProgram()
@@ -131,25 +115,4 @@ async function runTrial(
   if (trial === null) return { name, ...NOT_RUN, ...judgment }
   const { fault, timeline, elapsedMs: durationMs, program } = trial
   return { name, ...NOT_RUN, fault, timeline, durationMs, logFile, lastLines: program.lastLines(), ...judgment }
-}
-
-function verdictOf(
-  [baseline, ...results]: readonly ExperimentResult[],
-  isInterrupted: boolean,
-): Omit<AppResult, 'experiments'> {
-  const named = (wanted: Outcome): string[] =>
-    results.filter(({ outcome }) => outcome === wanted).map(({ name }) => name)
-  const inconclusive = (why: string) => ({ outcome: 'inconclusive', headline: `COULD NOT JUDGE: ${why}.` }) as const
-  if (named('violated').length > 0)
-    return { outcome: 'violated', headline: `FAILED: the program did not survive ${named('violated').join(', ')}.` }
-  if (isInterrupted) return inconclusive('the test was interrupted')
-  if (baseline!.outcome !== 'passed') return inconclusive('the run without faults failed')
-  if (named('inconclusive').length > 0) return inconclusive(`${named('inconclusive').join(', ')} did not complete`)
-  const { length } = named('passed')
-  if (length === 0) return inconclusive('no selected experiment applies to the program')
-  const experiments = length === 1 ? '1 experiment' : `${length} experiments`
-  const headline = results.some(({ findings }) => findings.length > 0)
-    ? `PASSED: no record was lost in ${experiments}. Duplicates fail the run only with --exactly-once.`
-    : `PASSED: no record was lost or duplicated in ${experiments}.`
-  return { outcome: 'passed', headline }
 }

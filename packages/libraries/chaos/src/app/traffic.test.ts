@@ -2,13 +2,15 @@ import { ApiKey, buildBatch, ErrorCode } from '@kavka/protocol'
 import { Traffic } from './traffic.ts'
 import { compareWithStored } from './write-ledger.ts'
 
-function setUp() {
-  const traffic = new Traffic({ input: 'orders', outputs: ['invoices'] })
+function setUp(softwareName: string | null = null, clientId = 'billing', startOffset = 0) {
+  const traffic = new Traffic({ input: 'orders', outputs: ['invoices'] }, [startOffset])
   const executed: number[] = []
   const send = (apiKey: number, request: object, response: object = {}) =>
     traffic.intercept({
       apiKey,
       nodeId: 1,
+      clientId,
+      softwareName,
       request,
       topicNameOf: () => null,
       execute: () => {
@@ -31,7 +33,7 @@ function setUp() {
       topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset }] }],
     })
   const end = (committed: boolean) => send(ApiKey.EndTxn, { transactionalId: 't', committed })
-  return { traffic, executed, write, commit, end }
+  return { traffic, executed, send, write, commit, end }
 }
 
 test('only a commit that advances an offset is trapped', async () => {
@@ -80,4 +82,28 @@ test('equal records are counted, and a retry after a dropped response is a dupli
     lost: ['ping'],
     duplicated: ['retried'],
   })
+})
+
+test('a commit of the log start offset is no progress, and a fetch below it is no position', async () => {
+  const { traffic, send, commit } = setUp(null, 'billing', 40)
+  traffic.trap('commit', (request) => request.close())
+  expect([await commit(ApiKey.OffsetCommit, 40), await commit(ApiKey.OffsetCommit, 41)]).toEqual(['respond', 'close'])
+  for (const fetchOffset of [0, 40]) {
+    await send(ApiKey.Fetch, { topics: [{ topic: 'orders', partitions: [{ partition: 0, fetchOffset }] }] })
+    expect(traffic.fetchedPartitions.has(0)).toBe(fetchOffset === 40)
+  }
+})
+
+test.each([
+  ['confluent-kafka-python', 'billing', 'range', 'librdkafka'],
+  ['apache-kafka-java', 'rdkafka', 'range', 'the Java client'],
+  ['kavka', 'kafkajs', 'RoundRobinAssigner', 'kavka/client'],
+  [null, 'billing', 'RoundRobinAssigner', 'kafkajs'],
+  [null, 'kafka-python-2.0.2', 'range', 'kafka-python'],
+  [null, 'billing', 'range', null],
+])('software %s with client ID %s and assignor %s is %s', async (softwareName, clientId, name, library) => {
+  const { traffic, send, write } = setUp(softwareName, clientId)
+  await send(ApiKey.JoinGroup, { groupId: 'billing', memberId: '', sessionTimeoutMs: 0, protocols: [{ name }] })
+  await write('a')
+  expect(traffic.clients).toMatchObject({ consumer: library, producer: library })
 })

@@ -15,6 +15,7 @@ import type {
 } from '@kavka/protocol'
 import type { AppOptions } from './app-options.ts'
 import type { BrokerCall, Disposition } from './sandbox.ts'
+import { SeenClients } from './seen-clients.ts'
 import { WriteLedger } from './write-ledger.ts'
 import type { Write } from './write-ledger.ts'
 
@@ -45,6 +46,7 @@ const BROKER_SIDE_SESSION_MS = 45_000
 
 export class Traffic {
   readonly ledger: WriteLedger
+  readonly clients = new SeenClients()
   readonly groups = new Set<string>()
   /** The input partitions that the program has fetched since its last start. */
   readonly fetchedPartitions = new Set<number>()
@@ -54,14 +56,17 @@ export class Traffic {
   /** The longest session or transaction timeout of the program. */
   timeoutMsMax = BROKER_SIDE_SESSION_MS
   readonly #input: string | null
-  readonly #highestCommits = new Map<number, number>()
+  readonly #startOffsets: readonly number[]
+  readonly #highestCommits: Map<number, number>
   readonly #transactionCommits = new Map<string, Observation>()
   #trap: { readonly moment: Moment; readonly spring: (request: HeldRequest) => void } | null = null
   #heldWrites: HeldRequest[] | null = null
   #isDisconnected = false
 
-  constructor({ input, outputs }: Pick<AppOptions, 'input' | 'outputs'>) {
+  constructor({ input, outputs }: Pick<AppOptions, 'input' | 'outputs'>, startOffsets: readonly number[]) {
     this.#input = input
+    this.#startOffsets = startOffsets
+    this.#highestCommits = new Map(startOffsets.entries())
     this.ledger = new WriteLedger((topic) => {
       this.writtenTopics.add(topic)
       return outputs.includes(topic) || (input === null && outputs.length === 0)
@@ -121,6 +126,7 @@ export class Traffic {
   #observe(call: BrokerCall): Observation | null {
     switch (call.apiKey) {
       case ApiKey.Produce: {
+        this.clients.observe(call, 'producer')
         const writes = this.ledger.received(call)
         if (writes[0] === undefined) return null
         return { moment: 'write', description: `a write to ${writes[0].topic}-${writes[0].partition}`, writes }
@@ -151,6 +157,7 @@ export class Traffic {
       }
       case ApiKey.JoinGroup: {
         const { groupId, memberId, sessionTimeoutMs } = call.request as JoinGroupRequest
+        this.clients.observe(call, 'consumer')
         this.timeoutMsMax = Math.max(this.timeoutMsMax, sessionTimeoutMs)
         return memberId === '' ? this.#observeJoin(groupId) : null
       }
@@ -173,8 +180,12 @@ export class Traffic {
       const name = ('topic' in topic && topic.topic) || (call.topicNameOf(topic.topicId) ?? '')
       this.fetchedTopics.add(name)
       if (name !== this.#input) continue
-      for (const one of topic.partitions)
-        this.fetchedPartitions.add('partition' in one ? one.partition : one.partitionIndex)
+      this.clients.observe(call, 'consumer')
+      for (const one of topic.partitions) {
+        if (!('partition' in one)) this.fetchedPartitions.add(one.partitionIndex)
+        // After a fetch below the log start offset, the consumer still has to reset its position.
+        else if (one.fetchOffset >= (this.#startOffsets[one.partition] ?? 0)) this.fetchedPartitions.add(one.partition)
+      }
     }
     return { moment: 'fetch', description: 'a fetch' }
   }

@@ -1,5 +1,6 @@
 import { sleep } from '@kavka/kernel'
 import type { AppDeps, AppOptions } from './app-options.ts'
+import type { InputOffsets } from './input-offsets.ts'
 import { Program } from './program.ts'
 import type { Sandbox, SandboxGroup } from './sandbox.ts'
 import type { HeldRequest, Moment, Traffic } from './traffic.ts'
@@ -9,6 +10,14 @@ export interface TrialEvent {
   readonly text: string
 }
 
+/** A bug that the experiment looks for, but could not rule out in this program. */
+export interface Untested {
+  /** A few words for the verdict. */
+  readonly subject: string
+  readonly reason: string
+  readonly advice: string
+}
+
 export type Fault = (request: HeldRequest) => Promise<void>
 
 /** Replaced if they are set, so that the program does not reach the user's real cluster. */
@@ -16,24 +25,31 @@ const ADDRESS_VARIABLES = ['KAFKA_BROKERS', 'KAVKA_BROKERS', 'BOOTSTRAP_SERVERS'
 const POLL_INTERVAL_MS = 100
 const SHUTDOWN_MS_MAX = 5_000
 
-/** The cluster, the program and the timeline of one experiment. Experiments share nothing, so each can run alone. */
+/** The cluster, the program and the timeline of one experiment. Each experiment can run alone. */
 export class Trial {
   readonly options: AppOptions
   readonly deps: AppDeps
   readonly cluster: Sandbox
   readonly traffic: Traffic
+  readonly offsets: InputOffsets
   readonly program: Program
   readonly environment: NodeJS.ProcessEnv
   readonly timeline: TrialEvent[] = []
+  readonly untested: Untested[] = []
   /** Describes the injected fault. Null until then. */
   fault: string | null = null
   readonly #startedMs: number
 
-  constructor(options: AppOptions, deps: AppDeps, parts: { cluster: Sandbox; traffic: Traffic; logFile: string }) {
+  constructor(
+    options: AppOptions,
+    deps: AppDeps,
+    parts: { cluster: Sandbox; traffic: Traffic; offsets: InputOffsets; logFile: string },
+  ) {
     this.options = options
     this.deps = deps
     this.cluster = parts.cluster
     this.traffic = parts.traffic
+    this.offsets = parts.offsets
     this.environment = { ...process.env, KAFKA_BOOTSTRAP_SERVERS: this.cluster.bootstrap.join() }
     for (const name of ADDRESS_VARIABLES) this.environment[name] &&= this.cluster.bootstrap.join()
     this.program = new Program(options.command, this.environment, parts.logFile)
@@ -86,6 +102,12 @@ export class Trial {
       throw new Error(`The program sent no ${moment} request for ${timeoutMs / 1_000} s, so no fault was injected.`)
     if (!(await this.until(() => isOver, timeoutMs))) throw new Error('The cluster did not recover from the fault.')
     await Promise.resolve(injection)
+  }
+
+  writeInput(records: readonly { key: string; value: string; partition: number }[]): Promise<void> {
+    const timestamp = this.deps.scheduler.wallMs()
+    this.offsets.reserve(records)
+    return this.cluster.produce(this.options.input!, ...records.map((record) => ({ ...record, timestamp })))
   }
 
   startProgram(): void {
