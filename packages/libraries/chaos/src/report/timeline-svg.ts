@@ -1,5 +1,6 @@
 /** Draws the timeline of a run: faults, writes per second, and each partition's leader and ISR size. */
 import { formatAsSeconds } from '@kavka/kernel'
+import { counted } from '@kavka/operations'
 import { operations } from '../history/operation.ts'
 import { outcomeOf } from '../run/chaos-result.ts'
 import type { ChaosResult } from '../run/chaos-result.ts'
@@ -69,7 +70,7 @@ function heading(result: ChaosResult): string[] {
     text(
       LEFT,
       26,
-      `Chaos run, seed ${seed}: ${faults.length} faults in ${((endedMs - startedMs) / 1000).toFixed(0)} s, ${outcomeOf(result)}`,
+      `Chaos run, seed ${seed}: ${counted(faults.length, 'fault')} in ${((endedMs - startedMs) / 1000).toFixed(0)} s, ${outcomeOf(result)}`,
       'font-size="17" font-weight="bold"',
     ),
     text(

@@ -16,7 +16,7 @@ const FIXES = [
   },
   {
     checkers: ['K-AVAIL', 'realtime-lag'],
-    fix: "Check that the cluster has at least three controllers, and that topics have more replicas than min.insync.replicas. Then read the nodes' logs at the time of the pause.",
+    fix: "Check that the cluster has at least three controllers, and that topics have more replicas than min.insync.replicas. Then read the nodes' logs at the time of the pause. A failover can take broker.session.timeout.ms, so --max-pause must allow for that.",
   },
   {
     checkers: ['K-TXN-READ-BLOCK'],
