@@ -7,14 +7,15 @@ import { lockFile } from './file-lock.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'file-lock-'))
 const path = join(directory, 'file')
+const lock = () => lockFile(path) as () => void
 afterAll(() => rmSync(directory, { recursive: true }))
 
 test('the lock is exclusive until it is released', () => {
-  const unlock = lockFile(path)!
+  const unlock = lock()
   expect(lockFile(path)).toBeNull()
   expect(readdirSync(directory)).toEqual(['file'])
   unlock()
-  lockFile(path)!()
+  lock()()
 })
 
 test('another process holds the lock until it exits', async () => {
@@ -27,11 +28,11 @@ test('another process holds the lock until it exits', async () => {
   expect(lockFile(path)).toBeNull()
   holder.kill('SIGKILL')
   await once(holder, 'exit')
-  lockFile(path)!()
+  lock()()
 })
 
-test('locking succeeds if the file cannot be locked at all', () => {
-  expect(lockFile(join(directory, 'missing', 'file'))).toEqual(expect.any(Function))
+test('the lock is unavailable if the file cannot be locked at all', () => {
+  expect(lockFile(join(directory, 'missing', 'file'))).toBe('unavailable')
 })
 
 test('the ExperimentalWarning of Node 22 about SQLite is suppressed, and later warnings are not', () => {
@@ -41,7 +42,7 @@ test('the ExperimentalWarning of Node 22 about SQLite is suppressed, and later w
     process.emitWarning('SQLite is an experimental feature', 'ExperimentalWarning')
     return sqlite
   })
-  lockFile(path)!()
+  lock()()
   process.emitWarning('later')
   expect([loaded.mock.calls.length, emitted.mock.calls]).toEqual([1, [['later']]])
   jest.restoreAllMocks()

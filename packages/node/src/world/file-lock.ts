@@ -4,14 +4,11 @@
  * stays empty.
  */
 import type * as Sqlite from 'node:sqlite'
+import type { LockFile } from '@kavka/storage'
 
 const SQLITE_BUSY = 5
 
-/**
- * Returns an unlock function, or null if another process holds the lock. If locking fails or is unsupported, it
- * proceeds without a lock.
- */
-export function lockFile(path: string): (() => void) | null {
+export const lockFile: LockFile = (path) => {
   const { DatabaseSync } = loadSqlite()
   let database: Sqlite.DatabaseSync | null = null
   try {
@@ -19,7 +16,7 @@ export function lockFile(path: string): (() => void) | null {
     database.exec('PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE')
   } catch (error) {
     database?.close()
-    return (error as { readonly errcode?: number }).errcode === SQLITE_BUSY ? null : () => {}
+    return (error as { readonly errcode?: number }).errcode === SQLITE_BUSY ? null : 'unavailable'
   }
   return () => database.close()
 }

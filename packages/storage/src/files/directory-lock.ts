@@ -1,12 +1,14 @@
 /**
  * Ensures that only one node uses a log directory. The `.lock` file names the process that holds the lock, and is
  * ignored if that process has exited. Processes in other containers are not visible, so the holder also takes a kernel
- * file lock on `.process-lock`.
+ * file lock on `.process-lock`. That lock also decides on hosts that cannot tell whether a process ID was reused.
  */
 import { failure, success } from '@kavka/kernel'
 import type { FileSystem, Result } from '@kavka/kernel'
 import { readWithFiller, readWithFillerIfExists } from './bad-block-file.ts'
 import { removeAuxiliaryFile } from './auxiliary-files.ts'
+
+export const UNKNOWN = '?'
 
 /** The processes of this host. Injected so that simulations can replace it. */
 export interface Processes {
@@ -15,7 +17,10 @@ export interface Processes {
   readonly host: string
   /** Changes with every reboot of the host. Absent if the operating system does not tell. */
   readonly bootId?: string | undefined
-  /** Returns a token that distinguishes a process from later ones with the same ID, or null if it is not running. */
+  /**
+   * Returns a token that distinguishes a process from later ones with the same ID, or null if it is not running. The
+   * token is `UNKNOWN` if the operating system does not tell.
+   */
   incarnation(id: number): string | null
 }
 
@@ -23,9 +28,9 @@ export interface Processes {
  * Takes an exclusive file lock that lasts until it is released or the process exits. Returns the unlock function, or
  * null if another process holds the lock.
  */
-export type LockFile = (path: string) => (() => void) | null
+export type LockFile = (path: string) => (() => void) | null | 'unavailable'
 
-export const withoutFileLock: LockFile = () => () => {}
+export const withoutFileLock: LockFile = () => 'unavailable'
 
 export interface LockPorts {
   /** The unwrapped file system. It is also the key for the locks that this process holds. */
@@ -40,6 +45,8 @@ const LOCK_FILE = '.lock'
  * opened repeatedly.
  */
 const PROCESS_LOCK_FILE = '.process-lock'
+/** The last word of `.lock` if its holder has no kernel lock. */
+const NO_KERNEL_LOCK = 'no-kernel-lock'
 
 /** A held lock cannot be distinguished from a file system without lock support. */
 const UNLESS_REFUSED =
@@ -55,12 +62,24 @@ export function lockDirectory(directory: string, { disk, processes, lockFile }: 
   const path = `${directory}/${LOCK_FILE}`
   const held = heldPaths.get(disk) ?? new Map<string, number>()
   heldPaths.set(disk, held)
-  const holder = held.get(path) === processes.id ? processes.id : runningHolder(disk, path, processes)
-  if (holder !== null) return failure(inUse(directory, `process ${holder}`))
-  const unlockFile = lockFile(`${directory}/${PROCESS_LOCK_FILE}`)
-  if (unlockFile === null)
+  if (held.get(path) === processes.id) return failure(inUse(directory, `process ${processes.id}`))
+  const holder = runningHolder(disk, directory, processes)
+  if (holder?.isCertain) return failure(inUse(directory, `process ${holder.id}`))
+  if (holder !== null && !holder.hadKernelLock) return failure(perhapsInUse(directory, holder))
+  const kernelLock = lockFile(`${directory}/${PROCESS_LOCK_FILE}`)
+  if (holder !== null && kernelLock === 'unavailable') return failure(perhapsInUse(directory, holder))
+  if (holder !== null && kernelLock === null) return failure(inUse(directory, `process ${holder.id}`))
+  if (kernelLock === null)
     return failure(`${inUse(directory, 'another process, perhaps in another container')}${UNLESS_REFUSED}`)
-  const own = `${processes.id} ${processes.incarnation(processes.id) ?? '?'} ${processes.host} ${processes.bootId ?? '?'}\n`
+  const unlockFile = kernelLock === 'unavailable' ? () => {} : kernelLock
+  const words = [
+    processes.id,
+    processes.incarnation(processes.id) ?? UNKNOWN,
+    processes.host,
+    processes.bootId ?? UNKNOWN,
+  ]
+  if (kernelLock === 'unavailable') words.push(NO_KERNEL_LOCK)
+  const own = `${words.join(' ')}\n`
   disk.writeFile(path, own)
   // Two nodes that start simultaneously may both find the lock free. The last writer wins.
   if (readWithFiller(disk, path).toString('utf8') !== own) {
@@ -91,12 +110,28 @@ function inUse(directory: string, holder: string): string {
   return `${directory} is in use by ${holder} (see ${directory}/${LOCK_FILE}): two nodes cannot share a log directory`
 }
 
-function runningHolder(fs: FileSystem, path: string, processes: Processes): number | null {
+function perhapsInUse(directory: string, { id }: Holder): string {
+  return `${inUse(directory, `process ${id}`)}; if that process is not a Kavka node, delete the ${LOCK_FILE} file`
+}
+
+interface Holder {
+  readonly id: number
+  /** False if the running process may only have the same ID. */
+  readonly isCertain: boolean
+  /** If true, a free kernel lock proves that the holder has exited. */
+  readonly hadKernelLock: boolean
+}
+
+function runningHolder(fs: FileSystem, directory: string, processes: Processes): Holder | null {
+  const path = `${directory}/${LOCK_FILE}`
   if (!fs.exists(path)) return null
-  const [idText = '', incarnation = '', host = ''] = readWithFiller(fs, path).toString('utf8').trim().split(' ')
+  const words = readWithFiller(fs, path).toString('utf8').trim().split(' ')
+  const [idText = '', incarnation = '', host = ''] = words
   const id = Number(idText)
   // Kafka's lock file is empty, and Kafka's lock was released when the Kafka process exited. Processes on other hosts
   // cannot be checked.
   if (!Number.isInteger(id) || id <= 0 || host !== processes.host || id === processes.id) return null
-  return processes.incarnation(id) === incarnation ? id : null
+  if (processes.incarnation(id) !== incarnation) return null
+  const hadKernelLock = words.at(-1) !== NO_KERNEL_LOCK && fs.exists(`${directory}/${PROCESS_LOCK_FILE}`)
+  return { id, isCertain: incarnation !== UNKNOWN, hadKernelLock }
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
+import { UNKNOWN } from './directory-lock.ts'
 import type { Processes } from './directory-lock.ts'
 
 /** Fields 3 and 22 of /proc/<id>/stat, counted from the closing parenthesis of the command. */
@@ -8,7 +9,7 @@ const START_TIME_FIELD = 19
 /** Zombie and dead states. A process can stay in them indefinitely if its parent does not reap it. */
 const DEAD_STATES = new Set(['Z', 'X', 'x'])
 
-/** The processes of this host. Without /proc, any process with the ID counts as the lock holder. */
+/** The processes of this host. Without /proc, processes with the same ID cannot be told apart. */
 export const systemProcesses: Processes = {
   id: process.pid,
   host: hostname(),
@@ -17,9 +18,9 @@ export const systemProcesses: Processes = {
     try {
       const stat = readFileSync(`/proc/${id}/stat`, 'utf8')
       const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-      return DEAD_STATES.has(fields[STATE_FIELD]!) ? null : (fields[START_TIME_FIELD] ?? '?')
+      return DEAD_STATES.has(fields[STATE_FIELD]!) ? null : (fields[START_TIME_FIELD] ?? UNKNOWN)
     } catch {
-      return isRunning(id) ? '?' : null
+      return isRunning(id) ? UNKNOWN : null
     }
   },
 }
