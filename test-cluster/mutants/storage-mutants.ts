@@ -3,6 +3,22 @@ import type { Mutant } from './mutant.ts'
 
 export const storageMutants: readonly Mutant[] = [
   {
+    name: 'a crash during a rename on a Windows drive splits a log between two directories',
+    file: 'packages/storage/src/manager/log-directory-store.ts',
+    find: '    rollBackInterruptedRenames(fs, path)\n',
+    replace: '',
+    test: 'packages/storage/src/manager/moves/log-moves.test.ts',
+    title: 'no acknowledged record is lost if the process dies during a move',
+  },
+  {
+    name: 'a node without a kernel lock loses its log directory to a second node',
+    file: 'packages/storage/src/files/directory-lock.ts',
+    find: 'words.at(-1) !== NO_KERNEL_LOCK && ',
+    replace: '',
+    test: 'packages/storage/src/files/directory-lock.test.ts',
+    title: 'the directory stays locked if the holder gets no kernel lock',
+  },
+  {
     name: 'a missing segment of a compacted log is taken for a compaction gap',
     file: 'packages/storage/src/log/recovery/log-loader.ts',
     find: 'const listed = listedSegments ?? []',

@@ -34,6 +34,7 @@ export const SCRIPTED_SWARM: SwarmOptions = {
     journalFileBytes: 65_536,
     capacityBytes: 2 ** 40,
     hasDirectReads: false,
+    isWindowsDrive: false,
   },
   congestionProbability: 0,
   memoryPoolBytes: null,

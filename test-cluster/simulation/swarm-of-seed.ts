@@ -13,12 +13,16 @@ import { World } from './world/world.ts'
 export function swarmOf(seed: number): SwarmOptions {
   const world = new World({ seed })
   const random = world.random('swarm')
-  const chosen = chooseSwarm(random)
+  const chosen = withDrive(chooseSwarm(random), world.random('drive'))
   if (seed >= FIRST_LINK_SEED) return withLink(chosen, random)
   const swarm = seed % 3 === 0 ? withOperator(chosen, random) : chosen
   const withBucket = withBackup({ ...swarm, tiering: chooseTiering(random) }, random)
   const loaded = withStreams(withApplications(withBucket, world.random('applications')), world.random('streams'))
   return withOverload(loaded, world.random('overload'))
+}
+
+function withDrive(swarm: SwarmOptions, random: Random): SwarmOptions {
+  return { ...swarm, disk: { ...swarm.disk, isWindowsDrive: random.below(4) === 0 } }
 }
 
 /** An overload must be the first fault, like a sick node. Lost messages would be a second cause of stalls. */

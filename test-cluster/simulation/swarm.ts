@@ -57,6 +57,7 @@ export interface SwarmOptions {
     readonly journalFileBytes: number
     readonly capacityBytes: number
     readonly hasDirectReads: boolean
+    readonly isWindowsDrive: boolean
   }
   readonly congestionProbability: number
   /** The size of each node's memory pools for requests and responses. Null uses the defaults. */
@@ -296,6 +297,7 @@ export function chooseSwarm(random: Random): SwarmOptions {
       journalFileBytes: pick(1_024, 8_192, 65_536),
       capacityBytes: 2 ** 40,
       hasDirectReads: oneIn(2),
+      isWindowsDrive: false,
     },
     congestionProbability: pick(0, 0, 0.1),
     memoryPoolBytes: oneIn(3) ? pick(100, 1_000) : null,

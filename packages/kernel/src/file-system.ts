@@ -1,3 +1,5 @@
+import { dirname } from 'node:path'
+
 /**
  * The file system interface of the storage layer. Writes can be lost in a crash until `sync`. Creating, renaming or
  * removing a file is durable only after `syncDirectory` on its parent. Failures are Node.js errors (`code`: ENOENT,
@@ -86,6 +88,14 @@ export function isDiskError(error: unknown): error is NodeJS.ErrnoException {
 }
 
 /**
+ * Returns true for the errors with which a Windows drive rejects a rename because a file is open. Linux gets them too,
+ * under WSL 2 and in Docker Desktop.
+ */
+export function isSharingError(error: unknown): boolean {
+  return isDiskError(error) && ['EPERM', 'EACCES', 'EBUSY'].includes(error.code!)
+}
+
+/**
  * Replaces `path` atomically, so a crash leaves either the old or the new content: write a temporary file, sync,
  * rename, sync the directory.
  */
@@ -99,7 +109,7 @@ export function replaceFileDurably(fs: FileSystem, path: string, content: string
     file.close()
   }
   fs.rename(temporary, path)
-  fs.syncDirectory(path.slice(0, Math.max(1, path.lastIndexOf('/'))))
+  fs.syncDirectory(dirname(path))
 }
 
 /**
@@ -109,8 +119,5 @@ export function replaceFileDurably(fs: FileSystem, path: string, content: string
 export function makeDirectoryDurably(fs: FileSystem, path: string): void {
   if (fs.exists(path)) return
   fs.makeDirectory(path)
-  for (let end = path.lastIndexOf('/'); end >= 0; end = end === 0 ? -1 : path.lastIndexOf('/', end - 1)) {
-    fs.syncDirectory(end === 0 ? '/' : path.slice(0, end))
-  }
-  if (!path.startsWith('/')) fs.syncDirectory('.')
+  for (let child = path; dirname(child) !== child; child = dirname(child)) fs.syncDirectory(dirname(child))
 }

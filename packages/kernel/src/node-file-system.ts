@@ -1,15 +1,14 @@
-import * as fs from 'node:fs'
+import fs from 'node:fs'
+import { checkDirectorySync } from './directory-sync.ts'
 import { linuxDirectReads } from './linux-direct-reads.ts'
 import { makeDirectory } from './make-directory.ts'
-import { isDiskError } from './file-system.ts'
+import { isDiskError, isSharingError } from './file-system.ts'
 import type { File, FileMode, FileSystem } from './file-system.ts'
-import { renameOnWindows } from './windows-rename.ts'
 
-/**
- * Windows refuses to sync a directory (EPERM). NTFS records file name changes in its journal, and Kafka also skips the
- * sync on Windows.
- */
-const IS_WINDOWS = process.platform === 'win32'
+/** Half a second in total. */
+const RENAME_PAUSES_MS = [1, 4, 15, 80, 400]
+/** The paths of this thread's open files, by descriptor. */
+const openPaths = new Map<number, string>()
 
 const flagsByMode: Record<FileMode, number> = {
   read: fs.constants.O_RDONLY,
@@ -19,6 +18,7 @@ const flagsByMode: Record<FileMode, number> = {
 
 /** The real file system. */
 export const nodeFileSystem: FileSystem = {
+  // Other systems ignore O_DIRECT or take it as a hint, and no error reveals that.
   directReads: process.platform === 'linux' ? linuxDirectReads : undefined,
   open: (path, mode) => openFile(path, mode),
   readFile: (path) => naming(path, () => fs.readFileSync(path)),
@@ -28,7 +28,7 @@ export const nodeFileSystem: FileSystem = {
   isDirectory: (path) => fs.statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false,
   realPath: (path) => fs.realpathSync(path),
   makeDirectory: (path) => makeDirectory(path),
-  rename: (from, to) => (IS_WINDOWS ? renameOnWindows(from, to, windowsPorts) : fs.renameSync(from, to)),
+  rename,
   removeFile: (path) => fs.unlinkSync(path),
   removeDirectory: (path) => fs.rmSync(path, { recursive: true, force: true }),
   removeInBackground: (path) =>
@@ -42,22 +42,26 @@ export const nodeFileSystem: FileSystem = {
   sizeBytesInBackground: async (path) => (await fs.promises.stat(path)).size,
   modifiedMs: (path) => Math.floor(fs.statSync(path).mtimeMs),
   setModifiedMs: (path, modifiedMs) => fs.utimesSync(path, modifiedMs / 1_000, modifiedMs / 1_000),
-  syncDirectory: (path) => {
-    if (IS_WINDOWS) return
-    const descriptor = fs.openSync(path, fs.constants.O_RDONLY)
-    try {
-      fs.fsyncSync(descriptor)
-    } finally {
-      fs.closeSync(descriptor)
-    }
-  },
-  syncDirectoryInBackground: (path) => syncDirectoryInBackground(path),
+  syncDirectory,
+  syncDirectoryInBackground,
   space: (path) => ({ ...spaceOf(fs.statfsSync(path)), device: String(fs.statSync(path).dev) }),
 }
 
-const windowsPorts = {
-  fs: { ...nodeFileSystem, rename: (from: string, to: string) => fs.renameSync(from, to) },
-  pause: (ms: number) => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms),
+/**
+ * Retries while another process, such as a virus scanner, has the file open. Waiting cannot help if this thread has
+ * the file open, which is also the usual cause for a directory.
+ */
+function rename(from: string, to: string): void {
+  for (const pauseMs of RENAME_PAUSES_MS) {
+    try {
+      return fs.renameSync(from, to)
+    } catch (error) {
+      if (!isSharingError(error) || nodeFileSystem.isDirectory(from) || [...openPaths.values()].includes(to))
+        throw error
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMs)
+    }
+  }
+  fs.renameSync(from, to)
 }
 
 /**
@@ -72,16 +76,29 @@ export function spaceOf(
   return { totalBytes: blocks * unitBytes, usableBytes: bavail * unitBytes }
 }
 
-async function syncDirectoryInBackground(path: string): Promise<void> {
-  if (IS_WINDOWS) return
+function syncDirectory(path: string): void {
   const descriptor = fs.openSync(path, fs.constants.O_RDONLY)
   try {
-    await new Promise<void>((resolve, reject) => {
-      fs.fsync(descriptor, (error) => {
-        if (error) reject(error)
-        else resolve()
-      })
-    })
+    checkDirectorySync(fs.fstatSync(descriptor).dev, errorOfSync(descriptor))
+  } finally {
+    fs.closeSync(descriptor)
+  }
+}
+
+function errorOfSync(descriptor: number): unknown {
+  try {
+    fs.fsyncSync(descriptor)
+    return null
+  } catch (error) {
+    return error
+  }
+}
+
+async function syncDirectoryInBackground(path: string): Promise<void> {
+  const descriptor = fs.openSync(path, fs.constants.O_RDONLY)
+  try {
+    const { dev } = fs.fstatSync(descriptor)
+    checkDirectorySync(dev, await new Promise((resolve) => fs.fsync(descriptor, resolve)))
   } finally {
     fs.closeSync(descriptor)
   }
@@ -89,6 +106,7 @@ async function syncDirectoryInBackground(path: string): Promise<void> {
 
 function openFile(path: string, mode: FileMode): File {
   const descriptor = fs.openSync(path, flagsByMode[mode], 0o644)
+  openPaths.set(descriptor, path)
   return {
     path,
     sizeBytes: () => fs.fstatSync(descriptor).size,
@@ -111,7 +129,10 @@ function openFile(path: string, mode: FileMode): File {
         })
       }),
     syncSync: () => fs.fdatasyncSync(descriptor),
-    close: () => fs.closeSync(descriptor),
+    close: () => {
+      openPaths.delete(descriptor)
+      fs.closeSync(descriptor)
+    },
   }
 }
 

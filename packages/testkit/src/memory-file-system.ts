@@ -16,6 +16,8 @@ export interface MemoryFileSystemOptions {
   /** How long `File.sync` and `syncDirectoryInBackground` take; needs a scheduler. */
   readonly syncDelayMs?: number
   readonly hasDirectReads?: boolean
+  /** A rename then fails if it would move a directory with an open file, or replace an open file. */
+  readonly isWindowsDrive?: boolean
 }
 
 /** Simulated logs are small. */
@@ -30,6 +32,8 @@ export class MemoryFileSystem implements FileSystem {
   readonly #lies = new Set<{ readonly pathIncludes: string }>()
   /** The files whose syncs were lost. Each file is mapped to the path that it had at the time of the lost sync. */
   readonly #behind = new Map<MemoryFileContent, string>()
+  /** Tracked only on a Windows drive. */
+  readonly #openFiles = new Map<File, MemoryFileContent>()
   /** Incremented on each crash to invalidate open files. */
   #crashes = 0
   #capacityBytes: number
@@ -57,7 +61,7 @@ export class MemoryFileSystem implements FileSystem {
    * unsynced writes (possibly torn) and directory changes survives.
    */
   crash(random?: Random): void {
-    this.#crashes++
+    this.abandonOpenFiles()
     this.#usedBytesMax = Infinity
     this.#lies.clear()
     this.#behind.clear()
@@ -73,6 +77,7 @@ export class MemoryFileSystem implements FileSystem {
   /** Simulates a killed process. Its open files fail with EIO, and its writes stay in the page cache. */
   abandonOpenFiles(): void {
     this.#crashes++
+    this.#openFiles.clear()
   }
 
   /**
@@ -186,7 +191,15 @@ export class MemoryFileSystem implements FileSystem {
 
   rename(from: string, to: string): void {
     this.#faults.check('rename', from)
+    if (this.#hasOpenFile(this.isDirectory(from) ? from : to)) throw fileError('EACCES', 'rename', from)
     this.#names.rename(from, to)
+  }
+
+  #hasOpenFile(path: string): boolean {
+    if (this.#openFiles.size === 0) return false
+    const node = this.#names.find(path)
+    const contents = new Set<MemoryNode | null>(node instanceof MemoryDirectory ? this.#names.contents(node) : [node])
+    return [...this.#openFiles.values()].some((content) => contents.has(content))
   }
 
   removeFile(path: string): void {
@@ -278,14 +291,17 @@ export class MemoryFileSystem implements FileSystem {
 
   #openFile(path: string, content: MemoryFileContent, mode: FileMode): File {
     const crashes = this.#crashes
-    return new MemoryFile(path, content, mode, {
+    const file: File = new MemoryFile(path, content, mode, {
       isDead: () => crashes !== this.#crashes,
       beforeRead: () => this.#faults.check('read', path),
       write: (bytes, position) => this.#write(path, content, bytes, position),
       truncate: (sizeBytes) => this.#truncate(path, content, sizeBytes),
       syncDelay: () => this.#syncDelay(),
       sync: (mark) => this.#sync(path, content, mark),
+      closed: () => void this.#openFiles.delete(file),
     })
+    if (this.#options.isWindowsDrive === true) this.#openFiles.set(file, content)
+    return file
   }
 
   #truncate(path: string, content: MemoryFileContent, sizeBytes: number): void {

@@ -16,6 +16,7 @@ export interface MemoryFileDisk {
   syncDelay(): Promise<void>
   /** Syncs the writes up to the mark. */
   sync(mark: number): void
+  closed(): void
 }
 
 export class MemoryFile implements File {
@@ -75,6 +76,7 @@ export class MemoryFile implements File {
   close(): void {
     assert(this.#isOpen, 'file closed twice', { path: this.path })
     this.#isOpen = false
+    this.#disk.closed()
   }
 
   #enter(operation: 'read' | 'write' | 'sync'): void {

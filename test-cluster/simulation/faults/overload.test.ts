@@ -87,6 +87,17 @@ test('a broker that creates many logs and restarts with them is not demoted', ()
     expect(test.leaderOf('wide')).toBe(2)
   }))
 
+test.each([5, 20])('nodes that share a drive with full flushes of %d ms, as on macOS, are not degraded', (syncMs) =>
+  withTieredCluster(THREE, async (test) => {
+    await test.createTopic('orders', {}, [1, 2, 3])
+    await test.createTopic('hot', {}, [2])
+    setCapacity(test.cluster, { disk: { syncMs, bytesPerSecond: 2 ** 30 }, isDiskShared: true })
+    write(test, 'orders', { pauseMs: 250 })
+    write(test, 'hot', { writers: 3 })
+    await expectNoDegradation(test, 12_000)
+  }),
+)
+
 test('a broker with a small fraction of the CPU of its peers is demoted', () =>
   withTieredCluster(THREE, async (test) => {
     await test.createTopic('orders', {}, [2, 3, 1])

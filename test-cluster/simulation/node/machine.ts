@@ -66,7 +66,12 @@ export function createMachine(id: NodeId, { disk }: SwarmOptions, world: World):
     diskClock,
     storeClock,
     disk: new MemoryFileSystem(
-      { syncDelayMs: disk.syncMs, capacityBytes: disk.capacityBytes, hasDirectReads: disk.hasDirectReads },
+      {
+        syncDelayMs: disk.syncMs,
+        capacityBytes: disk.capacityBytes,
+        hasDirectReads: disk.hasDirectReads,
+        isWindowsDrive: disk.isWindowsDrive,
+      },
       { scheduler: diskClock },
     ),
     store: createStore(disk, storeClock),

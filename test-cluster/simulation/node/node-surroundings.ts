@@ -119,6 +119,7 @@ export class NodeSurroundings {
     const { id, disk, node } = machine
     const { world, metadata, metaFiles } = this.#cluster
     if (to.endsWith('/log-start-offset-checkpoint')) world.probes.hit('log start offset checkpointed')
+    if (to.includes('/.pending-rename-')) world.probes.hit('log directory renamed file by file')
     if (to === CLEAN_SHUTDOWN_PATH && node?.logs?.areClosed === true) metadata.restarts.marked(id, markedEpoch(disk))
     if (to === CLEAN_SHUTDOWN_PATH) this.#dieAtMark(machine)
     if (to.endsWith('/leader-epoch-checkpoint')) judgeEpochs(this.#cluster, machine, to)

@@ -105,6 +105,7 @@ export class Processes {
     this.#cluster.replication.disks.died(node)
     node.process.isAlive = false
     machine.node = null
+    machine.disk.abandonOpenFiles()
   }
 
   #bringUp(node: SimulatedNode, machine: Machine): void {

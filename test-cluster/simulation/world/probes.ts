@@ -107,6 +107,7 @@ export const probeNames = [
   'corrupt replica cleared',
   'old segments deleted',
   'log start offset checkpointed',
+  'log directory renamed file by file',
   'crash after the clean shutdown marker',
   'successor lacks the tail of a follower',
   'several batches truncated',

@@ -16,6 +16,11 @@ export function removeAuxiliaryFile(fs: Pick<FileSystem, 'removeFile'>, path: st
   fs.removeFile(path)
 }
 
+export function removeAuxiliaryDirectory(fs: FileSystem, path: string): void {
+  assert(!fs.list(path).some(holdsRecords), 'only the deletion gate removes a directory with segment files', { path })
+  fs.removeDirectory(path)
+}
+
 export function truncateAuxiliaryFile(file: File, sizeBytes: number): void {
   assert(!holdsRecords(file.path), 'only the deletion gate truncates a segment file', { path: file.path })
   file.truncateSync(sizeBytes)

@@ -9,6 +9,7 @@ import { hasCleanShutdown, readBrokerEpoch, UNCLEAN_BROKER_EPOCH } from '../file
 import { lockDirectory, wasKilledSinceBoot } from '../files/directory-lock.ts'
 import type { LockPorts } from '../files/directory-lock.ts'
 import { LOG_START_OFFSET_FILE, PartitionCheckpointFile } from '../files/partition-checkpoint-file.ts'
+import { rollBackInterruptedRenames } from '../files/stepwise-rename.ts'
 import { CheckpointQueue } from './checkpoint-queue.ts'
 import { CompactionCheckpoints } from './compaction-checkpoints.ts'
 import { DepartedNames } from './departed-names.ts'
@@ -148,6 +149,7 @@ export class LogDirectoryStore {
     // A killed process may have replaced checkpoints or removed the clean shutdown marker only in the page cache. Sync,
     // or a power failure could restore the old files.
     if (!hasCleanShutdown(fs, path)) fs.syncDirectory(path)
+    rollBackInterruptedRenames(fs, path)
     const directory = new LogDirectory({ path, directoryId: identified.value }, { logger })
     const store = new LogDirectoryStore(directory, { unlock: locked.value, wasKilled }, options, ports)
     if (isFull) store.reserve.rejectRecords()

@@ -14,6 +14,7 @@ import type { LockFile, Processes } from '../files/directory-lock.ts'
 import type { MountPointOf } from '../files/known-log-dirs.ts'
 import { OpenFiles } from '../files/open-files.ts'
 import { SpaceGuardFileSystem } from '../files/space-guard.ts'
+import { StepwiseRenameFileSystem } from '../files/stepwise-rename.ts'
 import { systemProcesses } from '../files/system-processes.ts'
 import type { LogConfig } from '../log-config.ts'
 import type { LogDirectoryStatus, LogDirectoryStore } from './log-directory-store.ts'
@@ -104,15 +105,16 @@ export class LogManager {
     this.#deps = deps
     this.#stores = stores
     this.#unusable = unusable
-    this.#fs = room
-    this.#files = new OpenFiles({ openFilesMax: options.openFilesMax }, { fs: room })
+    const fs = new StepwiseRenameFileSystem(options, { disk: room })
+    this.#fs = fs
+    this.#files = new OpenFiles({ openFilesMax: options.openFilesMax }, { fs })
     room.onShortage(() => this.#files.giveBack())
-    this.#removals = new DelayedRemovals({ fs: room, scheduler, logger })
+    this.#removals = new DelayedRemovals({ fs, scheduler, logger })
     this.readCache = new ReadCache(options.readCache, { scheduler })
-    const gate = new DeletionGate({ fs: room, files: this.#files, random, logger })
+    const gate = new DeletionGate({ fs, files: this.#files, random, logger })
     const ports = createLogPorts(options, stores, {
       gate,
-      fs: room,
+      fs,
       files: this.#files,
       scheduler,
       logger,
@@ -124,7 +126,7 @@ export class LogManager {
     this.moves = new LogMoves({
       ...deps,
       stores,
-      fs: room,
+      fs,
       gate,
       removals: this.#removals,
       bytesPerSecond: options.moveBytesPerSecond,
@@ -135,7 +137,7 @@ export class LogManager {
     })
     this.#logs = new PartitionLogs(options, {
       moves: this.moves,
-      fs: room,
+      fs,
       random,
       logger,
       ports,
@@ -146,11 +148,11 @@ export class LogManager {
       interruptedMove: (store, topicId, partition) => this.#bins.get(store)!.interruptedMove(topicId, partition),
     })
     const strandedMoves = (): ReadonlySet<string> => this.moves.strandedPaths
-    const binPorts = { fs: room, gate, random, logger, removals: this.#removals, strandedMoves }
+    const binPorts = { fs, gate, random, logger, removals: this.#removals, strandedMoves }
     const strayPorts = { ...binPorts, scheduler, retentionMs: options.strayRetentionMs }
     this.#strays = stores.map(({ directory }) => new StrayExpiry(directory, strayPorts))
     this.#bins = new Map(stores.map((store) => [store, new TrashBin(store, binPorts)]))
-    this.trash = new LogTrash([...this.#bins.values()], { logs: this.#logs, fs: room, guard, scheduler, logger })
+    this.trash = new LogTrash([...this.#bins.values()], { logs: this.#logs, fs, guard, scheduler, logger })
     this.#retention = new RetentionRounds({
       scheduler,
       logs: () => this.#allLogs(),

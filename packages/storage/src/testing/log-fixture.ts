@@ -22,6 +22,8 @@ export interface LogFixtureOptions {
   readonly capacityBytes?: number
   /** By default, even seeds have direct reads. */
   readonly hasDirectReads?: boolean
+  /** By default, every third seed has a Windows drive. */
+  readonly isWindowsDrive?: boolean
 }
 
 /** With most seeds, a single log uses a small journal, which fills up and leaves some writes to the log. */
@@ -50,6 +52,7 @@ export class LogFixture {
         syncDelayMs: 1,
         capacityBytes: options.capacityBytes ?? 2 ** 40,
         hasDirectReads: options.hasDirectReads ?? (options.seed ?? 1) % 2 === 0,
+        isWindowsDrive: options.isWindowsDrive ?? (options.seed ?? 1) % 3 === 0,
       },
       { scheduler: this.scheduler },
     )

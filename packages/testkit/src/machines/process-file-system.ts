@@ -2,14 +2,16 @@
  * One process incarnation's view of the disk. A dead process cannot access it, and a process can crash during any
  * operation.
  */
+import { dirname } from 'node:path'
 import type { File, FileMode, FileSystem } from '@kavka/kernel'
 import type { MemoryFileSystem } from '../memory-file-system.ts'
 import type { SimulatedProcess } from './process.ts'
 
 /** Notifications about directory entries that this process changes. */
 export interface NameEvents {
+  /** A file was renamed within its directory. */
   renamed(from: string, to: string): void
-  /** A directory was renamed to `to`. */
+  /** A directory was renamed to `to`, or created there. */
   moved(to: string): void
   removed(path: string): void
   /** Returns a callback that is invoked once the current directory entries are durable. */
@@ -82,13 +84,14 @@ export class ProcessFileSystem implements FileSystem {
   makeDirectory(path: string): void {
     this.#change('make-directory', path)
     this.#disk.makeDirectory(path)
+    this.#events.names.moved(path)
   }
 
   rename(from: string, to: string): void {
     this.#change('rename', from)
     this.#disk.rename(from, to)
     if (this.#disk.isDirectory(to)) this.#events.names.moved(to)
-    else this.#events.names.renamed(from, to)
+    else if (dirname(from) === dirname(to)) this.#events.names.renamed(from, to)
   }
 
   removeFile(path: string): void {

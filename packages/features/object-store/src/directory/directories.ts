@@ -1,6 +1,7 @@
 /** Asynchronous directory operations that tolerate other processes working in the same tree. */
 import { mkdir, open, rmdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
+import { checkDirectorySync } from '@kavka/kernel'
 import { codeOf } from '../backend.ts'
 
 /** The path, or one of its directories, does not exist. */
@@ -34,11 +35,16 @@ export async function makeDirectories(path: string, top?: string): Promise<void>
 }
 
 export async function syncDirectory(path: string): Promise<void> {
-  if (process.platform === 'win32') return
   const directory = await open(path, 'r')
   try {
-    // Some network file systems cannot sync a directory, because their server commits each rename.
-    await ignoring(['EINVAL', 'ENOTSUP'], directory.sync())
+    const { dev } = await directory.stat()
+    checkDirectorySync(
+      dev,
+      await directory.sync().then(
+        () => null,
+        (error: unknown) => error,
+      ),
+    )
   } finally {
     await directory.close()
   }
