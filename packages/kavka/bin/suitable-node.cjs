@@ -25,6 +25,26 @@ function neighbouringNode() {
   }
 }
 
+/** Returns null if the Node.js executable `program` runs on this host, otherwise the reason. */
+function whyNodeCannotRun(program) {
+  if (!require('fs').existsSync(program)) return 'it is not installed for ' + process.platform + ' ' + process.arch
+  var result = require('child_process').spawnSync(program, ['--version'], { encoding: 'utf8' })
+  if (result.status === 0) return null
+  if (result.error && result.error.code === 'ENOENT') return 'it needs the loader of glibc, which this system lacks'
+  if (result.error) return result.error.message
+  if (/libatomic/.test(result.stderr)) return 'it needs libatomic (on Debian and Ubuntu: apt-get install libatomic1)'
+  return result.stderr.trim().split('\n')[0] || 'it ended with ' + (result.signal || 'code ' + result.status)
+}
+
+/** The error message if this Node.js version is unsupported, and `program` cannot replace it. */
+function noUsableNodeError(program, reason) {
+  return 'Node.js ' + process.versions.node + ' is too old for Kavka, and ' + program + ' cannot run: ' + reason +
+    '. Fix that, or install Node.js ' + NEEDED + ' or newer.'
+}
+
+exports.whyNodeCannotRun = whyNodeCannotRun
+exports.noUsableNodeError = noUsableNodeError
+
 /**
  * Runs this command again with `program`, under the same name. This process waits for the child and forwards signals.
  */
@@ -57,8 +77,9 @@ exports.versionError = isNewEnough(process.versions.node)
 exports.isSuitable = function () {
   if (exports.versionError === null) return true
   var newer = neighbouringNode()
-  if (newer === null) {
-    console.error(exports.versionError)
+  var reason = newer === null ? null : whyNodeCannotRun(newer)
+  if (newer === null || reason !== null) {
+    console.error(newer === null ? exports.versionError : noUsableNodeError(newer, reason))
     process.exit(1)
   }
   runOn(newer)
