@@ -31,8 +31,14 @@ export function commandName(
   for (let directory = resolve(workingDirectory); ; directory = dirname(directory)) {
     const commands = join(directory, PACKAGE_COMMANDS)
     if (isOwn(commands)) return join(relative(workingDirectory, commands), 'kavka')
-    if (directory === dirname(directory)) return `node ${own ?? program}`
+    if (directory === dirname(directory)) return `node ${shellWord(own ?? program)}`
   }
+}
+
+/** Quotes an argument of a printed command, if necessary. The command prompt of Windows has no single quotes. */
+export function shellWord(word: string): string {
+  if (process.platform === 'win32') return /^[\w./:=\\-]+$/.test(word) ? word : `"${word}"`
+  return /^[\w./:=@-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`
 }
 
 function ownSurroundings(): Surroundings {

@@ -21,12 +21,15 @@ export function checkLogFiles(members: readonly ClusterMember[]): void {
   for (const member of members) closeSync(openLog(member).descriptor)
 }
 
-/** All nodes get the same `shared` arguments. */
+/** The arguments of `kavka server`. All nodes get the same `shared` arguments. */
+export function memberArguments({ file, settings }: ClusterMember, shared: readonly string[]): string[] {
+  return [file, ...localHttpProperties(settings).flatMap((pair) => ['--override', pair.join('=')]), ...shared]
+}
+
 export function startMember(member: ClusterMember, shared: readonly string[], events: ChildEvents): MemberProcess {
   const { descriptor, ...log } = openLog(member)
-  const overrides = localHttpProperties(member.settings).flatMap((pair) => ['--override', pair.join('=')])
   const child = spawnChild(
-    [...SERVER_ARGUMENTS, member.file, ...overrides, ...shared],
+    [...SERVER_ARGUMENTS, ...memberArguments(member, shared)],
     {
       stdio: ['ignore', 'ignore', descriptor, 'ipc'],
       env: { ...withoutNodeVariables(process.env), [SUPERVISED_VARIABLE]: '1' },

@@ -4,14 +4,14 @@ import { commandWithout, ignoredVariablesWarning } from '../node/left-over-varia
 import { bucketOfLocalCluster } from '../node/local-bucket.ts'
 import { readableLine } from '../node/readable-line.ts'
 import { stopSignal } from '../node/stop-signal.ts'
-import { commandName } from '../command-name.ts'
+import { commandName, shellWord } from '../command-name.ts'
 import type { ChildExit } from '../supervisor/child.ts'
 import { UsageError } from '../usage-error.ts'
 import { readClusterDirectory } from './cluster-directory.ts'
 import type { ClusterMember } from './cluster-directory.ts'
 import { ClusterPolicy } from './cluster-policy.ts'
 import { lastLines } from './last-lines.ts'
-import { checkLogFiles, startMember } from './member-process.ts'
+import { checkLogFiles, memberArguments, startMember } from './member-process.ts'
 import type { MemberProcess } from './member-process.ts'
 import { welcome } from './welcome.ts'
 
@@ -64,7 +64,7 @@ function reportExit(
   shared: readonly string[],
 ): void {
   if (error !== undefined) return void process.stdout.write(`Failed to start the process of ${member.name}: ${error}\n`)
-  const words = [member.file, ...shared.map((word) => (/^[\w./:=\\-]+$/.test(word) ? word : `'${word}'`))]
+  const words = memberArguments(member, shared).map(shellWord)
   const how = signal === null ? `exited with code ${code}` : `was killed by ${signal}`
   process.stdout.write(
     `${member.name} (process ${pid}) ${how}; its log is ${logFile}\n${

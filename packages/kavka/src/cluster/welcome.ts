@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
-import { commandName } from '../command-name.ts'
+import { commandName, shellWord } from '../command-name.ts'
 import { hasLocalFeature, REST_PROXY, SCHEMA_REGISTRY } from '../node/local-console.ts'
 import { DEFAULT_BROKERS } from '../session/default-brokers.ts'
+import { IS_WINDOWS } from '../supervisor/child.ts'
 import type { Serving } from '../supervisor/messages.ts'
 import type { ClusterMember } from './cluster-directory.ts'
 
@@ -70,8 +71,10 @@ function clientFileOf({ file }: ClusterMember): string | null {
 
 /** Reads the process ID from the lock file, so the command still works after the node is restarted. */
 function killCommand({ member }: StartedMember): string {
-  const lock = `${dataOf(member)}/.lock`
-  return `kill -9 $(cut -d ' ' -f 1 ${/^[\w./-]+$/.test(lock) ? lock : `'${lock}'`})`
+  const lock = shellWord(`${dataOf(member)}/.lock`)
+  // PowerShell is the default shell of Windows.
+  if (IS_WINDOWS) return `Stop-Process -Force -Id (Get-Content ${lock}).Split()[0]`
+  return `kill -9 $(cut -d ' ' -f 1 ${lock})`
 }
 
 function severalClusters(members: readonly StartedMember[]): string {
