@@ -35,6 +35,7 @@ export const programs = {
       'simulation/link/sequences/main.ts',
       'simulates random sequences of events in a linked partition',
     ],
+    ['platforms', 'scenarios/platforms/main.ts', 'runs the installed package on Node.js 22, musl, arm64 and Windows'],
     ['quorum', 'scenarios/quorum/main.ts', 'adds, removes and replaces controllers'],
     ['secure', 'scenarios/secure/main.ts', 'enables TLS and SASL and rotates credentials under load'],
     [

@@ -4,14 +4,19 @@ import type { Mutant } from './mutant.ts'
 import { mutants } from './mutants.ts'
 import { runTests } from './run-tests.ts'
 
-const USAGE = `npm run mutants -- [TEXT…] [--sample N] [--verbose]
+const USAGE = `npm run mutants -- [TEXT…] [--sample N] [--shard I/N] [--verbose]
     Checks that each mutant's test passes without the mutant and fails with it.
     TEXT: only mutants whose name or source file contains it; --sample: only N of them, evenly spaced;
-    --verbose: show how each test fails.`
+    --shard: only part I of N equal parts; --verbose: show how each test fails.`
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { sample: { type: 'string' }, verbose: { type: 'boolean' }, help: { type: 'boolean' } },
+  options: {
+    sample: { type: 'string' },
+    shard: { type: 'string' },
+    verbose: { type: 'boolean' },
+    help: { type: 'boolean' },
+  },
 })
 
 if (values.help === true) console.log(USAGE)
@@ -22,7 +27,9 @@ function select(): Mutant[] {
     ({ name, file }) => positionals.length === 0 || positionals.some((text) => `${name} ${file}`.includes(text)),
   )
   const length = Math.min(Number(values.sample ?? Infinity), matching.length)
-  return Array.from({ length }, (_, index) => matching[Math.floor((index * matching.length) / length)]!)
+  const sample = Array.from({ length }, (_, index) => matching[Math.floor((index * matching.length) / length)]!)
+  const [, shard, shardCount] = /^(\d+)\/(\d+)$/.exec(values.shard ?? '1/1') ?? []
+  return sample.filter((_, index) => (index % Number(shardCount)) + 1 === Number(shard))
 }
 
 function check(selected: readonly Mutant[]): boolean {

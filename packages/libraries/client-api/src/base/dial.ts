@@ -13,7 +13,8 @@ const defaultFactory: ISocketFactory = ({ host, port, ssl, onConnect }) => {
     ssl === null
       ? connect({ host, port }, onConnect)
       : connectSecurely({ host, port, ...(isIP(host) === 0 ? { servername: host } : {}), ...ssl }, onConnect)
-  return socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS)
+  // Before the socket is connected, a system without the keep-alive option would fail the whole connection.
+  return socket.setNoDelay(true).once('connect', () => socket.setKeepAlive(true, KEEP_ALIVE_MS))
 }
 
 export function dialOf({ ssl, socketFactory = defaultFactory }: KafkaConfig): Dial {
