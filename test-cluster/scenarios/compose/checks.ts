@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { same } from '../../compat/check.ts'
 import { podman } from '../../compat/containers/container-engine.ts'
 import { eventually } from '../../support/process/eventually.ts'
+import { containerIds } from './compose-cluster.ts'
 import type { ComposeCluster } from './compose-cluster.ts'
 
 const KAVKA = fileURLToPath(new URL('../../../packages/kavka/bin/kavka.cjs', import.meta.url))
@@ -18,7 +19,8 @@ export async function passesWithRealFaults(cluster: ComposeCluster): Promise<voi
   same(code, 0, 'exit code')
   same(output.includes(`(${cluster.engine})`), true, `the plan names ${cluster.engine}`)
   const format = '{{.Status}} {{.ContainerExitCode}}'
-  const log = podman('events', '--stream=false', '--since', since, '--filter', 'type=container', '--format', format)
+  const filters = containerIds().map((id) => `--filter=container=${id}`)
+  const log = podman('events', '--stream=false', '--since', since, ...filters, '--format', format)
   const events = log.match(/^(died \d+|start|pause|unpause)/gm) ?? []
   const pairs = events.flatMap((event, index) => (index % 2 === 0 ? `${event}, ${events[index + 1]}` : []))
   same([...new Set(pairs)].toSorted(), ['died 0, start', 'died 137, start', 'pause, unpause'], 'container events')
@@ -30,7 +32,7 @@ export async function resumesOnInterrupt(cluster: ComposeCluster): Promise<void>
     podman('inspect', '--format', '{{.State.Status}}', ...ids)
       .trim()
       .split('\n')
-  const ids = podman('ps', '--quiet').trim().split('\n')
+  const ids = containerIds()
   const { child, ended } = chaos(cluster, '--faults', 'pause')
   try {
     await eventually(() => states().includes('paused'), { what: 'a node is paused', withinMs: 90_000, everyMs: 300 })

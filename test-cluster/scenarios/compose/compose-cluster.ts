@@ -4,11 +4,12 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { freePorts } from '@kavka/testkit'
-import { cache, environment, podman, removeAll, untilHealthy } from '../../compat/containers/container-engine.ts'
+import { ask, cache, environment, podman, untilHealthy } from '../../compat/containers/container-engine.ts'
 import { OUR_BROKERS, ourComposeFile } from '../../compat/containers/our-compose-file.ts'
 import { eventually } from '../../support/process/eventually.ts'
 
 export const ENGINES = ['docker', 'podman'] as const
+const PROJECT = 'kavka'
 
 export interface ComposeCluster {
   readonly engine: (typeof ENGINES)[number]
@@ -28,18 +29,32 @@ export async function withComposeCluster(
   const serve = ['system', 'service', '--time=0', env.DOCKER_HOST]
   const service = engine === 'docker' ? spawn('podman', serve, { env, stdio: 'ignore' }) : null
   try {
-    removeAll()
+    removeProject()
     writeFileSync(join(cwd, 'compose.yaml'), ourComposeFile(await freePorts(3)))
     if (service !== null) await eventually(() => existsSync(socket), { what: 'Podman serves its API' })
     const compose = engine === 'docker' ? dockerCompose() : 'podman-compose'
-    execFileSync(compose, ['-f', 'compose.yaml', 'up', '--detach', ...OUR_BROKERS], { cwd, env, stdio: 'pipe' })
-    for (const id of podman('ps', '--quiet').trim().split('\n')) await untilHealthy(id)
+    execFileSync(compose, ['-p', PROJECT, '-f', 'compose.yaml', 'up', '--detach', ...OUR_BROKERS], {
+      cwd,
+      env,
+      stdio: 'pipe',
+    })
+    for (const id of containerIds()) await untilHealthy(id)
     await check({ engine, cwd, env })
   } finally {
-    removeAll()
+    removeProject()
     service?.kill()
     rmSync(cwd, { recursive: true })
   }
+}
+
+export function containerIds(): string[] {
+  return podman('ps', '--all', '--quiet', '--filter', `label=com.docker.compose.project=${PROJECT}`).match(/\w+/g) ?? []
+}
+
+function removeProject(): void {
+  ask('podman', 'rm', '--force', '--time', '0', ...containerIds())
+  ask('podman', 'volume', 'rm', '--force', ...OUR_BROKERS.map((name) => `${PROJECT}_${name}`))
+  ask('podman', 'network', 'rm', `${PROJECT}_default`)
 }
 
 function dockerCompose(): string {
