@@ -355,7 +355,9 @@ export class Connection implements RequestMemoryHolder {
     const frame = this.#assembler.next()
     if (frame === null) return false
     if (!Buffer.isBuffer(frame)) {
-      this.#refuse(framingReasonOf(frame))
+      // As in Kafka, the earlier requests complete first. The assembler then returns the failure again.
+      if (this.#pipeline.isDone) this.#refuse(framingReasonOf(frame))
+      else this.drain()
       return false
     }
     this.#requestsRead++

@@ -111,6 +111,23 @@ describe.each(['end', 'close'])('a client that disconnects from an overloaded no
   })
 })
 
+test.each([
+  ['produce', 'a negative length', -5],
+  ['fetch', 'a negative length', -5],
+  ['alone', 'an excessive length', 2 ** 30],
+])('waiting %s requests complete before a frame with %s closes the connection', (overlap, _, length) => {
+  const { scheduler, listener, started, load, late, clients } = harness(100)
+  load(`${overlap} load`)
+  send(late, `${overlap} a`, `${overlap} b`)
+  const invalid = Buffer.alloc(4)
+  invalid.writeInt32BE(length)
+  late.say(invalid)
+  expect(late.isPaused()).toBe(true)
+  scheduler.endTicks(20)
+  expect(started.filter((name) => name !== 'load')).toEqual(['a', 'b'])
+  expect([listener.connectionCount, listener.totals.refused]).toEqual([clients.length, 1])
+})
+
 test('after a timeout, requests that can still succeed come first, and patient clients are not starved', () => {
   const { scheduler, started, clients, late } = harness(200)
   for (const client of clients.slice(0, 100)) send(client, 'produce old')
