@@ -1,7 +1,7 @@
 /**
  * Fast detection of dead brokers. When a liveness stream breaks, the controller probes the broker's port. A refused
  * connection means that the process is gone, and the broker is fenced within milliseconds. Any other result is
- * inconclusive, and the session timeout applies.
+ * inconclusive, so the broker stays until its session expires or the pings of `liveness/` lose it.
  */
 import type { Logger, Scheduler } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'

@@ -3,8 +3,8 @@
  *
  * V8 counts Buffer memory against the heap limit. When objects are short-lived, V8 keeps that limit 8 MB above the live
  * size. A broker has a small heap and moves all traffic through Buffers, so by default V8 marks the whole heap for
- * every 8 MB of records. That costs half the CPU time of a loaded node (docs/contribute/optimizations.md). This module
- * adds a fixed headroom for Buffers. For a large heap, the headroom is a percentage, as in V8's own policy.
+ * every 8 MB of records. That can cost half the CPU time of a loaded node. This module adds a fixed headroom for
+ * Buffers. For a large heap, the headroom is a percentage, as in V8's own policy.
  */
 import { constants, PerformanceObserver } from 'node:perf_hooks'
 import type { PerformanceEntry } from 'node:perf_hooks'

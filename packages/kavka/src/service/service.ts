@@ -43,6 +43,8 @@ export function installService(options: ServiceOptions): string {
   systemctl status ${options.name}          show the status
   journalctl -u ${options.name} -f          follow the log
   systemctl restart ${options.name}         apply changes to ${file}
+
+After you change a path in that file, run this command again, so that the service can use the path.
 `
 }
 
