@@ -47,6 +47,10 @@ export function seededRandom(seed: number): Random {
       return Math.floor((next() / 2 ** 32) * bound)
     },
     unit: () => next() / 2 ** 32,
-    bytes: (length) => Uint8Array.from({ length }, () => next() & 0xff),
+    bytes: (length) => {
+      const bytes = new Uint8Array(length)
+      for (let index = 0; index < length; index++) bytes[index] = next()
+      return bytes
+    },
   }
 }
