@@ -26,7 +26,12 @@ export async function enlargeVolumes(release: Release): Promise<void> {
   same(await field('pvc', '..requests.storage'), '1536Gi 1536Gi 1536Gi', 'the sizes of the claims')
   same(await field('statefulset', '..requests.storage'), '1536Gi', 'the size of future claims')
   same(await field(`configmap/${NAME}-state`, '..ownerReferences[0].name'), NAME, 'the owner of the state')
-  expectWords(await release.rollBack(revision).then(String, String), 'storage.size=1536Gi')
+  const deployed = await release.revision()
+  const rejection = await release.rollBack(revision).then(String, String)
+  expectWords(rejection, 'storage.size=1536Gi')
+  expectWords(rejection, 'run helm rollback to the revision that helm history shows as deployed')
+  await release.rollBack(deployed)
+  await release.upgrade()
   same(await snapshot(), before, 'pods and their configuration')
 }
 

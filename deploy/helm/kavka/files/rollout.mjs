@@ -40,7 +40,7 @@ async function checkStorage({ spec }) {
     if (error.status !== 422) throw error
     const { resources, storageClassName = '', accessModes } = spec.volumeClaimTemplates[0].spec
     throw new Error(
-      `Kubernetes cannot change the storage of StatefulSet ${NAME}. No pod was changed. Use helm upgrade with storage.size=${resources.requests.storage}, storage.className="${storageClassName}" and storage.accessModes={${accessModes}}.`,
+      `Kubernetes cannot change the storage of StatefulSet ${NAME}. No pod was changed. Helm leaves a rejected rollback pending: run helm rollback to the revision that helm history shows as deployed. Then use helm upgrade with storage.size=${resources.requests.storage}, storage.className="${storageClassName}" and storage.accessModes={${accessModes}}.`,
     )
   })
 }
