@@ -1,6 +1,10 @@
-import { createServer } from 'node:net'
-import type { AddressInfo } from 'node:net'
+import { connect, createServer } from 'node:net'
+import type { AddressInfo, Socket } from 'node:net'
+import { setImmediate } from 'node:timers/promises'
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
 import { KafkaClient } from '@kavka/client'
+import { MockBroker } from '@kavka/client/testing'
 import { translateError } from '../errors/translate-error.ts'
 import type { KafkaConfig } from '../types/kafka.ts'
 import { logLevel } from '../types/logger.ts'
@@ -49,4 +53,22 @@ test.each([
 
 test('an invalid broker address is named', async () => {
   await expect(failureOf({ brokers: ['a:1,b:2'] })).rejects.toThrow('brokers[0] is "a:1,b:2"')
+})
+
+test('a closed connection is garbage-collected', async () => {
+  const broker = await MockBroker.start({ Metadata: () => 'close' })
+  const sockets: WeakRef<Socket>[] = []
+  const socketFactory: KafkaConfig['socketFactory'] = ({ host, port, onConnect }) => {
+    const socket = connect({ host, port }, onConnect)
+    sockets.push(new WeakRef(socket))
+    return socket
+  }
+  const retry = { retries: 9, initialRetryTime: 0 }
+  await failureOf({ brokers: [broker.address], socketFactory, retry }).finally(() => broker.stop())
+  setFlagsFromString('--expose-gc')
+  await setImmediate()
+  runInNewContext('gc()')
+  expect(sockets).toHaveLength(10)
+  // The client has aborted its last connection, and that socket may still be closing.
+  expect(sockets.slice(0, -1).filter((socket) => socket.deref() !== undefined).length).toBe(0)
 })

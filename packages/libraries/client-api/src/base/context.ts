@@ -99,12 +99,14 @@ function connector(config: KafkaConfig, logger: Logger, timeoutMs: number): (emi
   let hasConnected = false
   return (emitter) => (address, options) =>
     new Promise((resolve, reject) => {
-      const late = new AbortController()
-      const abandoned = AbortSignal.any([late.signal, ...(options.abandoned ? [options.abandoned] : [])])
+      // Node.js keeps the listeners of an `AbortSignal.any` until it aborts, which would leak each closed connection.
+      const abandon = new AbortController()
+      const abandoned = abandon.signal
+      options.abandoned?.addEventListener('abort', () => abandon.abort(options.abandoned!.reason))
       const security = { tls: null, greet: null, login: loginAt(address) }
       const observe = requestEvents(emitter, { broker: addressText(address), clientId: options.clientId })
       const timer = systemScheduler.after(timeoutMs, () =>
-        late.abort(new NotConnectedError(address, `connection and authentication timed out after ${timeoutMs} ms`)),
+        abandon.abort(new NotConnectedError(address, `connection and authentication timed out after ${timeoutMs} ms`)),
       )
       abandoned.addEventListener('abort', () => {
         timer.cancel()
