@@ -1,5 +1,6 @@
 import { systemScheduler } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
+import { VirtualScheduler } from '@kavka/testkit'
 import { ConnectionLostError, NotConnectedError, RequestTimeoutError, UnsupportedVersionError } from '../errors.ts'
 import { allVersions, MockBroker } from '../testing/mock-broker.ts'
 import { BrokerConnection } from './broker-connection.ts'
@@ -104,4 +105,18 @@ test('reports a refused connection as NotConnectedError', async () => {
   const error = await failureOf(open())
   expect(error).toBeInstanceOf(NotConnectedError)
   expect(error.message).toBe(`127.0.0.1:${broker.port}: connection refused (nothing is listening)`)
+})
+
+test('the throttle time does not count against the timeout of an in-flight request', async () => {
+  const scheduler = new VirtualScheduler()
+  broker.handlers = { ListGroups: () => ({ throttleTimeMs: 60_000 }), DescribeGroups: () => 'silence' }
+  const options = { clientId: 'test', requestTimeoutMs: 30_000, setupTimeoutMs: 10_000, waitsWhenThrottled: true }
+  const connection = await BrokerConnection.open({ host: '127.0.0.1', port: broker.port }, options, scheduler)
+  const throttled = connection.request('ListGroups', {})
+  const muted = failureOf(connection.request('DescribeGroups', {}))
+  await throttled
+  await scheduler.advance(89_000)
+  expect(connection.isOpen).toBe(true)
+  await scheduler.advance(1_000)
+  expect(await muted).toBeInstanceOf(RequestTimeoutError)
 })

@@ -63,7 +63,7 @@ export interface ConnectionOptions {
   readonly abandoned?: AbortSignal
   /** Called with the `throttle_time_ms` of a response whenever that value is above zero. */
   readonly onThrottle?: (throttleTimeMs: number) => void
-  /** Holds requests for the throttle time. A request's timeout starts when it is sent. */
+  /** Holds requests for the throttle time. That time does not count against a request's timeout. */
   readonly waitsWhenThrottled?: boolean
   /** The default of `RequestOptions.brokerProof`. */
   readonly brokerProof?: Buffer | null
@@ -247,7 +247,9 @@ export class BrokerConnection {
   #throttled(throttleTimeMs: number): void {
     this.#options.onThrottle?.(throttleTimeMs)
     const isClientSide = (this.#versions?.offered(ApiKey.Produce)?.max ?? -1) >= CLIENT_THROTTLING_FROM
-    if (this.#options.waitsWhenThrottled === true && isClientSide && this.isOpen) this.#throttle.extend(throttleTimeMs)
+    if (this.#options.waitsWhenThrottled !== true || !isClientSide || !this.isOpen) return
+    // The broker reads the in-flight requests once it unmutes the connection, so a retry would duplicate their records.
+    this.#responses.postponeTimeouts(this.#throttle.extend(throttleTimeMs))
   }
 
   /**

@@ -3,7 +3,9 @@ import type { Scheduler, TimerHandle } from '@kavka/kernel'
 
 interface Waiting {
   readonly correlationId: number
-  readonly timer: TimerHandle
+  readonly timeoutMs: number
+  readonly late: () => void
+  timer: TimerHandle
   readonly resolve: (frame: Buffer) => void
   readonly reject: (error: Error) => void
 }
@@ -31,8 +33,17 @@ export class ResponseQueue {
   /** Resolves with the response frame. Calls `late` on timeout. */
   wait(correlationId: number, timeoutMs: number, late: () => void): Promise<Buffer> {
     return new Promise((resolve, reject) => {
-      this.#waiting.push({ correlationId, timer: this.#scheduler.after(timeoutMs, late), resolve, reject })
+      const timer = this.#scheduler.after(timeoutMs, late)
+      this.#waiting.push({ correlationId, timeoutMs, late, timer, resolve, reject })
     })
+  }
+
+  /** Starts the timeouts of the in-flight requests again after `delayMs`. */
+  postponeTimeouts(delayMs: number): void {
+    for (const waiting of this.#waiting) {
+      waiting.timer.cancel()
+      waiting.timer = this.#scheduler.after(delayMs + waiting.timeoutMs, waiting.late)
+    }
   }
 
   /**

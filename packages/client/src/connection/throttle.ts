@@ -13,13 +13,15 @@ export class Throttle {
     this.#scheduler = scheduler
   }
 
-  extend(throttleTimeMs: number): void {
-    const untilMs = this.#scheduler.monotonicMs() + throttleTimeMs
-    if (untilMs <= this.#untilMs) return
-    this.#untilMs = untilMs
+  /** Returns the remaining throttle time. */
+  extend(throttleTimeMs: number): number {
+    const nowMs = this.#scheduler.monotonicMs()
+    if (nowMs + throttleTimeMs <= this.#untilMs) return this.#untilMs - nowMs
+    this.#untilMs = nowMs + throttleTimeMs
     this.ended ??= new Promise((resolve) => (this.#resolve = resolve))
     this.#timer?.cancel()
     this.#timer = this.#scheduler.after(throttleTimeMs, () => this.end())
+    return throttleTimeMs
   }
 
   end(): void {
