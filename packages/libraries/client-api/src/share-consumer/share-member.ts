@@ -131,7 +131,11 @@ export class ShareMember {
       finish(AcknowledgeType.RELEASE)
     }
     const { run, ended } = this.#start({ handle, concurrency: 1 }, options.signal, interrupt)
-    void ended.then(() => offered.resolve(null))
+    // The run can end while the body of the loop is late.
+    void ended.then(() => {
+      isInterrupted = true
+      offered.resolve(null)
+    })
     try {
       while (true) {
         const payload = await offered.promise
