@@ -13,6 +13,11 @@ import { partitionOverheadBytes } from './request-size.ts'
 
 /** The default `max.message.bytes` of brokers. */
 const DEFAULT_LIMIT_BYTES = 1_048_588
+/** The default `message.timestamp.after.max.ms` of brokers. */
+const DEFAULT_AHEAD_MS_MAX = 3_600_000
+const NO_TIMESTAMP = -1
+
+type TopicSettings = ReadonlyMap<string, string | null>
 
 export class CallSplitter {
   readonly #client: KafkaClient
@@ -52,26 +57,53 @@ export class CallSplitter {
     const later = (call?.records ?? records).slice(first.length)
     const largerBytes = largestAbove(encodedBytes(first, compression), later, compression)
     const lacksLaterKey = !first.some(lacksKey) && later.some(lacksKey)
-    if (largerBytes === 0 && !lacksLaterKey) return starts
+    const otherTimestamps = timestampsBeyond(first, later)
+    if (largerBytes === 0 && !lacksLaterKey && otherTimestamps.length === 0) return starts
 
     const settings = await this.#settingsOf(topic)
     if (lacksLaterKey && settings.get('cleanup.policy')?.includes('compact') === true)
       throw new BrokerError(ErrorCode.INVALID_RECORD, `Compacted topic ${topic} cannot accept a record without a key`)
     const limit = settings.get('max.message.bytes') ?? null
     const assumedBytes = wasRejected && wholeBytes <= DEFAULT_LIMIT_BYTES ? 0 : DEFAULT_LIMIT_BYTES
-    if (largerBytes <= Number(limit ?? assumedBytes)) return starts
+    const isTooLarge = largerBytes > Number(limit ?? assumedBytes)
+    const nowMs = this.#client.scheduler.wallMs()
+    const invalid = otherTimestamps.find((timestamp) => !acceptsTimestamp(settings, timestamp - nowMs))
+    if (!isTooLarge && invalid === undefined) return starts
+    // The defaults are only a guess, so the broker decides about the whole call.
     if (limit === null && !wasRejected) return [0]
+    if (invalid !== undefined)
+      throw new BrokerError(
+        ErrorCode.INVALID_TIMESTAMP,
+        `Timestamp ${invalid} is out of range for topic ${topic}: see message.timestamp.before.max.ms and message.timestamp.after.max.ms`,
+      )
     const problem = limit === null ? `A batch of ${wholeBytes} bytes` : `A record of ${largerBytes} bytes`
     throw new BrokerError(ErrorCode.MESSAGE_TOO_LARGE, `${problem} is larger than max.message.bytes of topic ${topic}`)
   }
 
   /** Empty if the lookup fails, because a producer may lack the DescribeConfigs permission. */
-  async #settingsOf(topic: string): Promise<ReadonlyMap<string, string | null>> {
-    const configurationKeys = ['max.message.bytes', 'cleanup.policy']
-    const resources = [{ resourceType: ConfigResourceType.TOPIC, resourceName: topic, configurationKeys }]
+  async #settingsOf(topic: string): Promise<TopicSettings> {
+    const resources = [{ resourceType: ConfigResourceType.TOPIC, resourceName: topic, configurationKeys: null }]
     const response = await this.#client.toAnyBroker('DescribeConfigs', { resources }).catch(() => null)
     return new Map(response?.results[0]?.configs.map(({ name, value }) => [name, value]))
   }
+}
+
+/** Kafka before 3.6 has one limit for both directions. */
+function acceptsTimestamp(settings: TopicSettings, aheadMs: number): boolean {
+  if (settings.get('message.timestamp.type') === 'LogAppendTime') return true
+  const limit =
+    settings.get(aheadMs > 0 ? 'message.timestamp.after.max.ms' : 'message.timestamp.before.max.ms') ??
+    settings.get('message.timestamp.difference.max.ms')
+  return Math.abs(aheadMs) <= Number(limit ?? (aheadMs > 0 ? DEFAULT_AHEAD_MS_MAX : Infinity))
+}
+
+/** The timestamps of `later` that are outside the range of those of `first`. */
+function timestampsBeyond(first: readonly RecordToWrite[], later: readonly RecordToWrite[]): number[] {
+  const timestampsOf = (records: readonly RecordToWrite[]): number[] =>
+    records.map(({ timestamp }) => timestamp).filter((timestamp) => timestamp !== NO_TIMESTAMP)
+  let [min, max] = [Infinity, -Infinity]
+  for (const timestamp of timestampsOf(first)) [min, max] = [Math.min(min, timestamp), Math.max(max, timestamp)]
+  return timestampsOf(later).filter((timestamp) => timestamp < min || timestamp > max)
 }
 
 function lacksKey({ key }: RecordToWrite): boolean {

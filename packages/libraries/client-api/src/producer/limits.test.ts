@@ -58,6 +58,39 @@ test('a call that fits into a request after compression stays one batch', async 
   expect(broker.batches).toHaveLength(1)
 })
 
+describe('a call that needs two requests, with another timestamp in the second one', () => {
+  const HOUR_MS = 3_600_000
+  const described = { 'max.message.bytes': '1000000' }
+  const stamped = (aheadMs: number): ProducerRecord => ({
+    topic: 't',
+    messages: [{ value: 'v'.repeat(2_001) }, { value: 'v'.repeat(2_000), timestamp: String(Date.now() + aheadMs) }],
+  })
+
+  test.each([
+    [2 * HOUR_MS, {}],
+    [2 * HOUR_MS, { ...described, 'message.timestamp.after.max.ms': '3600000' }],
+    [-HOUR_MS, { ...described, 'message.timestamp.before.max.ms': '60000' }],
+    [-HOUR_MS, { ...described, 'message.timestamp.difference.max.ms': '60000' }],
+  ])('writes nothing if that is %i ms ahead and the settings are %j', async (aheadMs, settings) => {
+    const { send } = await broker.producer({ maxRequestSize: 4_000 })
+    broker.settings = settings
+    broker.errorOf = (values) => (values.at(-1)!.length === 2_000 ? ErrorCode.INVALID_TIMESTAMP : 0)
+    await expect(send(stamped(aheadMs))).rejects.toMatchObject({ type: 'INVALID_TIMESTAMP' })
+    expect(storedSizes()).toEqual([])
+  })
+
+  test.each([
+    [-HOUR_MS, {}],
+    [2 * HOUR_MS, { ...described, 'message.timestamp.after.max.ms': '9223372036854775807' }],
+    [2 * HOUR_MS, { ...described, 'message.timestamp.type': 'LogAppendTime' }],
+  ])('is split if that is %i ms ahead and the settings are %j', async (aheadMs, settings) => {
+    const { send } = await broker.producer({ maxRequestSize: 4_000 })
+    broker.settings = settings
+    await send(stamped(aheadMs))
+    expect(broker.batches).toHaveLength(2)
+  })
+})
+
 test('a split call stops at a failed part, and reports the written records', async () => {
   const { send } = await broker.producer({ maxRequestSize: 4_000, idempotent: true })
   broker.errorOf = ([first]) => (first!.length === 2_001 ? ErrorCode.INVALID_RECORD : 0)
