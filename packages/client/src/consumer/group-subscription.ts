@@ -167,7 +167,7 @@ export class GroupSubscription {
     const membership: Membership =
       config.groupProtocol === 'consumer'
         ? new HeartbeatMembership(this.#groupId, config, { client, events, hooks, failed })
-        : new GroupMembership(this.#groupId, config, { client, events, hooks })
+        : new GroupMembership(this.#groupId, config, { client, events, hooks, failed })
     return membership
   }
 }

@@ -21,12 +21,21 @@ const REJOIN_CODES: readonly number[] = [
 ]
 const keyOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`
 
+interface GroupDeps {
+  readonly client: KafkaClient
+  readonly events: MembershipEvents
+  readonly hooks?: MembershipHooks
+  /** Reports an error that the next poll must throw. */
+  readonly failed?: (error: Error) => void
+}
+
 export class GroupMembership implements Membership {
   readonly #groupId: string
   readonly #config: ConsumerConfig
   readonly #client: KafkaClient
   readonly #events: MembershipEvents
   readonly #hooks: MembershipHooks
+  readonly #failed: (error: Error) => void
   readonly #protocols: readonly JoinProtocol[]
   #memberId = ''
   #generation = -1
@@ -37,16 +46,13 @@ export class GroupMembership implements Membership {
   #heartbeat: TimerHandle | null = null
   #left = false
 
-  constructor(
-    groupId: string,
-    config: ConsumerConfig,
-    deps: { readonly client: KafkaClient; readonly events: MembershipEvents; readonly hooks?: MembershipHooks },
-  ) {
+  constructor(groupId: string, config: ConsumerConfig, deps: GroupDeps) {
     this.#groupId = groupId
     this.#config = config
     this.#client = deps.client
     this.#events = deps.events
     this.#hooks = deps.hooks ?? {}
+    this.#failed = deps.failed ?? (() => {})
     this.#protocols = this.#hooks.protocols ?? config.partitionAssignmentStrategy.map((name) => this.#protocolOf(name))
   }
 
@@ -96,7 +102,8 @@ export class GroupMembership implements Membership {
     const { groupInstanceId } = this.#config
     // By default, a static member stays in the group until its session expires.
     if (groupInstanceId === null ? this.#memberId === '' : !removesStaticMember) return
-    const memberId = groupInstanceId === null ? this.#memberId : ''
+    // Without the member ID, the request would remove a newer member that has the same instance ID.
+    const memberId = this.#memberId
     await this.#client.toCoordinator(
       { type: 'group', key: this.#groupId },
       'LeaveGroup',
@@ -244,6 +251,8 @@ export class GroupMembership implements Membership {
             if (!isCurrent()) return
             const isRebalancing = error instanceof BrokerError && error.code === ErrorCode.REBALANCE_IN_PROGRESS
             if (isRebalancing && !this.#mustJoin) this.#hooks.rebalancing?.()
+            // The join would report this too, but only after a revocation, which waits for the application.
+            if (error instanceof BrokerError && error.code === ErrorCode.FENCED_INSTANCE_ID) this.#failed(error)
             const isRecoverable = this.#isRecoverable(error)
             this.#mustJoin = true
             this.#events.called()

@@ -42,6 +42,25 @@ test('a fenced member with a hung handler does not keep its new assignment', asy
   expect(broker.committed).toEqual([-1])
 })
 
+test('a static member with a hung handler removes only itself from the group', async () => {
+  await using broker = await GroupBroker.start(1)
+  const removed: unknown[] = []
+  broker.mock.handlers = { ...broker.mock.handlers, LeaveGroup: ({ members }) => (removed.push(...members), {}) }
+  await (await broker.consumer({ handlerTimeout: 50, groupInstanceId: 'one' })).run({ eachMessage: never })
+  await left(broker)
+  expect(removed).toMatchObject([{ groupInstanceId: 'one', memberId: 'member-1' }])
+})
+
+test('a static member that is replaced during a hung handler crashes, and does not fence its successor', async () => {
+  await using broker = await GroupBroker.start(1)
+  const consumer = await broker.consumer({ handlerTimeout: 150, groupInstanceId: 'one' })
+  const crashes: unknown[] = []
+  consumer.on(consumer.events.CRASH, ({ payload }) => crashes.push(payload))
+  await consumer.run({ eachMessage: () => ((broker.groupError = ErrorCode.FENCED_INSTANCE_ID), never()) })
+  await until(() => crashes.length > 0 || broker.mock.asked.includes('LeaveGroup'))
+  expect(crashes).toMatchObject([{ restart: false, error: { cause: { type: 'FENCED_INSTANCE_ID' } } }])
+})
+
 test('stop waits until the deadline, and the late handler cannot commit in the next run', async () => {
   await using broker = await GroupBroker.start(3)
   const consumer = await broker.consumer({ handlerTimeout: 50 })
