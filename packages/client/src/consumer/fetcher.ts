@@ -10,6 +10,7 @@ import type { ConsumerConfig } from '../config/consumer-keys.ts'
 import type { ConsumerRecord } from './consumer-record.ts'
 import { readFetchedWithEpoch } from './fetched-records.ts'
 import { LongPoll, waitMsWithout } from './long-poll.ts'
+import { throttledError } from './obstacles.ts'
 import type { FetchHooks } from './subscribe-options.ts'
 import { validatePositions } from './validate-positions.ts'
 
@@ -153,6 +154,10 @@ export class Fetcher {
       const connection = await this.#client.connectTo(nodeId, this.isPrompt ? { lane: 'fetch' } : {})
       this.hooks.fetchStarted?.(nodeId)
       if (this.isPrompt) longPoll.connection = connection
+      if (connection.isThrottled) {
+        const throttled = throttledError(nodeId)
+        for (const one of wanted) one.lastError = throttled
+      }
       const timeoutMs = Math.max(this.#client.config.requestTimeoutMs, this.#config.fetchMaxWaitMs + TIMEOUT_MARGIN_MS)
       const response = await connection.request('Fetch', (version) => this.#body(version, asked, waitMs), { timeoutMs })
       longPoll.connection = null

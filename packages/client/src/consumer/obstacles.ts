@@ -1,13 +1,17 @@
 /** Explains why a consumer cannot read. The consumer retries these conditions without an error. */
 import type { TopicPartition } from '@kavka/protocol'
 import type { ClusterView } from '../cluster/cluster-view.ts'
-import { BrokerError } from '../errors.ts'
+import { BrokerError, ClientError } from '../errors.ts'
 import type { AssignedPartition } from './assigned-partition.ts'
 
 export interface Obstacle {
   /** Stays the same until the consumer makes progress, whereas the reason can change with each retry. */
   readonly subject: string
   readonly reason: string
+}
+
+export function throttledError(nodeId: number): ClientError {
+  return new ClientError(`broker ${nodeId} throttles this client, because it has exceeded a quota`)
 }
 
 export function metadataProblemOf(partition: TopicPartition, cluster: ClusterView): string | null {

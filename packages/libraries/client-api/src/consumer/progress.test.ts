@@ -109,6 +109,13 @@ test.each([
   expect(broker.logs.map(({ message }) => message).join()).toContain(text)
 })
 
+test('a throttled consumer logs that it makes no progress', async () => {
+  await using broker = await GroupBroker.start(0)
+  broker.mock.handlers = { ...broker.mock.handlers, Fetch: () => ({ throttleTimeMs: 3_600_000 }) }
+  await (await broker.consumer({ sessionTimeout: 50 })).run({ eachMessage: never })
+  await logged(broker, 'No progress on t-0 at offset 0: broker 1 throttles this client')
+})
+
 test.each<[string, () => Promise<{ value: string }>, number]>([
   ['the token callback throws', () => Promise.reject(new TypeError('fetch failed')), 6],
   ['the token callback never returns', never, 1],
