@@ -13,7 +13,8 @@ const NUMERIC_CONSTANTS = /export declare const (\w+): \{((?:\s*readonly \w+: \d
 export function publishDeclarations(entry, directory, published = {}) {
   const files = new Set([entry])
   for (const file of files) {
-    const source = readFileSync(file, 'utf8').replace(/\/\/# sourceMappingURL.*/, '')
+    // TypeScript 5 rejects `#private` with its default target.
+    const source = readFileSync(file, 'utf8').replace(/\/\/# sourceMappingURL.*|^ *#private;\n/gm, '')
     const target = join(directory, relative(dirname(entry), file)).replace(/\.d\.ts$/, '.d.cts')
     const text = source.replace(SPECIFIER, (whole, keyword, specifier, at) => {
       const isInComment = source.lastIndexOf('/*', at) > source.lastIndexOf('*/', at)

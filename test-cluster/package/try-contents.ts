@@ -47,7 +47,7 @@ export function tryModuleResolutions(folder: string, clientFolder: string, root:
     [root, '--module nodenext'],
     [root, '--module preserve --moduleResolution bundler'],
   ]) {
-    const usual = `--noEmit --strict --target es2021 --lib es2021 --types node --typeRoots ${root}/node_modules/@types`
+    const usual = `--noEmit --strict --lib es2021 --types node --typeRoots ${root}/node_modules/@types`
     command(folder, `node ${home}/node_modules/typescript/bin/tsc ${usual} ${options} ${files.join(' ')}`)
   }
 }

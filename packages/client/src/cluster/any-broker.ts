@@ -19,8 +19,8 @@ export interface AnyBrokerDeps {
   readonly scheduler: Scheduler
   readonly random: Pick<Random, 'below'>
   /**
-   * The last leader or coordinator that rejected a request, or -1. It is asked last, because a broker that is isolated
-   * from the controller keeps returning its stale metadata.
+   * The last leader or coordinator that rejected a request or did not respond, or -1. It is asked last, because a
+   * broker that is isolated from the controller keeps returning its stale metadata.
    */
   readonly suspectId: number
 }

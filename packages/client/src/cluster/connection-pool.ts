@@ -37,6 +37,8 @@ export type Connect = (address: BrokerAddress, options: ConnectionOptions) => Pr
 
 export interface PoolDeps {
   readonly connect?: Connect | undefined
+  /** Called when a request times out, in any lane. */
+  readonly onTimeout: (address: BrokerAddress) => void
   readonly scheduler: Scheduler
   readonly random: Pick<Random, 'unit'>
 }
@@ -109,7 +111,14 @@ export class ConnectionPool {
   async #open(key: string, address: BrokerAddress): Promise<BrokerConnection> {
     const { clientId, requestTimeoutMs, socketConnectionSetupTimeoutMs: setupTimeoutMs } = this.#config
     const abandon = new AbortController()
-    const options = { clientId, requestTimeoutMs, setupTimeoutMs, security: this.#security, abandoned: abandon.signal }
+    const options = {
+      clientId,
+      requestTimeoutMs,
+      setupTimeoutMs,
+      security: this.#security,
+      abandoned: abandon.signal,
+      onTimeout: () => this.#deps.onTimeout(address),
+    }
     const entry: Entry = {
       address,
       opening: this.#deps.connect?.(address, options) ?? BrokerConnection.open(address, options, this.#deps.scheduler),

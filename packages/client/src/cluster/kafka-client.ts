@@ -84,7 +84,12 @@ export class KafkaClient {
     this.#resolveBootstrap = deps.resolveBootstrap
     this.#bootstrap = bootstrapAddresses(this.config)
     this.#prefersBootstrap = deps.prefersBootstrap ?? false
-    this.#pool = new ConnectionPool(this.config, { scheduler, random, connect: deps.connect })
+    this.#pool = new ConnectionPool(this.config, {
+      scheduler,
+      random,
+      connect: deps.connect,
+      onTimeout: (address) => this.#suspectBrokerAt(address),
+    })
     this.#pauses = new Pauses(scheduler)
     this.#learnedMs = scheduler.monotonicMs()
     const reported = new Set<string>()
@@ -318,6 +323,12 @@ export class KafkaClient {
       if (isRetriable(error)) this.#bootstrap = await resolveBootstrap().catch(() => this.#bootstrap)
       throw error
     })
+  }
+
+  /** The other connections to a frozen broker stay open, and a request on one of them would time out too. */
+  #suspectBrokerAt({ host, port }: BrokerAddress): void {
+    const broker = this.cluster.brokers.find((one) => one.host === host && one.port === port)
+    this.#suspectId = broker?.nodeId ?? this.#suspectId
   }
 
   get #ageMs(): number {

@@ -52,3 +52,18 @@ test('the client stops connecting to a frozen leader once that is fenced', async
   await client.toLeader({ topic: 't', partition: 0 }, 'ListOffsets', {})
   expect(healthy.asked).toContain('ListOffsets')
 })
+
+test.each(['fetch', 'coordinator'] as const)(
+  'after a timeout in the %s lane, another broker supplies the metadata',
+  async (lane) => {
+    frozen.handlers = { Metadata: () => metadata(frozen, healthy) }
+    client = new KafkaClient({ 'bootstrap.servers': frozen.address }, { scheduler })
+    await client.refresh()
+    await client.connectTo(frozen.port)
+    const connection = await client.connectTo(frozen.port, { lane })
+    frozen.handlers = { Metadata: () => 'silence' }
+    await expect(connection.request('Metadata', {}, { timeoutMs: 1 })).rejects.toThrow('no response')
+    await client.refresh()
+    expect(healthy.asked).toContain('Metadata')
+  },
+)

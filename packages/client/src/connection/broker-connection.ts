@@ -63,6 +63,8 @@ export interface ConnectionOptions {
   readonly abandoned?: AbortSignal
   /** Called with the `throttle_time_ms` of a response whenever that value is above zero. */
   readonly onThrottle?: (throttleTimeMs: number) => void
+  /** Called when a request has received no response in time, before the connection closes. */
+  readonly onTimeout?: () => void
   /** Holds requests for the throttle time. That time does not count against a request's timeout. */
   readonly waitsWhenThrottled?: boolean
   /** The default of `RequestOptions.brokerProof`. */
@@ -235,6 +237,7 @@ export class BrokerConnection {
     const observer = this.#options.observe?.({ name, apiVersion: message.apiVersion, correlationId })
     const frame = await this.#responses.wait(correlationId, timeoutMs, () => {
       observer?.onTimeout()
+      this.#options.onTimeout?.()
       this.#end(new RequestTimeoutError(this.address, `no response to ${name} within ${Math.round(timeoutMs)} ms`))
     })
     observer?.onResponse(frame.length)

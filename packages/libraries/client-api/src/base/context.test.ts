@@ -51,6 +51,13 @@ test.each([
   expect(() => createContext({ brokers: [], ...options } as unknown as KafkaConfig)).toThrow(message)
 })
 
+test('a timeout of 0 does not fail every request', async () => {
+  const broker = await MockBroker.start({ Metadata: () => ({ controllerId: -1 }), DeleteTopics: () => ({}) })
+  const config = { brokers: [broker.address], connectionTimeout: 0, requestTimeout: 0 }
+  expect(createContext(config).requestTimeoutMs).toBe(30_000)
+  expect(await failureOf(config).finally(() => broker.stop())).toBeNull()
+})
+
 test('an invalid broker address is named', async () => {
   await expect(failureOf({ brokers: ['a:1,b:2'] })).rejects.toThrow('brokers[0] is "a:1,b:2"')
 })

@@ -54,8 +54,9 @@ export function createContext(config: KafkaConfig, loggerName?: string): ClientC
   optionNames.check('Kafka', config)
   const clientId = config.clientId ?? 'kafkajs'
   const retry = config.retry || {}
+  // kafkajs works with a timeout of 0, which is also the value of `Number('')`.
   const millis = (name: keyof KafkaConfig, fallback: number): number =>
-    Math.min(UNLIMITED_MS, Math.ceil(numberOf(name, config[name], fallback)))
+    Math.min(UNLIMITED_MS, Math.ceil(numberOf(name, config[name], fallback)) || fallback)
   const requestTimeoutMs = millis('requestTimeout', 30_000)
   const setupTimeoutMs = millis('connectionTimeout', 10_000)
   const loginTimeoutMs = config.sasl ? millis('authenticationTimeout', 10_000) : 0
@@ -125,7 +126,7 @@ function connector(config: KafkaConfig, logger: Logger, timeoutMs: number): (emi
           },
           (error: Error) =>
             reject(
-              hasConnected && mayBeTransient(error)
+              hasConnected && mayBeTransient(error, config.sasl)
                 ? NotConnectedError.after(address, 'connection setup failed', error)
                 : error,
             ),
@@ -134,9 +135,14 @@ function connector(config: KafkaConfig, logger: Logger, timeoutMs: number): (emi
     })
 }
 
-/** True for a failure of TLS or of the application's callbacks. False if the broker has rejected the credentials. */
-function mayBeTransient(error: unknown): boolean {
-  return error instanceof AuthenticationError ? !(error.cause instanceof BrokerError) : !(error instanceof ClientError)
+/**
+ * True for a failure of TLS or of the application's callbacks. Credentials that the broker has rejected are final,
+ * unless a callback supplies new ones for each attempt.
+ */
+function mayBeTransient(error: unknown, sasl: KafkaConfig['sasl']): boolean {
+  if (!(error instanceof AuthenticationError)) return !(error instanceof ClientError)
+  const hasCallback = !!sasl && ('oauthBearerProvider' in sasl || 'authenticationProvider' in sasl)
+  return hasCallback || !(error.cause instanceof BrokerError)
 }
 
 async function bootstrapOf(brokers: KafkaConfig['brokers'], timeoutMs: number): Promise<BrokerAddress[]> {

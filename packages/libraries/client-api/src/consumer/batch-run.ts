@@ -117,10 +117,7 @@ export class BatchRun {
     const { records, nextOffset } = this.#taken
     const { topic, partition } = this.#one.partition
     const pause = this.#pause
-    const heartbeat = async (): Promise<void> => {
-      this.#noteProgress()
-      if (this.#one.ownership === 'lost') throw protocolError(ErrorCode.UNKNOWN_MEMBER_ID)
-    }
+    const heartbeat = this.#heartbeat
     for (let index = 0; index < records.length; index++) {
       if (this.#isStale || this.#one.isPaused || !isRunning()) return
       const record = records[index]!
@@ -152,12 +149,7 @@ export class BatchRun {
         // The last record also resolves the markers that follow it.
         this.#resolve(offset >= records.at(-1)!.offset ? Math.max(offset + 1, nextOffset) : Math.max(0, offset + 1))
       },
-      heartbeat: async () => {
-        this.#noteProgress()
-        const { ownership } = this.#one
-        if (!this.#isFinished && interrupts(ownership !== 'owned'))
-          throw protocolError(ownership === 'lost' ? ErrorCode.UNKNOWN_MEMBER_ID : ErrorCode.REBALANCE_IN_PROGRESS)
-      },
+      heartbeat: this.#heartbeat,
       pause: this.#pause,
       commitOffsetsIfNecessary: async (offsets) => {
         const listed = offsets?.topics.flatMap(({ topic, partitions }) => partitions.map((one) => ({ ...one, topic })))
@@ -168,6 +160,15 @@ export class BatchRun {
       isRunning: () => !interrupts(!isRunning()),
       isStale: () => interrupts(this.#isStale),
     }
+  }
+
+  /** Rejects during a rebalance, as in kafkajs. Otherwise, the whole group would wait for a slow handler. */
+  readonly #heartbeat = async (): Promise<void> => {
+    this.#noteProgress()
+    const { ownership } = this.#one
+    if (this.#isFinished || ownership === 'owned') return
+    this.#wasInterrupted = true
+    throw protocolError(ownership === 'lost' ? ErrorCode.UNKNOWN_MEMBER_ID : ErrorCode.REBALANCE_IN_PROGRESS)
   }
 
   readonly #pause = (): (() => void) => pausePartition(this.#deps, this.#one)

@@ -22,15 +22,17 @@ test.each<[string, Partial<ConsumerConfig>, number]>([
   await consumer.run({
     eachMessage: async ({ message }) => {
       if (seen.push(message.offset) !== 2) return
+      // On a busy host, the short session may have expired before this record.
+      const { generation } = broker
       broker.groupError = groupError
       await left(broker)
       await logged(broker, 'stays out of its group')
       const commit = consumer.commitOffsets([{ topic: 't', partition: 0, offset: '2' }])
-      seen.push(await commit.catch(({ type }: { type: string }) => type), broker.generation)
+      seen.push(await commit.catch(({ type }: { type: string }) => type), broker.generation - generation)
     },
   })
   await until(() => broker.committed[0] === 3)
-  expect(seen).toEqual(['0', '1', 'UNKNOWN_MEMBER_ID', 1, '1', '2'])
+  expect(seen).toEqual(['0', '1', 'UNKNOWN_MEMBER_ID', 0, '1', '2'])
   expect(broker.logs).toContainEqual(expect.objectContaining({ topic: 't', partition: 0, offset: '1' }))
 })
 
@@ -88,6 +90,29 @@ test.each(['eachMessage', 'eachBatch'])('a slow %s that calls heartbeat keeps it
   expect([broker.generation, broker.logs]).toEqual([1, []])
 })
 
+test.each(['eachMessage', 'eachBatch'])('heartbeat ends a slow %s that would block a rebalance', async (name) => {
+  await using broker = await GroupBroker.start(1)
+  const errors: unknown[] = []
+  const handler = async ({ heartbeat }: { heartbeat: () => Promise<void> }): Promise<void> => {
+    if (broker.generation > 1) return
+    broker.groupError = ErrorCode.REBALANCE_IN_PROGRESS
+    while (errors.length === 0) await sleep(3).then(() => heartbeat().catch((error: unknown) => errors.push(error)))
+    throw errors[0]
+  }
+  await (await broker.consumer({ handlerTimeout: 1_000 })).run({ [name]: handler })
+  await until(() => broker.committed[0] === 1).finally(() => errors.push('end'))
+  expect(errors[0]).toMatchObject({ type: 'REBALANCE_IN_PROGRESS' })
+  expect(broker.logs.map(({ message }) => message)).toEqual(['The group is rebalancing, re-joining'])
+})
+
+test('the log shows a thrown value that is not an Error', async () => {
+  await using broker = await GroupBroker.start(1)
+  const thrown: unknown = { status: 503 }
+  await (await broker.consumer()).run({ eachMessage: () => Promise.reject(thrown as Error) })
+  await logged(broker, 'Error when calling eachMessage')
+  expect(broker.logs[0]!['stack']).toContain('{ status: 503 }')
+})
+
 test('the default deadline grows, so that a handler that is always slow completes its record', async () => {
   await using broker = await GroupBroker.start(1)
   const consumer = await broker.consumer({ rebalanceTimeout: 100, sessionTimeout: 100 })
@@ -112,7 +137,8 @@ test.each([
 test('a throttled consumer logs that it makes no progress', async () => {
   await using broker = await GroupBroker.start(0)
   broker.mock.handlers = { ...broker.mock.handlers, Fetch: () => ({ throttleTimeMs: 3_600_000 }) }
-  await (await broker.consumer({ sessionTimeout: 50 })).run({ eachMessage: never })
+  // The session must not expire, because a new assignment would wait for the throttled connection.
+  await (await broker.consumer({ sessionTimeout: 1_000 })).run({ eachMessage: never })
   await logged(broker, 'No progress on t-0 at offset 0: broker 1 throttles this client')
 })
 
@@ -120,6 +146,7 @@ test.each<[string, () => Promise<{ value: string }>, number]>([
   ['the token callback throws', () => Promise.reject(new TypeError('fetch failed')), 6],
   ['the token callback never returns', never, 1],
   ['the broker refuses a re-authentication', async () => ({ value: 'refused' }), 1],
+  ['the token callback returns expired tokens for a while', async () => ({ value: 'refused' }), 6],
 ])('a consumer continues after %s', async (_, fault, count) => {
   await using broker = await GroupBroker.start(1)
   broker.mock.handlers = {

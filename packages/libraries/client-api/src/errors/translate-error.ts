@@ -1,4 +1,5 @@
 /** Converts the errors of the core client to those that kafkajs throws in the same situation. */
+import { inspect } from 'node:util'
 import {
   addressText,
   AuthenticationError,
@@ -51,7 +52,7 @@ export function protocolError(code: number, brokerMessage: string | null = null)
 
 /** Returns other errors, such as those of the application's callbacks, unchanged. */
 export function translateError(error: unknown): Error {
-  if (!(error instanceof ClientError)) return isError(error) ? error : new Error(String(error), { cause: error })
+  if (!(error instanceof ClientError)) return isError(error) ? error : wrapThrownValue(error)
   if (error instanceof BrokerError) return protocolError(error.code, error.brokerMessage)
   if (error instanceof DeadlineError) {
     const retries = { retryCount: error.attempts - 1, retryTime: error.lastBackoffMs }
@@ -70,6 +71,10 @@ export function translateError(error: unknown): Error {
   }
   if (error instanceof UnsupportedVersionError) return new KafkaJSServerDoesNotSupportApiKey(message)
   return new KafkaJSNonRetriableError(message, { cause: error })
+}
+
+function wrapThrownValue(value: unknown): Error {
+  return new Error(typeof value === 'object' ? inspect(value) : String(value), { cause: value })
 }
 
 /** `instanceof` would miss the errors of Node's own modules in a test runner's sandbox. */
