@@ -66,6 +66,18 @@ test.each(['EACCES', 'EIO'] as const)('a persistent %s is thrown', (code) => {
   expect(() => fs.rename('/data/a-0', '/data/b-0')).toThrow(code)
 })
 
+test('a rename skips a file that another thread removes meanwhile', () => {
+  const disk = diskWithOpenFile()
+  disk.writeFile('/data/a-0/1.log.deleted', '')
+  const removeInBackground = (): boolean => {
+    disk.removeFile('/data/a-0/1.log.deleted')
+    return false
+  }
+  disk.inject({ operation: 'rename', code: 'EIO', pathIncludes: '1.log.deleted', appliesWhile: removeInBackground })
+  new StepwiseRenameFileSystem({ logDirs: ['/data'] }, { disk }).rename('/data/a-0', '/data/b-0')
+  expect(contentOf(disk)).toEqual(filesIn('b-0'))
+})
+
 test('a rollback overwrites no file', () => {
   const disk = diskWithOpenFile()
   disk.makeDirectory('/data/b-0')

@@ -98,7 +98,14 @@ function endReplacement(fs: FileSystem, path: string): void {
 function moveFiles(fs: FileSystem, from: string, to: string): void {
   // If the creation of a file became durable after its move, a power failure would leave it in both directories.
   fs.syncDirectory(from)
-  for (const name of fs.list(from)) fs.rename(`${from}/${name}`, `${to}/${name}`)
+  for (const name of fs.list(from)) {
+    try {
+      fs.rename(`${from}/${name}`, `${to}/${name}`)
+    } catch (error) {
+      // The log cleaner and the removal of deleted segments run on other threads, and can remove a listed file.
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT' || fs.exists(`${from}/${name}`)) throw error
+    }
+  }
   fs.syncDirectory(to)
   removeAuxiliaryDirectory(fs, from)
 }
