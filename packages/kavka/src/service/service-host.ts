@@ -1,9 +1,11 @@
 /** Host operations for installing a service: users, directories and systemd. */
 import { spawnSync } from 'node:child_process'
-import { existsSync, statSync } from 'node:fs'
+import { existsSync, realpathSync, statSync } from 'node:fs'
 import { dirname, isAbsolute } from 'node:path'
 import { makeDirectory } from '@kavka/kernel'
 import { UsageError } from '../usage-error.ts'
+import { parseEnvironmentFile } from './service-paths.ts'
+import { mountUnitsOf } from './service-unit.ts'
 
 export interface ServiceUser {
   readonly uid: number
@@ -47,6 +49,8 @@ export function giveDirectories(paths: readonly string[], user: ServiceUser): vo
   const problems: string[] = []
   for (const path of paths) {
     try {
+      const unmounted = unmountedDiskProblem(path)
+      if (unmounted !== null) throw new Error(unmounted)
       giveDirectory(path, user)
     } catch (error) {
       problems.push(`kavka: cannot prepare the data directory ${path}: ${(error as Error).message}`)
@@ -58,11 +62,31 @@ export function giveDirectories(paths: readonly string[], user: ServiceUser): vo
 
 /** An existing bucket keeps its owner, because the nodes on other hosts may have other user IDs. */
 export function prepareBucket(path: string, name: string, user: ServiceUser): void {
+  const unmounted = unmountedDiskProblem(path)
+  if (unmounted !== null) throw new UsageError(`kavka: cannot prepare ${path} (kavka.bucket.url): ${unmounted}`)
   if (!existsSync(path)) giveDirectory(path, user)
   if (!canAccess(name, user, path, 'W_OK'))
     throw new UsageError(
       `kavka: user ${name} cannot write to ${path} (kavka.bucket.url); give the service user of every host write access to it`,
     )
+}
+
+/**
+ * Returns an error message if the path is on a disk that systemd knows, as from /etc/fstab, but has not mounted. A
+ * directory on its mount point would let the node start empty, and the disk would hide the new records when it returns.
+ */
+function unmountedDiskProblem(path: string): string | null {
+  // The trailing dot also triggers an automount of the path itself.
+  for (const unit of mountUnitsOf(existsSync(`${path}/.`) ? realpathSync(path) : path)) {
+    const args = ['show', '--property=LoadState,ActiveState,Where', '--', unit]
+    const { status, stdout } = spawnSync('systemctl', args, { encoding: 'utf8' })
+    // A very long path has no valid unit name.
+    if (status !== 0) continue
+    const { LoadState, ActiveState, Where } = parseEnvironmentFile(stdout)
+    if (LoadState === 'loaded' && ActiveState !== 'active')
+      return `no disk is mounted at ${Where}; mount it, and repeat the command`
+  }
+  return null
 }
 
 /** Creates the directory. If another user owns it, changes the owner recursively. */

@@ -77,7 +77,7 @@ WantedBy=multi-user.target
 }
 
 /** Names a unit for the directory and each parent, like `systemd-escape --path`. The units need not exist. */
-function mountUnitsOf(directory: string): string[] {
+export function mountUnitsOf(directory: string): string[] {
   const parts = directory
     .split('/')
     .filter((part) => part !== '')
