@@ -76,6 +76,7 @@ export async function openLogs(
       ...logManagerDefaults,
       logDirs: layout.dataDirectories,
       placesAlsoKnownIn: layout.dataDirectories.includes(layout.metadataDirectory) ? [] : [layout.metadataDirectory],
+      voterDirectory: layout.isController ? layout.metadataDirectory : null,
       clusterId,
       nodeId: brandedNodeId(config.nodeId),
       isCordoned: (path) => isCordonedPath(dynamicConfig.current.cordonedLogDirs, path),

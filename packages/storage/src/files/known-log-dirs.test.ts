@@ -10,8 +10,8 @@ function machine(mounted: Set<string>) {
   const mountPointOf = (path: string): string =>
     [...mounted].find((mount) => path === mount || path.startsWith(`${mount}/`)) ?? '/'
   const { fs, scheduler, random } = fixture
-  const open = async (logDirs = ['/a', '/disk/b']) => {
-    const options = { ...fixture.managerOptions, logDirs, nodeId: 1 as NodeId }
+  const open = async (logDirs = ['/a', '/disk/b'], voterDirectory: string | null = null) => {
+    const options = { ...fixture.managerOptions, logDirs, voterDirectory, nodeId: 1 as NodeId }
     const opened = await LogManager.open(options, { fs, scheduler, random, logger: silentLogger, mountPointOf })
     if (!opened.ok) return opened.error.message
     const states = opened.value.directories.map(({ path, state }) => `${path} ${state}`)
@@ -38,6 +38,22 @@ test('does not write to the mount point of an unmounted disk', async () => {
   fs.rename('/unmounted', '/disk')
   mounted.add('/disk')
   expect(await open()).toEqual(['/a online', '/disk/b online'])
+})
+
+test.each([
+  ['the first log directory', ['/disk/b', '/a'], '/disk/b'],
+  ['a directory of its own', ['/a', '/disk/b'], '/disk/metadata'],
+  ['the mount point', ['/a', '/disk/b'], '/disk'],
+])('a controller does not start without the disk of its metadata log, which is in %s', async (_, logDirs, voter) => {
+  const mounted = new Set(['/disk'])
+  const { fs, open } = machine(mounted)
+  await open(logDirs, voter)
+  mounted.delete('/disk')
+  fs.rename('/disk', '/unmounted')
+  fs.makeDirectory('/disk')
+  expect(await open(logDirs, voter)).toEqual(expect.stringContaining(`The metadata log in ${voter} was on a disk`))
+  expect(fs.list('/disk')).toEqual([])
+  expect(await open(logDirs, '/disk2')).toContain('/disk/b offline')
 })
 
 test('after one start without it, the path is treated as a new log directory', async () => {

@@ -26,6 +26,8 @@ export interface LogManagerOptions {
   readonly moveBytesPerSecond: () => number
   /** Other directories that also store the `known-log-dirs` file. */
   readonly placesAlsoKnownIn: readonly string[]
+  /** A controller's metadata directory. The start fails if it is on the unmounted disk of a log directory. */
+  readonly voterDirectory: string | null
   /** Directories of another cluster are rejected. */
   readonly clusterId: string
   /** Directories of another node are rejected. */
@@ -84,6 +86,7 @@ export const logManagerDefaults = {
   isCordoned: (): boolean => false,
   moveBytesPerSecond: (): number => Infinity,
   placesAlsoKnownIn: [],
+  voterDirectory: null,
   retentionCheckIntervalMs: 300_000,
   strayRetentionMs: (): number => 30 * 86_400_000,
   highWatermarkCheckpointIntervalMs: 5_000,

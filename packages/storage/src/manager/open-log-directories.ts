@@ -17,7 +17,7 @@ import type { LogManagerOptions } from './log-manager-options.ts'
 
 /** Why a node cannot start with its log directories. */
 export interface LogStartupError {
-  readonly kind: 'locked-or-foreign' | 'corrupt' | 'failed'
+  readonly kind: 'locked-or-foreign' | 'corrupt' | 'failed' | 'metadata-unmounted'
   /** The error message for the operator. */
   readonly message: string
 }
@@ -46,7 +46,7 @@ export function openLogDirectories(
     const opened =
       absence === null
         ? openOriginal(path, stores, options, ports)
-        : failure({ kind: 'failed', message: absence } as const)
+        : failure(unmountedDiskError(absence, known.get(path)!.mountPoint, options))
     if (opened.ok) {
       stores.push(opened.value)
     } else if (opened.error.kind === 'failed' && options.logDirs.length > unusable.length + 1) {
@@ -71,6 +71,25 @@ export function openLogDirectories(
 function knownFirst(paths: readonly string[], { fs }: OpeningPorts): readonly string[] {
   const isNew = (path: string): boolean => !fs.exists(`${path}/${META_PROPERTIES_FILE}`)
   return [...paths.filter((path) => !isNew(path)), ...paths.filter(isNew)]
+}
+
+/**
+ * A controller would create a second metadata log on the mount point, and vote with it. When the disk returns, it hides
+ * the records that the controller has acknowledged since.
+ */
+function unmountedDiskError(
+  problem: string,
+  mountPoint: string,
+  { voterDirectory }: LogManagerOptions,
+): LogStartupError {
+  if (voterDirectory === null || !`${voterDirectory}/`.startsWith(`${mountPoint}/`))
+    return { kind: 'failed', message: problem }
+  return {
+    kind: 'metadata-unmounted',
+    message:
+      `The metadata log in ${voterDirectory} was on a disk mounted at ${mountPoint}, but no disk is mounted there. Mount the disk and start the node again. ` +
+      'If the disk is lost, mount a new one, or remove its directories from log.dirs and metadata.log.dir',
+  }
 }
 
 /** Records the mount points, and keeps the entries of missing directories. */
