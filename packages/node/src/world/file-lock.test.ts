@@ -1,6 +1,6 @@
-import { spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { chmodSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { lockFile } from './file-lock.ts'
@@ -33,6 +33,17 @@ test('another process holds the lock until it exits', async () => {
 
 test('the lock is unavailable if the file cannot be locked at all', () => {
   expect(lockFile(join(directory, 'missing', 'file'))).toBe('unavailable')
+})
+
+test('the lock is unavailable if the file is read-only, because such a lock excludes nobody', () => {
+  const readOnly = join(directory, 'read-only')
+  writeFileSync(readOnly, '', { mode: 0o444 })
+  chmodSync(directory, 0o755)
+  const script = `import { lockFile } from ${JSON.stringify(join(__dirname, 'file-lock.ts'))}
+    if (process.getuid?.() === 0) process.setuid(65534)
+    console.log(lockFile(${JSON.stringify(readOnly)}))`
+  const { stdout } = spawnSync(process.execPath, ['--input-type=module', '--eval', script], { encoding: 'utf8' })
+  expect(stdout.trim()).toBe('unavailable')
 })
 
 test('the ExperimentalWarning of Node 22 about SQLite is suppressed, and later warnings are not', () => {

@@ -13,7 +13,8 @@ export const lockFile: LockFile = (path) => {
   let database: Sqlite.DatabaseSync | null = null
   try {
     database = new DatabaseSync(path)
-    database.exec('PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE')
+    // SQLite opens a read-only file without an error, but takes no exclusive lock. The uncommitted write reveals that.
+    database.exec('PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE; PRAGMA user_version = 0')
   } catch (error) {
     database?.close()
     return (error as { readonly errcode?: number }).errcode === SQLITE_BUSY ? null : 'unavailable'
