@@ -19,6 +19,9 @@ test.each<[string, PodState[][], number[]]>([
   ['waits for an updated pod', [['updated', 'ready', 'ready']], []],
   ['waits for a terminating pod', [['terminating', 'ready', 'ready']], []],
   ['waits for a failed host that Kubernetes has not noticed', [['silent', 'ready', 'ready']], []],
+  ['restarts an unready pod if the others respond', [['unready', 'ready', 'ready']], [0]],
+  ['spares an unready pod that may be a voter while a host has failed', [['unready', 'silent', 'ready']], []],
+  ['restarts a crashed pod while a host has failed', [['crashed', 'silent', 'ready']], [0]],
   [
     'stops no further pod if the majority is lost meanwhile',
     [

@@ -1452,7 +1452,7 @@ data:
         if (outdated.length === 0 && (down.length === 0 || !hasRestarted)) break
         wasAvailable ||= down.length < nodes.length
         // Kubernetes takes most of a minute to notice a failed host, so the nodes must confirm their readiness.
-        const awaited = down.length > 0 ? down : await unconfirmed(nodes)
+        const awaited = [...down, ...(await unconfirmed(nodes.filter(({ problem }) => problem === null)))]
         // A cluster that was already down needs a majority of repaired pods before any pod can become ready.
         const next = wasAvailable ? nextToRestart(outdated, down, awaited) : outdated
         for (const { name, pod } of next) {
@@ -1473,7 +1473,9 @@ data:
       // The new revision may be the reason why an updated pod is down, so it must not spread.
       if (down.length === 0 || down.some(({ isOutdated }) => !isOutdated)) return []
       // A node that is running but not ready may still be a voter or an in-sync replica.
-      return [down.find(({ pod }) => !pod.status.containerStatuses?.every(({ state }) => state.running)) ?? down.at(-1)]
+      const stopped = down.find(({ pod }) => !pod.status.containerStatuses?.every(({ state }) => state.running))
+      if (stopped !== undefined) return [stopped]
+      return awaited.length === down.length ? down.slice(-1) : []
     }
     
     /** A missing or terminating pod is not outdated, because its replacement gets the new revision. */
@@ -1688,7 +1690,7 @@ data:
         if (outdated.length === 0 && (down.length === 0 || !hasRestarted)) break
         wasAvailable ||= down.length < nodes.length
         // Kubernetes takes most of a minute to notice a failed host, so the nodes must confirm their readiness.
-        const awaited = down.length > 0 ? down : await unconfirmed(nodes)
+        const awaited = [...down, ...(await unconfirmed(nodes.filter(({ problem }) => problem === null)))]
         // A cluster that was already down needs a majority of repaired pods before any pod can become ready.
         const next = wasAvailable ? nextToRestart(outdated, down, awaited) : outdated
         for (const { name, pod } of next) {
@@ -1709,7 +1711,9 @@ data:
       // The new revision may be the reason why an updated pod is down, so it must not spread.
       if (down.length === 0 || down.some(({ isOutdated }) => !isOutdated)) return []
       // A node that is running but not ready may still be a voter or an in-sync replica.
-      return [down.find(({ pod }) => !pod.status.containerStatuses?.every(({ state }) => state.running)) ?? down.at(-1)]
+      const stopped = down.find(({ pod }) => !pod.status.containerStatuses?.every(({ state }) => state.running))
+      if (stopped !== undefined) return [stopped]
+      return awaited.length === down.length ? down.slice(-1) : []
     }
     
     /** A missing or terminating pod is not outdated, because its replacement gets the new revision. */
