@@ -21,6 +21,11 @@ test.each([
   expect(logged).toEqual([expect.stringContaining(text)])
 })
 
+test('empty variables select the default group protocol', () => {
+  const options: object = { groupProtocol: '', groupRemoteAssignor: '' }
+  expect(() => kafkaOf().kafka.consumer({ groupId: 'g', ...options })).not.toThrow()
+})
+
 test('an admin call warns about the options of its topics', async () => {
   const { kafka, logged } = kafkaOf()
   const topics = [{ topic: 't', numPartition: 3 }]

@@ -1,6 +1,6 @@
 /** Checks the options of `consumer()` and `run()`, and applies kafkajs's defaults. */
 import type { ClientProperties } from '@kavka/client'
-import { flagOf, invalid, numberOf } from '../base/arguments.ts'
+import { flagOf, invalid, isUnset, numberOf } from '../base/arguments.ts'
 import { HANDLER_TIMEOUT_MS, HandlerTimeout } from '../base/handler-timeout.ts'
 import type { ConsumerConfig, ConsumerRunConfig, EachBatchHandler, EachMessageHandler } from '../types/consumer.ts'
 
@@ -54,10 +54,12 @@ export function propertiesOf(config: ConsumerConfig): ClientProperties {
   }
 }
 
-function checkProtocol({ groupProtocol = 'classic', groupRemoteAssignor, partitionAssigners }: ConsumerConfig): void {
+function checkProtocol(config: ConsumerConfig): void {
+  const { groupRemoteAssignor, partitionAssigners } = config
+  const groupProtocol = isUnset(config.groupProtocol) ? 'classic' : config.groupProtocol
   if (groupProtocol !== 'classic' && groupProtocol !== 'consumer')
     throw invalid(`Invalid groupProtocol ${JSON.stringify(groupProtocol)}: use "classic" or "consumer"`)
-  if (groupProtocol === 'classic' && groupRemoteAssignor !== undefined)
+  if (groupProtocol === 'classic' && !isUnset(groupRemoteAssignor))
     throw invalid('groupRemoteAssignor requires groupProtocol "consumer". A classic group uses partitionAssigners')
   if (partitionAssigners === undefined) return
   if (groupProtocol === 'consumer')
