@@ -4,7 +4,7 @@
  */
 import { fork } from 'node:child_process'
 import type { ChildProcess } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { RunResult } from '../simulate.ts'
 
@@ -148,10 +148,15 @@ class Worker {
   }
 }
 
-/** Returns the time that a process has waited for a core, or 0 if the operating system does not report it. */
+/**
+ * Returns the time that the threads of a process have waited for a core, or 0 if the operating system does not report
+ * it. All threads count, because the main thread can wait for a starved compiler or garbage collector.
+ */
 function runQueueMs(pid: number | undefined): number {
   try {
-    return Number(readFileSync(`/proc/${pid}/schedstat`, 'utf8').split(' ')[1]) / 1e6
+    return readdirSync(`/proc/${pid}/task`)
+      .map((thread) => Number(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8').split(' ')[1]) / 1e6)
+      .reduce((sum, waitedMs) => sum + waitedMs)
   } catch {
     return 0
   }
