@@ -4,9 +4,9 @@ const { default: Sequencer } = require('@jest/test-sequencer')
 
 /** I/O-bound cluster tests alternate with CPU-bound simulations, so that one of each runs at a time. */
 const slowest = [
-  'simulation/simulation.test', 'raft.sim.test', 'whole-cluster-kill.test', 'cleaned-log-crash-recovery.test', 'failover.test',
-  'crash-recovery.test', 'replication.sim.test',
-  'chaos.long.test', 'year.long.test', 'redrive.long.test', 'everyday-commands.long.test', 'queues.long.test', 'placement.long.test',
+  'replication.sim.test', 'whole-cluster-kill.test', 'raft.sim.test', 'crash-recovery.test',
+  'chaos.long.test', 'year.long.test', 'redrive.long.test', 'simulation/simulation.long.test', 'everyday-commands.long.test',
+  'queues.long.test', 'placement.long.test',
 ]
 
 module.exports = class SlowestFirst extends Sequencer {

@@ -80,7 +80,7 @@ export const controllerMutants: readonly Mutant[] = [
     file: 'packages/controller/src/metadata/partitions/election.ts',
     find: 'if (!isCaughtUp || awaitsVerification)',
     replace: 'if (!isCaughtUp)',
-    test: 'test-cluster/simulation/operator/scrub-scenarios.test.ts',
+    test: 'test-cluster/simulation/operator/scrub-scenarios.long.test.ts',
     title: 'a reassignment keeps the only intact replica',
   },
   {

@@ -7,7 +7,7 @@ export const featureMutants: readonly Mutant[] = [
     file: 'packages/features/tiering/src/tier-eraser.ts',
     find: '!this.#awaitsBrokers(tier)',
     replace: 'true',
-    test: 'test-cluster/simulation/tiering/trash-scenarios.test.ts',
+    test: 'test-cluster/simulation/tiering/trash-scenarios.long.test.ts',
     title: 'restored during a bucket outage, on another broker',
   },
   {
@@ -23,7 +23,7 @@ export const featureMutants: readonly Mutant[] = [
     file: 'packages/features/tiering/src/upload/tier-leader.ts',
     find: 'if (!found.ok) return found\n    const isWaiting',
     replace: 'this.#deleteLocallyBefore(expiredEnd)\n    if (!found.ok) return found\n    const isWaiting',
-    test: 'test-cluster/simulation/tiering/scenarios.test.ts',
+    test: 'test-cluster/simulation/tiering/scenarios.long.test.ts',
     title: 'upload each record once',
   },
   {
@@ -31,7 +31,7 @@ export const featureMutants: readonly Mutant[] = [
     file: 'packages/features/tiering/src/check/tier-audit.ts',
     find: 'if (found.value.length > 0) this.request()\n    return success(found.value.length === 0)',
     replace: 'return success(true)',
-    test: 'test-cluster/simulation/backup/lost-objects.test.ts',
+    test: 'test-cluster/simulation/backup/lost-objects.long.test.ts',
     title: 'again before local retention deletes',
   },
   {
@@ -39,7 +39,7 @@ export const featureMutants: readonly Mutant[] = [
     file: 'packages/features/backup/src/create/point-runner.ts',
     find: '!this.#isDamaged(log)',
     replace: 'true',
-    test: 'test-cluster/simulation/backup/lost-objects.test.ts',
+    test: 'test-cluster/simulation/backup/lost-objects.long.test.ts',
     title: 'replaces a lost .log in the background',
   },
   {
@@ -47,7 +47,7 @@ export const featureMutants: readonly Mutant[] = [
     file: 'packages/features/tiering/src/upload/tier-writer.ts',
     find: 'results.find(({ ok }) => !ok) ??',
     replace: 'results.find(({ ok }) => ok) ??',
-    test: 'test-cluster/simulation/tiering/scenarios.test.ts',
+    test: 'test-cluster/simulation/tiering/scenarios.long.test.ts',
     title: 'the objects of failed and interrupted uploads are deleted',
   },
   {
@@ -55,7 +55,7 @@ export const featureMutants: readonly Mutant[] = [
     file: 'packages/broker/src/dispatch/response-gate.ts',
     find: 'WRITES.has(apiKey) ? gate.acknowledgmentsResume() : null',
     replace: 'null',
-    test: 'test-cluster/simulation/backup/partial-points.test.ts',
+    test: 'test-cluster/simulation/backup/partial-points.long.test.ts',
     title: 'a point never has a write without the writes acknowledged before it',
   },
   {
@@ -82,7 +82,7 @@ export const featureMutants: readonly Mutant[] = [
     file: 'packages/replication/src/requests/produce-path.ts',
     find: 'if (readOnlyReason !== null)',
     replace: 'if (false)',
-    test: 'test-cluster/simulation/link/scenarios/copy.test.ts',
+    test: 'test-cluster/simulation/link/scenarios/copy.long.test.ts',
     title: 'a linked topic rejects changes with an error that names the link',
   },
   {
@@ -90,7 +90,7 @@ export const featureMutants: readonly Mutant[] = [
     file: 'packages/features/link/src/copy/release.ts',
     find: 'if (markers.length === 0 &&',
     replace: 'if (',
-    test: 'test-cluster/simulation/link/scenarios/cutover.test.ts',
+    test: 'test-cluster/simulation/link/scenarios/cutover.long.test.ts',
     title: 'failover it aborts open transactions, and ignores a source that returns',
   },
   {
@@ -98,7 +98,7 @@ export const featureMutants: readonly Mutant[] = [
     file: 'packages/features/link/src/sync/former-offsets.ts',
     find: 'record.history.replacedEpoch === null',
     replace: 'record.history.reversal === null',
-    test: 'test-cluster/simulation/link/scenarios/drill.test.ts',
+    test: 'test-cluster/simulation/link/scenarios/drill.long.test.ts',
     title: "sets the drill's records aside",
   },
   {

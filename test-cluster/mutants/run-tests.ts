@@ -14,6 +14,8 @@ interface JestReport {
 }
 
 const JEST = join(projectRoot, 'node_modules/jest/bin/jest.js')
+/** The last option includes the long tests. */
+const JEST_OPTIONS = ['--runInBand', '--json', '--forceExit', '--testPathIgnorePatterns=/node_modules/']
 /** Ends a mutant that loops forever. */
 const RUN_MS_MAX = 600_000
 
@@ -26,7 +28,7 @@ export function runTests(
   const files = new Set(mutants.map(({ test }) => test))
   const { stdout, stderr, error } = spawnSync(
     process.execPath,
-    [JEST, '--runInBand', '--json', '--forceExit', `--testNamePattern=${titles}`, '--runTestsByPath', ...files],
+    [JEST, ...JEST_OPTIONS, `--testNamePattern=${titles}`, '--runTestsByPath', ...files],
     {
       cwd: projectRoot,
       env: {

@@ -1,7 +1,7 @@
 /** Mutants of exactly-once stream processing. */
 import type { Mutant } from './mutant.ts'
 
-const test = 'test-cluster/simulation/streams/failover.test.ts'
+const test = 'test-cluster/simulation/streams/failover.long.test.ts'
 
 export const streamsMutants: readonly Mutant[] = [
   {
@@ -17,7 +17,7 @@ export const streamsMutants: readonly Mutant[] = [
     file: 'packages/libraries/streams/src/runtime/tasks/changelog-guard.ts',
     find: "=== '-1'",
     replace: "!== '-1'",
-    test: 'test-cluster/simulation/streams/changelog-retention.test.ts',
+    test: 'test-cluster/simulation/streams/changelog-retention.long.test.ts',
     title: 'keeps an old open',
   },
   {
@@ -25,7 +25,7 @@ export const streamsMutants: readonly Mutant[] = [
     file: 'packages/libraries/streams/src/runtime/tasks/changelog-guard.ts',
     find: 'if (loss !== null)',
     replace: "if (loss === '')",
-    test: 'test-cluster/simulation/streams/changelog-retention.test.ts',
+    test: 'test-cluster/simulation/streams/changelog-retention.long.test.ts',
     title: 'only an instance with the local store',
   },
   {
@@ -33,7 +33,7 @@ export const streamsMutants: readonly Mutant[] = [
     file: 'packages/libraries/streams/src/runtime/tasks/changelog-guard.ts',
     find: 'baseOffset >= 0 &&',
     replace: 'baseOffset > 0 &&',
-    test: 'test-cluster/simulation/streams/changelog-retention.test.ts',
+    test: 'test-cluster/simulation/streams/changelog-retention.long.test.ts',
     title: 'recreated under a running task',
   },
   {
@@ -41,7 +41,7 @@ export const streamsMutants: readonly Mutant[] = [
     file: 'packages/libraries/streams/src/runtime/group/topology-wait.ts',
     find: '>= EMPTY_REJECTIONS_MAX',
     replace: '>= 0',
-    test: 'test-cluster/simulation/streams/changed-topology.test.ts',
+    test: 'test-cluster/simulation/streams/changed-topology.long.test.ts',
     title: 'a new instance starts',
   },
   {
@@ -73,7 +73,7 @@ export const streamsMutants: readonly Mutant[] = [
     file: 'packages/libraries/streams/src/runtime/time/watermark-poller.ts',
     find: 'Math.min(...watermarksOf(source))',
     replace: 'Math.max(...watermarksOf(source))',
-    test: 'test-cluster/simulation/streams/watermarks.test.ts',
+    test: 'test-cluster/simulation/streams/watermarks.long.test.ts',
     title: 'windows wait for a slow partition',
   },
   {
@@ -81,7 +81,7 @@ export const streamsMutants: readonly Mutant[] = [
     file: 'packages/libraries/streams/src/state/task-state.ts',
     find: 'watermarkOf(record)',
     replace: 'undefined',
-    test: 'test-cluster/simulation/streams/watermarks.test.ts',
+    test: 'test-cluster/simulation/streams/watermarks.long.test.ts',
     title: 'restored in the middle of a backlog',
   },
   {
