@@ -9,7 +9,7 @@ async function loadedWith(properties: object): Promise<unknown> {
   const script = `
     import { registerHooks } from 'node:module'
     const loaded = new Set()
-    registerHooks({ load: (url, context, next) => (loaded.add(/packages\\/(schemas|schema-registry)\\//.exec(url)?.[1]), next(url, context)) })
+    registerHooks({ load: (url, context, next) => (loaded.add(/features\\/(schemas|schema-registry)\\//.exec(url)?.[1]), next(url, context)) })
     const { startNode } = await import(${JSON.stringify(LIBRARY)})
     await (await startNode({ properties: ${JSON.stringify(properties)} })).stop()
     console.log(JSON.stringify([...loaded].filter(Boolean).sort()))`
