@@ -3,7 +3,15 @@ import { once } from 'node:events'
 import { closeSync, openSync, readFileSync, truncateSync, writeSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
-import { buildBatch, decodeResponse, encodeRequestFrame, fetchRequestCodec, fetchResponseCodec } from '@kavka/protocol'
+import {
+  batchRecordCount,
+  buildBatch,
+  decodeResponse,
+  encodeRequestFrame,
+  ErrorCode,
+  fetchRequestCodec,
+  fetchResponseCodec,
+} from '@kavka/protocol'
 import { ClusterClient } from '../../support/client/cluster-client.ts'
 import { eventually } from '../../support/process/eventually.ts'
 import { ProcessCluster } from '../../support/process/process-cluster.ts'
@@ -61,16 +69,17 @@ async function stalledFetches(topic: string, offsets: readonly number[]) {
   })
   socket.end(Buffer.concat(requests))
   await once(socket, 'readable')
-  /** Resolves to the records of each response, which are empty after an error. */
-  const rest = async (): Promise<Buffer[]> => {
+  const partitions = async () => {
     let bytes = Buffer.concat((await socket.toArray()) as Buffer[])
     return offsets.map(() => {
       const frame = bytes.subarray(4, 4 + bytes.readInt32BE(0))
       bytes = bytes.subarray(4 + frame.length)
-      return decodeResponse(fetchResponseCodec, 12, frame).response.responses[0]!.partitions[0]!.records as Buffer
+      return decodeResponse(fetchResponseCodec, 12, frame).response.responses[0]!.partitions[0]!
     })
   }
-  return { socket, rest }
+  /** Resolves to the records of each response, which are empty after an error. */
+  const rest = async (): Promise<Buffer[]> => (await partitions()).map(({ records }) => records as Buffer)
+  return { socket, partitions, rest }
 }
 
 async function fetched(topic: string, offsets: readonly number[]): Promise<Buffer[]> {
@@ -110,14 +119,20 @@ test('a corrupted or truncated file yields the verified bytes or an error', asyn
   closeSync(file)
   truncateSync(path, last * batches[0]!.length + 100)
   const served: number[] = []
+  const errorCodes = new Set<number>()
   await eventually(
     async () => {
-      const responses = (await fetched('corrupt', [0, last])).filter(({ length }) => length > 0)
+      const partitions = await (await stalledFetches('corrupt', [0, last])).partitions()
+      for (const { errorCode } of partitions) errorCodes.add(errorCode)
+      // The repair can replace a corrupt batch with an empty one between two polls.
+      const responses = partitions
+        .map(({ records }) => records as Buffer)
+        .filter((records) => records.length > 0 && batchRecordCount(records, 0) > 0)
       served.push(...offsetsOf(responses, batches))
       return responses.length === 0
     },
     { what: 'the broker finds the corruption', everyMs: 250 },
   )
   expect(served).not.toContain(-1)
-  expect(await client.fetch('corrupt', 0, 0)).toEqual({ error: 'CORRUPT_MESSAGE' })
+  expect(errorCodes).toContain(ErrorCode.CORRUPT_MESSAGE)
 }, 60_000)
