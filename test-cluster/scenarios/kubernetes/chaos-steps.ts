@@ -1,12 +1,12 @@
-/** Between them, the two runs inject every fault, and the Job uses each of its permissions. */
+/** The run from outside injects every fault, and the Job uses each of its permissions. */
 import { same } from '../../compat/check.ts'
 import { example } from '../../compat/kubernetes/manual-examples.ts'
-import { KAVKA, NAME } from '../../compat/kubernetes/release.ts'
+import { KAVKA_ON_LAPTOP, NAME } from '../../compat/kubernetes/release.ts'
 import type { Release } from '../../compat/kubernetes/release.ts'
 
-export async function chaosFromOutside({ kubernetes, namespace }: Release): Promise<void> {
-  const options = ['--namespace', namespace, '--faults', 'pause', '--yes', '--report', kubernetes.directory()]
-  console.log(await kubernetes.run([process.execPath, KAVKA, 'chaos', '--kubernetes', 'kafka', ...options]))
+export async function chaosFromOutside(release: Release): Promise<void> {
+  const report = release.kubernetes.directory()
+  console.log(await release.shell(`${KAVKA_ON_LAPTOP} chaos --kubernetes kafka --yes --report ${report}`))
 }
 
 export async function chaosAsJob(release: Release): Promise<void> {

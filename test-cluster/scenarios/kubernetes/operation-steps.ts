@@ -2,7 +2,7 @@
 import { same } from '../../compat/check.ts'
 import { chart } from '../../compat/helm/helm.ts'
 import { example } from '../../compat/kubernetes/manual-examples.ts'
-import { KAVKA, NAME } from '../../compat/kubernetes/release.ts'
+import { KAVKA_ON_LAPTOP, NAME } from '../../compat/kubernetes/release.ts'
 import type { Release } from '../../compat/kubernetes/release.ts'
 import { storeRecords } from './stored-records.ts'
 
@@ -49,9 +49,7 @@ export async function enableConsole(release: Release): Promise<void> {
 }
 
 export async function doctorThroughPortForward(release: Release): Promise<void> {
-  // Like a laptop, the command cannot resolve the names of the pods.
-  const withoutDns = `unshare --mount sh -c 'mount --bind /dev/null /etc/resolv.conf && exec "$@"' -`
-  const doctor = `! ${withoutDns} "${process.execPath}" "${KAVKA}" doctor --brokers localhost:9092`
+  const doctor = `! ${KAVKA_ON_LAPTOP} doctor --brokers localhost:9092`
   const advice = await withPortForward(release, `kubectl port-forward service/${NAME} 9092`, doctor)
   expectWords(advice, 'external.addresses')
   same(advice.includes('advertised.listeners'), false, `the advice names a setting that the chart rejects: ${advice}`)

@@ -49,7 +49,11 @@ const ADVICE = {
     commit: 'set enable.auto.commit=false, and call commitSync() after processing',
     writeErrors: 'check the Future or Callback of every send()',
   },
-  kafkajs: KAFKAJS,
+  kafkajs: {
+    ...KAFKAJS,
+    // Its retry skips every broker that has responded, even if that broker has become the leader of a failed partition.
+    writeErrors: `${KAFKAJS.writeErrors}. Send to one partition per call, because during a failover kafkajs can resolve a send() without writing some partitions`,
+  },
   'kavka/client': KAFKAJS,
   '@confluentinc/kafka-javascript': {
     ...STANDARD,

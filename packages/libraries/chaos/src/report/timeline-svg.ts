@@ -76,7 +76,7 @@ function heading(result: ChaosResult): string[] {
     text(
       LEFT,
       46,
-      'Dark band: fault active. Pale band: healed, replicas catching up. Row height: replicas in sync. Red: no acknowledged write for over half a second.',
+      'Dark band: fault active. Pale band: healed, but not yet ready for the next fault. Row height: replicas in sync. Red: no acknowledged write for over half a second.',
       'fill="#555"',
     ),
   ]

@@ -52,7 +52,9 @@ export async function settleEverything(
   return ends.flatMap((end, partition) =>
     starts[partition]! >= end
       ? []
-      : [`${group}: ${view.topic}-${partition} is settled up to ${starts[partition]} of ${end}`],
+      : [
+          `Share group ${group} has finished ${view.topic}-${partition} only up to offset ${starts[partition]} of ${end}`,
+        ],
   )
 }
 

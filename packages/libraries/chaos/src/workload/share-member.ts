@@ -64,6 +64,7 @@ export class ShareMember implements ClientProcess {
           'share.acknowledgement.mode': 'explicit',
         },
         [this.#context.view.topic],
+        { connect: access.connect },
       )
       consumer.onAcknowledged((partition, offsets, error) => this.#heard(partition, offsets, error))
       try {

@@ -45,7 +45,7 @@ export class ComposeProject implements DiscoveredDeployment {
         throw new Error(`${file} runs as the projects ${projects.join(', ')}. Choose one with COMPOSE_PROJECT_NAME`)
     }
     throw new Error(
-      `Found no running container of ${file}${name ? ` in the project ${name}` : ''} (${reasons.join('; ')}). Start the cluster first: docker compose -f ${file} up --detach`,
+      `Found no running container of ${file}${name ? ` in the project ${name}` : ''} (${reasons.join('; ')}). Start the cluster first, for example with: docker compose -f ${file} up --detach`,
     )
   }
 
