@@ -35,7 +35,7 @@ test('the lock is unavailable if the file cannot be locked at all', () => {
   expect(lockFile(join(directory, 'missing', 'file'))).toBe('unavailable')
 })
 
-test('the lock is unavailable if the file is read-only, because such a lock excludes nobody', () => {
+test('the lock is unavailable if the file is read-only, because two processes could hold it', () => {
   const readOnly = join(directory, 'read-only')
   writeFileSync(readOnly, '', { mode: 0o444 })
   chmodSync(directory, 0o755)
