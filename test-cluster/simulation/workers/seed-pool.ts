@@ -5,6 +5,7 @@
 import { fork } from 'node:child_process'
 import type { ChildProcess } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import type { RunResult } from '../simulate.ts'
 
@@ -32,22 +33,7 @@ export interface SeedPoolEvents {
 /** Seeds are queued ahead, so that a worker never waits for the parent. */
 const SEEDS_AHEAD = 2
 const SEED_MS_MAX = 180_000
-/**
- * V8 tuning for the workers. A large young generation and a large heap reduce the number of garbage collections.
- * Garbage such as simulated disks is then collected once for many seeds. Bytecode is kept between seeds. Pretenuring is
- * off, because object lifetimes differ between seeds. The work is spread over thousands of functions, so functions are
- * optimized early and with little inlining.
- */
-const EXEC_ARGV = [
-  '--min-semi-space-size=32',
-  '--max-semi-space-size=64',
-  '--initial-old-space-size=400',
-  '--external-memory-accounted-in-global-limit',
-  '--no-flush-bytecode',
-  '--no-allocation-site-pretenuring',
-  '--invocation-count-for-maglev=150',
-  '--max-inlined-bytecode-size-cumulative=400',
-]
+const V8_FLAGS = createRequire(import.meta.url)('../../../scripts/test-world/v8-flags.cjs') as readonly string[]
 /** Keeps freed memory for the next seed. Pages returned to the OS would have to be zeroed again. */
 const GLIBC_TUNABLES = `glibc.malloc.hugetlb=1:glibc.malloc.trim_threshold=${2 ** 30}:glibc.malloc.mmap_threshold=${2 ** 25}`
 /** Without a shared compile cache, workers would spend a tenth of a short run compiling the same sources. */
@@ -98,7 +84,7 @@ class Worker {
     this.#queue = queue
     this.#events = events
     this.#child = fork(join(import.meta.dirname, 'seed-worker.ts'), {
-      execArgv: [...process.execArgv, ...EXEC_ARGV],
+      execArgv: [...process.execArgv, ...V8_FLAGS],
       serialization: 'advanced',
       env: { NODE_COMPILE_CACHE: COMPILED_CODE, GLIBC_TUNABLES, ...process.env },
     })
