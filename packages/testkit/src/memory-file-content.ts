@@ -127,7 +127,9 @@ export class MemoryFileContent {
 const NO_MEMORY = Buffer.alloc(0)
 
 class GrowingBuffer {
-  #memory = NO_MEMORY
+  #memory: Buffer = NO_MEMORY
+  /** True while the memory is that of a change, which the other version of the file may also use. */
+  #isBorrowed = false
   size = 0
 
   bytes(): Buffer {
@@ -144,19 +146,21 @@ class GrowingBuffer {
     return copy
   }
 
+  /** An empty file borrows the bytes, because large files such as the space reserve are written only once. */
   apply(change: Change): void {
-    if (change.kind === 'write') this.write(change.bytes, change.position)
-    else this.resize(change.sizeBytes)
+    if (change.kind === 'truncate') return this.resize(change.sizeBytes)
+    if (this.size > 0 || change.position > 0) return this.write(change.bytes, change.position)
+    this.#memory = change.bytes
+    this.#isBorrowed = true
+    this.size = change.bytes.length
   }
 
   write(bytes: Uint8Array, position: number): void {
     if (bytes.length === 0) return
     const end = position + bytes.length
-    if (end > this.size) {
-      this.#reserve(end)
-      if (position > this.size) this.#memory.fill(0, this.size, position)
-      this.size = end
-    }
+    this.#reserve(end)
+    if (position > this.size) this.#memory.fill(0, this.size, position)
+    this.size = Math.max(this.size, end)
     this.#memory.set(bytes, position)
   }
 
@@ -172,7 +176,8 @@ class GrowingBuffer {
    * uninitialized.
    */
   #reserve(size: number): void {
-    if (size <= this.#memory.length) return
+    if (size <= this.#memory.length && !this.#isBorrowed) return
+    this.#isBorrowed = false
     const grown = Buffer.allocUnsafe(Math.max(size, this.#memory.length * 2, 512))
     this.#memory.copy(grown, 0, 0, this.size)
     this.#memory = grown

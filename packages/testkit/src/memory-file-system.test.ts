@@ -26,6 +26,14 @@ function synced(content: string): MemoryFileSystem {
   return fs
 }
 
+test('a crash undoes an unsynced overwrite', () => {
+  const fs = synced('base')
+  fs.open('/d/f', 'read-write').writevSync([Buffer.from('c')], 0)
+  expect(fs.readFile('/d/f').toString()).toBe('case')
+  fs.crash()
+  expect(fs.readFile('/d/f').toString()).toBe('base')
+})
+
 test('a crash loses unsynced data and directory entries and invalidates open files', () => {
   const fs = synced('base')
   const file = fs.open('/d/f', 'read-write')
