@@ -1,8 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { kafkaClasspath, runTool } from '../../support/apache-kafka/kafka-tools.ts'
+import { kafkaClasspath } from '../../support/apache-kafka/kafka-tools.ts'
 import type { KafkaTool } from '../../support/apache-kafka/kafka-tools.ts'
+import { ToolHost } from '../../support/apache-kafka/tool-host.ts'
 import { eventually } from '../../support/process/eventually.ts'
 import { NodeProcess } from '../../support/process/node-process.ts'
 import { freePorts } from '@kavka/testkit'
@@ -28,12 +29,19 @@ export const layoutsSuite: CompatSuite = {
   checks: [
     {
       name: 'controller 0, brokers 5 and 7, listeners CLIENTS and QUORUM; --bootstrap-controller',
-      run: () => withLayout(ask),
+      run: () => {
+        const host = new ToolHost()
+        return withLayout((layout) => ask(host, layout)).finally(() => host.dispose())
+      },
     },
   ],
 }
 
-async function ask({ brokers, controllers }: Layout): Promise<void> {
+async function ask(host: ToolHost, { brokers, controllers }: Layout): Promise<void> {
+  async function expectOutput(tool: KafkaTool, args: readonly string[], expected: RegExp): Promise<void> {
+    const output = succeeded(await host.run(tool, args))
+    if (!expected.test(output)) throw new Error(`${tool} ${args.join(' ')}: expected ${expected.source} in\n${output}`)
+  }
   const B = ['--bootstrap-server', brokers]
   const C = ['--bootstrap-controller', controllers]
   await expectOutput(
@@ -57,11 +65,6 @@ async function ask({ brokers, controllers }: Layout): Promise<void> {
     /message\.max\.bytes=1500000/,
   )
   await expectOutput('kafka-log-dirs', [...B, '--describe', '--topic-list', 'letters'], /"partition":"letters-0"/)
-}
-
-async function expectOutput(tool: KafkaTool, args: readonly string[], expected: RegExp): Promise<void> {
-  const output = succeeded(await runTool(tool, args))
-  if (!expected.test(output)) throw new Error(`${tool} ${args.join(' ')}: expected ${expected.source} in\n${output}`)
 }
 
 async function withLayout(body: (layout: Layout) => Promise<void>): Promise<void> {
