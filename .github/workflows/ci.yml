@@ -68,6 +68,22 @@ jobs:
           persist-credentials: false
       - run: npm run scenario -- platforms --only ${{ matrix.platform }}
 
+  package:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    container:
+      image: node:24-bookworm
+      options: --init
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # The Git install clones the checkout.
+          fetch-depth: 0
+          persist-credentials: false
+      - run: git config --global --add safe.directory '*'
+      - run: npm run package:try
+
   mutants:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     strategy:

@@ -24,20 +24,26 @@ export function tryTestRunners(folder: string, root: string): void {
   installIn(folder, 'kafkajs', 'jest', 'vitest')
   cpSync(join(root, 'docs/examples/testing'), folder, { recursive: true })
   writeFileSync(join(folder, 'with-python.mjs'), WITH_PYTHON)
-  const run = (...args: readonly string[]): void => {
-    execFileSync(process.execPath, args, {
-      cwd: folder,
-      env: { ...userEnvironment(folder), CI: 'true' },
-      stdio: ['ignore', 'ignore', 'inherit'],
-      timeout: 120_000,
-    })
-  }
+  const run = (...args: readonly string[]): void => runNodeIn(folder, args)
   const jest = join(folder, 'node_modules/jest/bin/jest.js')
   run('--no-warnings', '--test', 'five.test.mjs')
   run('--no-warnings', jest, '--silent', 'jest.test.cjs')
   run('--no-warnings', '--experimental-vm-modules', jest, '--silent', 'jest.test.mjs')
   run('--no-warnings', join(folder, 'node_modules/vitest/vitest.mjs'), 'run', 'vitest.test.mjs')
-  addKafkaJavascript(folder, root)
-  run('--no-warnings', '--test', 'confluent.test.mjs')
   run('with-python.mjs', pythonWith('kafka-python'), join(root, 'test-cluster/compat/kafka-python/session.py'))
+}
+
+/** Needs the examples that `tryTestRunners` has copied. */
+export function tryConfluentClient(folder: string, root: string): void {
+  addKafkaJavascript(folder, root)
+  runNodeIn(folder, ['--no-warnings', '--test', 'confluent.test.mjs'])
+}
+
+function runNodeIn(folder: string, args: readonly string[]): void {
+  execFileSync(process.execPath, args, {
+    cwd: folder,
+    env: { ...userEnvironment(folder), CI: 'true' },
+    stdio: ['ignore', 'ignore', 'inherit'],
+    timeout: 120_000,
+  })
 }
