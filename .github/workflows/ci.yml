@@ -84,6 +84,23 @@ jobs:
       - run: git config --global --add safe.directory '*'
       - run: npm run package:try
 
+  simulation:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    strategy:
+      fail-fast: false
+      matrix:
+        options: ['--seconds 1800', '--seconds 900 --takes link']
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - run: npm run sim -- ${{ matrix.options }}
+
   mutants:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     strategy:

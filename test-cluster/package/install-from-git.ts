@@ -1,4 +1,4 @@
-// Installs the package from Git into a directory for `npm run package:try`, so that CI can do this in advance.
+// Installs the package from Git into a directory for `npm run package:try -- --git-install DIRECTORY`.
 import { resolve } from 'node:path'
 import { installIn } from './installation.ts'
 
