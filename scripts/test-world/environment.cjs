@@ -40,6 +40,10 @@ class SharedEnvironment extends TestEnvironment {
   }
 }
 
+// Jest reports a leak if a worker needs 500 ms to exit. A worker whose event loop is empty has none, so it need not free
+// its large heap object by object.
+if (process.send !== undefined) process.once('beforeExit', () => process.exit())
+
 let shared = null
 
 module.exports = function testEnvironment(config, context) {

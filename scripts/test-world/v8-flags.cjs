@@ -8,6 +8,8 @@ module.exports = [
   '--max-semi-space-size=64',
   '--initial-old-space-size=400',
   '--external-memory-accounted-in-global-limit',
+  // By default, a heap of this size would grow to four times its live objects.
+  '--heap-growing-percent=100',
   '--no-flush-bytecode',
   // Object lifetimes differ between runs.
   '--no-allocation-site-pretenuring',
