@@ -68,8 +68,12 @@ jobs:
           persist-credentials: false
       - run: npm run scenario -- platforms --only ${{ matrix.platform }}
 
-  package:
+  nightly:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    strategy:
+      fail-fast: false
+      matrix:
+        script: ['package:try', 'compat -- monitoring']
     runs-on: ubuntu-latest
     timeout-minutes: 30
     container:
@@ -82,7 +86,7 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - run: git config --global --add safe.directory '*'
-      - run: npm run package:try
+      - run: npm run ${{ matrix.script }}
 
   simulation:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'

@@ -55,7 +55,7 @@ const FROM_SUPERVISOR = 'kavka_process_restarts_total'
 /** Tests the dashboards and alerts in `deploy/` with a real Prometheus that scrapes a cluster under load. */
 export const monitoringSuite: CompatSuite = {
   name: 'monitoring',
-  pace: 'quick',
+  pace: 'long',
   isApart: true,
   install: () => Promise.resolve(ensureDebianPackages(['prometheus'], ['promtool', '--version'])),
   checks: [
