@@ -8,6 +8,7 @@ function twoNodes() {
   const scheduler = new VirtualScheduler()
   const signals: string[] = []
   const children = new Map<number, ChildEvents>()
+  const exits: string[] = []
   let response: ControlResponse
   let pid = 100
   const members = [1, 2].map(
@@ -27,7 +28,7 @@ function twoNodes() {
       }
     },
     started: () => {},
-    exited: () => {},
+    exited: ({ name }, _exit, consoleUrl) => void exits.push(`${name} ${consoleUrl}`),
     print: () => {},
   })
   for (const [nodeId, child] of children) {
@@ -41,7 +42,8 @@ function twoNodes() {
     children.get(1)!.message({ kind: 'control', id: 1, command: null })
     return problem ?? response.nodes[nodeId - 1]
   }
-  return { scheduler, supervisor, signals, ask }
+  const crash = (nodeId: number) => children.get(nodeId)!.exit({ code: null, signal: 'SIGKILL' })
+  return { scheduler, supervisor, signals, exits, ask, crash }
 }
 
 test('a node is killed and restarted, and the last console is kept', async () => {
@@ -61,4 +63,18 @@ test('a paused node is resumed so that it can shut down', async () => {
   await scheduler.advance(1)
   await supervisor.finished
   expect(signals.filter((one) => one.startsWith('2'))).toEqual(['2 SIGSTOP', '2 SIGTERM', '2 SIGCONT'])
+})
+
+test('the exit of a node names the console of a running node, and none after the last exit', () => {
+  const { exits, crash } = twoNodes()
+  crash(1)
+  crash(2)
+  expect(exits).toEqual(['node-1 http://127.0.0.1:8092', 'node-2 null'])
+})
+
+test('the exit of a node does not name the console of a paused node', async () => {
+  const { exits, ask, crash } = twoNodes()
+  await ask(2, 'pause')
+  crash(1)
+  expect(exits).toEqual(['node-1 null'])
 })

@@ -11,8 +11,11 @@ export interface ClusterPolicyDependencies {
   readonly scheduler: Scheduler
   spawn(member: ClusterMember, events: ChildEvents): Child
   started(): void
-  /** This callback is not called if a shutdown of the cluster or a restart caused the exit. */
-  exited(member: ClusterMember, exit: ChildExit): void
+  /**
+   * This callback is not called if a shutdown of the cluster or a restart caused the exit. `consoleUrl` is a console
+   * that can restart the node, or null if none is running.
+   */
+  exited(member: ClusterMember, exit: ChildExit, consoleUrl: string | null): void
   print(line: string): void
 }
 
@@ -66,7 +69,7 @@ export class ClusterPolicy implements SupervisionPolicy<MemberSlot> {
     slot.isPaused = false
     if (this.supervisor.isStopping) return
     if (action === 'restart') this.#restart(slot)
-    else this.#deps.exited(slot.member, exit)
+    else this.#deps.exited(slot.member, exit, this.#otherConsole(slot))
   }
 
   /** On Windows, the nodes share the console and shut down when Ctrl-C is pressed in it. */
@@ -82,16 +85,21 @@ export class ClusterPolicy implements SupervisionPolicy<MemberSlot> {
     if (slot.action !== null) return `Cannot ${action} node ${nodeId}: a ${slot.action} is in progress`
     if (slot.child === null && action !== 'restart') return `Cannot ${action} node ${nodeId}: it is stopped`
     if (action === 'pause' && IS_WINDOWS) return 'Pausing a node is not supported on Windows'
-    const hasOtherConsole = this.slots.some(
-      (one) => one !== slot && stateOf(one) === 'running' && one.serving?.consoleUrl != null && one.action === null,
-    )
-    if (!hasOtherConsole && (action === 'kill' || action === 'pause'))
+    if (this.#otherConsole(slot) === null && (action === 'kill' || action === 'pause'))
       return `Cannot ${action} node ${nodeId}: it serves the last console, which is needed to bring nodes back`
     this.#deps.print(`Console: ${action} ${slot.member.name}`)
     slot.action = action
     if (slot === caller) this.supervisor.after(slot, RESPONSE_MS, () => this.#act(slot))
     else this.#act(slot)
     return null
+  }
+
+  /** Returns the URL of a console that stays available without this node. */
+  #otherConsole(slot: MemberSlot): string | null {
+    const other = this.slots.find(
+      (one) => one !== slot && stateOf(one) === 'running' && one.serving?.consoleUrl != null && one.action === null,
+    )
+    return other?.serving?.consoleUrl ?? null
   }
 
   #act(slot: MemberSlot): void {

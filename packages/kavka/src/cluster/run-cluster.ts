@@ -13,6 +13,7 @@ import { ClusterPolicy } from './cluster-policy.ts'
 import { lastLines } from './last-lines.ts'
 import { checkLogFiles, memberArguments, startMember } from './member-process.ts'
 import type { MemberProcess } from './member-process.ts'
+import { restartHint } from './restart-hint.ts'
 import { welcome } from './welcome.ts'
 
 /**
@@ -40,7 +41,13 @@ export async function runCluster(directory: string): Promise<void> {
       const startedInMs = performance.now() - startedMs
       if (hasServed) process.stdout.write(welcome(started, { nodeCount: members.length, startedInMs }))
     },
-    exited: (member, exit) => reportExit(member, processes.get(member)!, exit, hasServed, shared),
+    exited: (member, exit, consoleUrl) => {
+      reportExit(member, processes.get(member)!, exit)
+      if (exit.error !== undefined) return
+      const words = memberArguments(member, shared).map(shellWord)
+      const serverCommand = commandWithout(process.env, `${commandName()} server ${words.join(' ')}`)
+      process.stdout.write(restartHint({ nodeId: member.settings.config.nodeId, hasServed, consoleUrl, serverCommand }))
+    },
     print: (line) => void process.stdout.write(`${line}\n`),
   })
   const stopRequested = stopSignal(() => {
@@ -60,11 +67,8 @@ function reportExit(
   member: ClusterMember,
   { logFile, logFromByte, pid }: MemberProcess,
   { code, signal, error }: ChildExit,
-  hasServed: boolean,
-  shared: readonly string[],
 ): void {
   if (error !== undefined) return void process.stdout.write(`Failed to start the process of ${member.name}: ${error}\n`)
-  const words = memberArguments(member, shared).map(shellWord)
   const how = signal === null ? `exited with code ${code}` : `was killed by ${signal}`
   process.stdout.write(
     `${member.name} (process ${pid}) ${how}; its log is ${logFile}\n${
@@ -73,7 +77,6 @@ function reportExit(
             .map((line) => `  ${readableLine(line, { colors: false }).trimEnd()}\n`)
             .join('')
         : ''
-    }` +
-      `  ${hasServed ? 'restart it with' : 'fix the error, then start it with'}: ${commandWithout(process.env, `${commandName()} server ${words.join(' ')}`)}\n`,
+    }`,
   )
 }
