@@ -23,11 +23,12 @@ interface ProduceCase {
   readonly fixedRate: number
   readonly rate?: Partial<Row>
   readonly cpu?: Partial<Row>
+  readonly p99?: Partial<Row>
   readonly moreRows?: Measurement['rows']
 }
 
-function produce({ name, group, label, shape, fixedRate, rate, cpu, moreRows }: ProduceCase): Measurement {
-  const p99 = `p99 at ${fixedRate.toLocaleString('en-US')} records/s`
+function produce({ name, group, label, shape, fixedRate, rate, cpu, p99, moreRows }: ProduceCase): Measurement {
+  const title = `p99 at ${fixedRate.toLocaleString('en-US')} records/s`
   // On a slow host, Kafka falls behind the fixed rate of small requests. A bar would then show its backlog.
   const isBulk = shape.batchBytes > RECORD_BYTES
   return {
@@ -37,7 +38,7 @@ function produce({ name, group, label, shape, fixedRate, rate, cpu, moreRows }: 
     rows: {
       rate: { title: 'Highest rate', unit: 'records/s', better: 'higher', inPicture: label, inReadme: label, ...rate },
       cpu: { title: 'CPU time at that rate', unit: 'µs/record', better: 'lower', ...cpu },
-      p99: { title: p99, unit: 'ms', better: 'lower', target: 1, ...(isBulk && { inPicture: `${label}, p99` }) },
+      p99: { title, unit: 'ms', better: 'lower', target: 1, ...(isBulk && { inPicture: `${label}, p99` }), ...p99 },
       ...moreRows,
     },
     async measure(bench) {
@@ -79,13 +80,15 @@ const sequential: Measurement = {
   },
 }
 
+const JAVA = "Produce with Java's client"
+
 /** Shows what a real client makes of it. On a small host, the client takes much of the CPU time itself. */
 const java: Measurement = {
   ...warm,
   name: 'produce-java',
   group: "Produce with Java's ProducerPerformance and its default 16 KiB batches",
   rows: {
-    rate: { title: 'Highest rate', unit: 'records/s', better: 'higher', inPicture: "Produce with Java's client" },
+    rate: { title: 'Highest rate', unit: 'records/s', better: 'higher', inPicture: JAVA, inReadme: JAVA },
     cpu: { title: 'CPU time at that rate', unit: 'µs/record', better: 'lower' },
   },
   async measure(bench) {
@@ -140,6 +143,7 @@ export const produceMeasurements: readonly Measurement[] = [
     shape: shapes.batch128K,
     fixedRate: 20_000,
     rate: { target: 1.5 },
+    p99: { inReadme: 'Produce 128 KiB batches, p99' },
   }),
   sequential,
   java,
