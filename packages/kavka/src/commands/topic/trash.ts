@@ -9,7 +9,11 @@ import { formatSize } from '../../units.ts'
 import { formatTime } from './trashed-topics.ts'
 
 export function addTrashCommand(topic: Command): void {
-  watchableCommand(topic, 'trash', 'list deleted topics that can be restored').action((options: ClientOptions) =>
+  watchableCommand(
+    topic,
+    'trash',
+    'list deleted topics that can be restored, with the size of all their replicas',
+  ).action((options: ClientOptions) =>
     runAndPrint(options, async (client) => {
       const listing = await listTrash(client)
       const rows = listing.topics.map((one) => ({
