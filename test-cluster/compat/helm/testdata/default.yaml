@@ -7,9 +7,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
 spec:
   podSelector:
     matchLabels:
@@ -36,9 +36,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
 spec:
   maxUnavailable: 1
   selector:
@@ -54,8 +54,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-record
 ---
 # Source: kavka/templates/service-account.yaml
@@ -66,9 +66,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
 automountServiceAccountToken: false
 ---
 # Source: kavka/templates/configmap.yaml
@@ -79,9 +79,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     checksum/values: 5b07b7dd7979480c46240532f2cecf248df259354a6cac4f396e577fce9ffcee
 data:
@@ -203,8 +203,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-record
 data:
   scale.mjs: |
@@ -543,9 +543,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
 rules:
   - apiGroups: [""]
     resources: [nodes]
@@ -559,9 +559,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -579,8 +579,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-record
 rules:
   - apiGroups: [apps]
@@ -605,8 +605,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-record
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-record}
 subjects:
@@ -621,9 +621,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
     app.kubernetes.io/component: nodes
 spec:
   clusterIP: None
@@ -645,9 +645,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
 spec:
   selector:
     app.kubernetes.io/name: kavka
@@ -663,9 +663,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     kavka/nodes: "3"
     kavka/controllers: "3"
@@ -723,7 +723,7 @@ spec:
           type: RuntimeDefault
       initContainers:
         - name: properties
-          image: kavka:0.6.0
+          image: kavka:0.7.0
           imagePullPolicy: IfNotPresent
           command: [node, /etc/kavka/cluster/node-properties.mjs, /etc/kavka/cluster/server.properties, /etc/kavka/node/server.properties]
           env:
@@ -752,7 +752,7 @@ spec:
             - {name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount}
       containers:
         - name: kavka
-          image: kavka:0.6.0
+          image: kavka:0.7.0
           imagePullPolicy: IfNotPresent
           command: [kavka, server, /etc/kavka/node/server.properties]
           ports:
@@ -826,9 +826,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
 spec:
   template:
     metadata:
@@ -851,7 +851,7 @@ spec:
       serviceAccountName: shop-kavka-record
       containers:
         - name: scale
-          image: kavka:0.6.0
+          image: kavka:0.7.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -893,8 +893,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-prepare
 ---
 # Source: kavka/templates/rollout.yaml
@@ -909,8 +909,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-restart
 ---
 # Source: kavka/templates/scaling.yaml
@@ -925,8 +925,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-scale
 ---
 # Source: kavka/templates/rollout.yaml
@@ -941,8 +941,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-prepare
 data:
   rollout.mjs: |
@@ -1179,8 +1179,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-restart
 data:
   rollout.mjs: |
@@ -1417,8 +1417,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-scale
 data:
   scale.mjs: |
@@ -1756,9 +1756,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-weight: "-3"
@@ -1906,8 +1906,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-prepare
 rules:
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [shop-kavka], verbs: [get, patch]}
@@ -1925,8 +1925,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-restart
 rules:
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [shop-kavka], verbs: [get, patch]}
@@ -1947,8 +1947,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-scale
 rules:
   - apiGroups: [apps]
@@ -1977,8 +1977,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-prepare
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-prepare}
 subjects:
@@ -1996,8 +1996,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-restart
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-restart}
 subjects:
@@ -2015,8 +2015,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-scale
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-scale}
 subjects:
@@ -2029,7 +2029,7 @@ kind: Pod
 metadata:
   name: shop-kavka-test
   labels:
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -2044,7 +2044,7 @@ spec:
       type: RuntimeDefault
   containers:
     - name: test
-      image: kavka:0.6.0
+      image: kavka:0.7.0
       imagePullPolicy: IfNotPresent
       command:
         - sh
@@ -2069,9 +2069,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-weight: "2"
@@ -2102,7 +2102,7 @@ spec:
       serviceAccountName: shop-kavka-prepare
       containers:
         - name: prepare
-          image: kavka:0.6.0
+          image: kavka:0.7.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -2136,9 +2136,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     helm.sh/hook: post-upgrade,post-rollback
     helm.sh/hook-weight: "-2"
@@ -2169,7 +2169,7 @@ spec:
       serviceAccountName: shop-kavka-restart
       containers:
         - name: restart
-          image: kavka:0.6.0
+          image: kavka:0.7.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -2204,9 +2204,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     helm.sh/hook: post-upgrade,post-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -2235,7 +2235,7 @@ spec:
       serviceAccountName: shop-kavka-scale
       containers:
         - name: scale
-          image: kavka:0.6.0
+          image: kavka:0.7.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -2278,9 +2278,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -2309,7 +2309,7 @@ spec:
       serviceAccountName: shop-kavka-scale
       containers:
         - name: scale
-          image: kavka:0.6.0
+          image: kavka:0.7.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -2353,9 +2353,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-weight: "-2"
@@ -2386,7 +2386,7 @@ spec:
       # The state is not mounted, because it lists the former voters until the scaling Job has run.
       initContainers:
         - name: properties-0
-          image: kavka:0.6.0
+          image: kavka:0.7.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -2415,7 +2415,7 @@ spec:
             - {name: node, mountPath: /etc/kavka/node}
       containers:
         - name: validate
-          image: kavka:0.6.0
+          image: kavka:0.7.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:

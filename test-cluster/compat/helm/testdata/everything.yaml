@@ -7,9 +7,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
 spec:
   podSelector:
     matchLabels:
@@ -41,9 +41,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
 spec:
   maxUnavailable: 1
   selector:
@@ -59,8 +59,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-chaos
 ---
 # Source: kavka/templates/scaling.yaml
@@ -71,8 +71,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-record
 ---
 # Source: kavka/templates/service-account.yaml
@@ -83,9 +83,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     eks.amazonaws.com/role-arn: arn:aws:iam::123456789012:role/kavka
 automountServiceAccountToken: false
@@ -98,9 +98,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     checksum/values: 3544ad001402c0272a0e592bcbc972392d8a2b5006e260541ac144bbf7c91010
 data:
@@ -243,8 +243,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-record
 data:
   scale.mjs: |
@@ -583,9 +583,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
 rules:
   - apiGroups: [""]
     resources: [nodes]
@@ -599,9 +599,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -619,8 +619,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-chaos
 rules:
   # Kubernetes cannot restrict a list by labels.
@@ -636,8 +636,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-record
 rules:
   - apiGroups: [apps]
@@ -662,8 +662,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-chaos
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-chaos}
 subjects:
@@ -677,8 +677,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-record
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-record}
 subjects:
@@ -692,9 +692,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
 spec:
   selector:
     app.kubernetes.io/name: kavka
@@ -712,9 +712,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
 spec:
   selector:
     app.kubernetes.io/name: kavka
@@ -730,9 +730,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
 spec:
   selector:
     app.kubernetes.io/name: kavka
@@ -749,9 +749,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
     app.kubernetes.io/component: nodes
 spec:
   clusterIP: None
@@ -774,9 +774,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
 spec:
   selector:
     app.kubernetes.io/name: kavka
@@ -792,9 +792,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     example.com/owner: shop
 spec:
@@ -823,9 +823,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     example.com/owner: shop
 spec:
@@ -854,9 +854,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     example.com/owner: shop
 spec:
@@ -885,9 +885,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     example.com/owner: shop
 spec:
@@ -916,9 +916,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     example.com/owner: shop
 spec:
@@ -947,9 +947,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     kavka/nodes: "5"
     kavka/controllers: "3"
@@ -1151,9 +1151,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
 spec:
   template:
     metadata:
@@ -1224,9 +1224,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
 spec:
   suspend: true
   schedule: "@yearly"
@@ -1303,9 +1303,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
     release: prometheus
 spec:
   # Sets the label `job` to the release name. Dashboards and alerts identify the cluster by `namespace` and `job`.
@@ -1337,8 +1337,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-prepare
 ---
 # Source: kavka/templates/rollout.yaml
@@ -1353,8 +1353,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-restart
 ---
 # Source: kavka/templates/scaling.yaml
@@ -1369,8 +1369,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-scale
 ---
 # Source: kavka/templates/rollout.yaml
@@ -1385,8 +1385,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-prepare
 data:
   rollout.mjs: |
@@ -1623,8 +1623,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-restart
 data:
   rollout.mjs: |
@@ -1861,8 +1861,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-scale
 data:
   scale.mjs: |
@@ -2200,9 +2200,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-weight: "-3"
@@ -2371,8 +2371,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-prepare
 rules:
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [shop-kavka], verbs: [get, patch]}
@@ -2390,8 +2390,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-restart
 rules:
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [shop-kavka], verbs: [get, patch]}
@@ -2412,8 +2412,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-scale
 rules:
   - apiGroups: [apps]
@@ -2442,8 +2442,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-prepare
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-prepare}
 subjects:
@@ -2461,8 +2461,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-restart
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-restart}
 subjects:
@@ -2480,8 +2480,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: kavka-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: kavka-0.7.0
   name: shop-kavka-scale
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-scale}
 subjects:
@@ -2494,7 +2494,7 @@ kind: Pod
 metadata:
   name: shop-kavka-test
   labels:
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -2554,9 +2554,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-weight: "2"
@@ -2630,9 +2630,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     helm.sh/hook: post-upgrade,post-rollback
     helm.sh/hook-weight: "-2"
@@ -2707,9 +2707,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     helm.sh/hook: post-upgrade,post-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -2802,9 +2802,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -2898,9 +2898,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.6.0
+    helm.sh/chart: kavka-0.7.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-weight: "-2"
