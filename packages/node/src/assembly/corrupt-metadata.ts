@@ -3,7 +3,7 @@
  * and acknowledgments. This is safe only if a majority of the voters without this node has the whole log.
  */
 import type { VoterDirectory } from '@kavka/controller'
-import { expiryTimeMs, isDiskError, replaceFileDurably, sleep } from '@kavka/kernel'
+import { isDiskError, replaceFileDurably, sleep } from '@kavka/kernel'
 import type { FileSystem, Logger, QuorumFile, Scheduler } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
 import type { ControllerDescription, NodeAddress } from '@kavka/transport'
@@ -13,13 +13,9 @@ import type { NodeSettings } from './node-settings.ts'
 
 /** A corrupt store cannot name its log. The file is inside the log's directory, so that both are moved together. */
 const LOG_ID_FILE = `${METADATA_FOLDER}/log-id`
-/** The number is the time of the rename. */
-const KEPT_NAME = new RegExp(`^${METADATA_FOLDER}\\.(\\d+)\\.corrupt$`)
 /** Covers an election, which follows if this node was the active controller. */
 const QUORUM_WAIT_MS = 10_000
 const RETRY_MS = 250
-const EXPIRY_INTERVAL_MS = 3_600_000
-const SETTING = 'kavka.stray.log.retention.ms'
 
 type Settings = NodeSettings & { readonly quorumFile: QuorumFile | null }
 
@@ -75,7 +71,7 @@ export async function setAsideCorruptLog(settings: Settings, problem: string, de
   const isDynamicController = settings.layout.isController && settings.quorumFile?.kind === 'joined'
   logger.error(
     { event: 'metadata-log-replaced', path },
-    `${problem}. Replicating the metadata log from the active controller. The corrupt log is kept in ${path} for ${SETTING}. Check the disk` +
+    `${problem}. Replicating the metadata log from the active controller. The corrupt log is kept in ${path}. Check the disk` +
       (isDynamicController ? `. If this node was a voter, run \`kavka quorum add ${settings.config.nodeId}\`` : ''),
   )
   return true
@@ -116,41 +112,4 @@ export function isReplicatedElsewhere(
       ({ nodeId, progress }) => nodeId === id && progress?.epoch === epoch && progress.highWatermark >= logEndOffset,
     )
   return voterIds.filter(isComplete).length > voterIds.length / 2
-}
-
-/** The names of the corrupt logs that were set aside. */
-export function keptLogsIn(metadataDirectory: string, fs: FileSystem): string[] {
-  return fs.list(metadataDirectory).filter((name) => KEPT_NAME.test(name))
-}
-
-interface ExpiryDependencies extends Pick<Dependencies, 'fs' | 'scheduler' | 'logger'> {
-  /** -1 means unlimited. */
-  retentionMs(): number
-  hasActiveController(): boolean
-}
-
-/**
- * Deletes the kept logs after the retention of stray logs, and no sooner than an hour after the start. `StrayExpiry`
- * covers only the log directories of brokers. Returns a function that stops the timer.
- */
-export function expireKeptLogs(metadataDirectory: string, deps: ExpiryDependencies): () => void {
-  const { fs, scheduler, logger } = deps
-  if (keptLogsIn(metadataDirectory, fs).length === 0) return () => {}
-  const check = (): void => {
-    timer = scheduler.after(EXPIRY_INTERVAL_MS, check)
-    if (deps.retentionMs() < 0 || !deps.hasActiveController()) return
-    try {
-      for (const name of keptLogsIn(metadataDirectory, fs)) {
-        if (Number(KEPT_NAME.exec(name)![1]) + deps.retentionMs() > expiryTimeMs(scheduler)) continue
-        const path = `${metadataDirectory}/${name}`
-        fs.removeDirectory(path)
-        logger.warn({ event: 'stray-log-deleted', path }, `Deleted ${path} because it is older than ${SETTING}`)
-      }
-    } catch (error) {
-      if (!isDiskError(error)) throw error
-      logger.warn({}, `Failed to apply ${SETTING} in ${metadataDirectory}; will retry: ${error.message}`)
-    }
-  }
-  let timer = scheduler.after(EXPIRY_INTERVAL_MS, check)
-  return () => timer.cancel()
 }
