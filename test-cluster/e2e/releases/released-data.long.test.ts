@@ -417,8 +417,11 @@ describe('format 4 (c79fe36f)', () => {
 })
 
 // The newest records of the topic `journaled` exist only in the journals, so the check of every record needs a replay.
-describe('format 5 (999d13e7)', () => {
-  beforeAll(() => openWithDynamicQuorum('999d13e7'), 60_000)
+describe.each([
+  [5, '999d13e7'],
+  [6, '75d7986a'],
+])('format %i (%s)', (_format, commit) => {
+  beforeAll(() => openWithDynamicQuorum(commit), 60_000)
   afterAll(close, 30_000)
   testsOfEveryFormat()
   testsSinceFormat2()

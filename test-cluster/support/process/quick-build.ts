@@ -11,13 +11,18 @@ import { commandIn, extract, LATEST_RELEASE, repository } from './released-build
 type Locked = Readonly<Record<string, { readonly version?: string; readonly link?: true; readonly resolved?: string }>>
 
 const COMPILER = { parser: { syntax: 'typescript' }, target: 'es2024', rewriteRelativeImportExtensions: true } as const
-const DECLARATIONS = ['kavka/dist/index', 'kavka/dist/testing', 'streams/dist/index', 'client-api/dist/index']
+const DECLARATIONS = [
+  'kavka/dist/index',
+  'kavka/dist/testing',
+  'libraries/streams/dist/index',
+  'libraries/client-api/dist/index',
+]
 
 /** Returns the path of the `kavka` command, or null if the release needs other versions of its dependencies. */
 export function quickBuild(folder: string): string | null {
   extract(LATEST_RELEASE, folder)
   if (!linkDependencies(folder)) return null
-  for (const source of globSync('packages/*/src/**/*.ts', { cwd: folder })) {
+  for (const source of globSync('packages/{*,features/*,libraries/*}/src/**/*.ts', { cwd: folder })) {
     if (source.endsWith('.test.ts')) continue
     const target = join(folder, source.replace('/src/', '/dist/').replace(/ts$/, 'js'))
     mkdirSync(dirname(target), { recursive: true })

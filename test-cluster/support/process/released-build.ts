@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 /** The baseline of upgrade scenarios and regression benchmarks. */
-export const LATEST_RELEASE = '999d13e7'
+export const LATEST_RELEASE = '75d7986a'
 /** The last release without a dynamic quorum and without silent host detection. */
 export const STATIC_QUORUM_RELEASE = '549924f9'
 
