@@ -3,6 +3,22 @@ import type { Mutant } from './mutant.ts'
 
 export const quorumMutants: readonly Mutant[] = [
   {
+    name: 'a metadata store opens without its newest log file',
+    file: 'packages/storage/src/level-store.ts',
+    find: '    await verify(directory)\n',
+    replace: '',
+    test: 'packages/storage/src/level-check/write-position.test.ts',
+    title: 'keeps the store from opening, and nothing is changed',
+  },
+  {
+    name: 'a write hides that the log file of the metadata store was emptied',
+    file: 'packages/storage/src/level-store.ts',
+    find: '    await this.#rescueLog()\n    const batch',
+    replace: '    const batch',
+    test: 'packages/storage/src/level-check/write-position.test.ts',
+    title: 'while the store is open is written again by a write',
+  },
+  {
     name: 'vote before sync',
     file: 'packages/controller/src/raft/outbox.ts',
     find: 'if (isPromise(message) || !this.hardStateIsDurable)',

@@ -201,7 +201,7 @@ async function openState(
     ...clocksOf(configured, world, loggers),
     disks,
     fs: new MeteredFileSystem(world.fs, disks),
-    openStore: async (directory: string) => meteredStore(await world.openStore(directory), disks),
+    openStore: async (directory: string) => meteredStore(await world.openStore(directory, world.logger), disks),
     loggers,
     audit,
     schemaRegistry,

@@ -60,8 +60,7 @@ test("a write completes only when its log file's directory entry is durable", as
     durable = names
   }
   const store = await LevelStore.open(directory, {
-    list: (path) => nodeFileSystem.list(path),
-    syncDirectoryInBackground,
+    fs: { list: (path) => nodeFileSystem.list(path), syncDirectoryInBackground },
   })
   const logs = new Set<string>()
   for (let count = 0; count < 12; count++) {

@@ -8,7 +8,7 @@ import type { StorageProblem } from './raft-storage.ts'
 /** Moving a metadata log aside is safe only when other controllers are known to have its content. */
 export function corruptLogAdvice(directory: string, nodeId: number, voterIds: readonly number[]): string {
   if (voterIds.length > 0 && voterIds.every((id) => id === nodeId)) {
-    return `this node is the only controller, so no other node has this log: restore ${directory} from a backup`
+    return `this node is the only controller, so no other node has this log: restore ${directory} from a backup, or see docs/diagnose/recovery.md`
   }
   return (
     `check with \`kavka cluster health\` and \`kavka topic list\` that the other nodes have an active controller and your topics; ` +

@@ -18,7 +18,8 @@ export const machineWorld: World = {
   calendar: systemScheduler,
   random: systemRandom,
   fs: nodeFileSystem,
-  openStore: (directory) => LevelStore.open(directory),
+  openStore: (directory, logger) =>
+    LevelStore.open(directory, { owner: logger && { logger, scheduler: systemScheduler } }),
   openObjectStore: (settings) => openObjectStore(settings, { scheduler: systemScheduler, random: systemRandom }),
   processes: systemProcesses,
   lockFile,

@@ -30,8 +30,8 @@ export interface World {
    */
   readonly controllerRandom?: Random
   readonly fs: FileSystem
-  /** Opens the metadata log's store in this directory. Rejects if it is corrupt. */
-  openStore(directory: string): Promise<KeyValueStore>
+  /** Opens the metadata log's store in this directory. Rejects if it is corrupt. Only a node passes a logger. */
+  openStore(directory: string, logger?: Logger): Promise<KeyValueStore>
   /** Returns a client of the bucket, which the caller closes. Opening performs no I/O and cannot fail. */
   openObjectStore(settings: BucketSettings): ObjectStore
   /** Detects other processes that may hold a directory. */

@@ -14,11 +14,12 @@ export class DurableNames {
     this.#fs = fs
   }
 
-  /** Resolves when all current directory entries are durable. It syncs only if there are new entries. */
-  async sync(): Promise<void> {
+  /** Resolves to the current directory entries when they are durable. It syncs only if there are new entries. */
+  async sync(): Promise<readonly string[]> {
     const names = this.#fs.list(this.#directory)
-    if (names.every((name) => this.#synced.has(name))) return
+    if (names.every((name) => this.#synced.has(name))) return names
     await this.#fs.syncDirectoryInBackground(this.#directory)
     this.#synced = new Set(names)
+    return names
   }
 }

@@ -43,7 +43,7 @@ async function firstCorruption(directory: string, load: LoadFile): Promise<Corru
   const manifestName = /^(MANIFEST-\d+)\n$/.exec(current.toString())?.[1]
   if (manifestName === undefined) return { file: 'CURRENT', at: 0, reason: 'an invalid manifest name' }
   const manifest = await load(manifestName)
-  if (manifest === null) return { file: 'CURRENT', at: 0, reason: 'a reference to a missing manifest' }
+  if (manifest === null) return { file: 'CURRENT', at: 0, reason: `a reference to the missing ${manifestName}` }
   const corruption = logCorruption(manifest)
   if (corruption !== null) return { file: manifestName, ...corruption }
   return liveFileCorruption(directory, manifest, load)
