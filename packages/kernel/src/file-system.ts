@@ -4,11 +4,14 @@ import { dirname } from 'node:path'
  * The file system interface of the storage layer. Writes can be lost in a crash until `sync`. Creating, renaming or
  * removing a file is durable only after `syncDirectory` on its parent. Failures are Node.js errors (`code`: ENOENT,
  * EEXIST, ENOSPC, EIO, EMFILE …).
+ *
+ * A new file is new: `open` with mode `create`, `createDirectory` and `rename` fail with EEXIST if the name is in use.
+ * Only `writeFile` and a rename with `replace` discard an existing file.
  */
 export interface FileSystem {
   /** Absent if the platform cannot bypass the page cache. */
   readonly directReads?: DirectReads | undefined
-  /** Opens a file. Mode `create` creates an empty file if it does not exist. */
+  /** Mode `create` throws EEXIST if the path exists. The other modes throw ENOENT if it does not. */
   open(path: string, mode: FileMode): File
   /** Reads the whole file. Throws ENOENT if it is missing. */
   readFile(path: string): Buffer
@@ -20,9 +23,17 @@ export interface FileSystem {
   isDirectory(path: string): boolean
   /** Returns the canonical absolute path, with symbolic links resolved. Throws ENOENT if it is missing. */
   realPath(path: string): string
-  /** Also creates missing parents. Succeeds if the directory exists. */
+  /**
+   * Returns the device and inode of a path, or null if it is missing. The value changes if the path is replaced, or if
+   * a mount appears or disappears above it. It is comparable only while a file at or below the path is open.
+   */
+  identityOf(path: string): string | null
+  /** Also creates missing parents. Succeeds if the directory exists, so use `createDirectory` for a log. */
   makeDirectory(path: string): void
-  rename(from: string, to: string): void
+  /** Throws EEXIST if the path exists, and ENOENT if its parent is missing. */
+  createDirectory(path: string): void
+  /** Throws EEXIST if `to` exists, unless `existing` is `replace`. */
+  rename(from: string, to: string, existing?: RenameMode): void
   /** Throws ENOENT if the file is missing. */
   removeFile(path: string): void
   /** Removes a directory recursively. Succeeds if it is missing. */
@@ -61,6 +72,9 @@ export interface DirectReads {
 export type DirectFile = Pick<File, 'readSync' | 'close'>
 
 export type FileMode = 'read' | 'read-write' | 'create'
+
+/** What a rename does with a file that already has the new name. The default is `keep`. */
+export type RenameMode = 'keep' | 'replace'
 
 /** An open file. All reads and writes take an explicit position. */
 export interface File {
@@ -108,7 +122,7 @@ export function replaceFileDurably(fs: FileSystem, path: string, content: string
   } finally {
     file.close()
   }
-  fs.rename(temporary, path)
+  fs.rename(temporary, path, 'replace')
   fs.syncDirectory(dirname(path))
 }
 

@@ -34,7 +34,7 @@ describe('a rename', () => {
     expect(() => nodeFileSystem.rename('a', 'b')).toThrow('EIO')
     expect(() => nodeFileSystem.rename(tmpdir(), 'b')).toThrow('EACCES')
     const target = nodeFileSystem.open(__filename, 'read')
-    expect(() => nodeFileSystem.rename('a', target.path)).toThrow('EPERM')
+    expect(() => nodeFileSystem.rename('a', target.path, 'replace')).toThrow('EPERM')
     target.close()
   })
 })

@@ -3,7 +3,7 @@ import { checkDirectorySync } from './directory-sync.ts'
 import { linuxDirectReads } from './linux-direct-reads.ts'
 import { makeDirectory } from './make-directory.ts'
 import { isDiskError, isSharingError } from './file-system.ts'
-import type { File, FileMode, FileSystem } from './file-system.ts'
+import type { File, FileMode, FileSystem, RenameMode } from './file-system.ts'
 
 /** Half a second in total. */
 const RENAME_PAUSES_MS = [1, 4, 15, 80, 400]
@@ -13,7 +13,7 @@ const openPaths = new Map<number, string>()
 const flagsByMode: Record<FileMode, number> = {
   read: fs.constants.O_RDONLY,
   'read-write': fs.constants.O_RDWR,
-  create: fs.constants.O_RDWR | fs.constants.O_CREAT,
+  create: fs.constants.O_RDWR | fs.constants.O_CREAT | fs.constants.O_EXCL,
 }
 
 /** The real file system. */
@@ -27,7 +27,9 @@ export const nodeFileSystem: FileSystem = {
   list: (path) => fs.readdirSync(path).toSorted(),
   isDirectory: (path) => fs.statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false,
   realPath: (path) => fs.realpathSync(path),
+  identityOf,
   makeDirectory: (path) => makeDirectory(path),
+  createDirectory: (path) => fs.mkdirSync(path),
   rename,
   removeFile: (path) => fs.unlinkSync(path),
   removeDirectory: (path) => fs.rmSync(path, { recursive: true, force: true }),
@@ -47,11 +49,22 @@ export const nodeFileSystem: FileSystem = {
   space: (path) => ({ ...spaceOf(fs.statfsSync(path)), device: String(fs.statSync(path).dev) }),
 }
 
+/** Inode numbers can exceed the precision of a `number`. */
+function identityOf(path: string): string | null {
+  const stats = fs.statSync(path, { bigint: true, throwIfNoEntry: false })
+  return stats === undefined ? null : `${stats.dev}:${stats.ino}`
+}
+
 /**
  * Retries while another process, such as a virus scanner, has the file open. Waiting cannot help if this thread has
  * the file open, which is also the usual cause for a directory.
  */
-function rename(from: string, to: string): void {
+function rename(from: string, to: string, existing: RenameMode = 'keep'): void {
+  // Node.js has no RENAME_NOREPLACE, and not every file system has hard links, so the check is a separate call.
+  if (existing === 'keep' && fs.lstatSync(to, { throwIfNoEntry: false }) !== undefined) {
+    const message = `EEXIST: file already exists, rename '${from}' -> '${to}'`
+    throw Object.assign(new Error(message), { code: 'EEXIST', syscall: 'rename', path: from, dest: to })
+  }
   for (const pauseMs of RENAME_PAUSES_MS) {
     try {
       return fs.renameSync(from, to)

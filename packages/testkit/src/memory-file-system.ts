@@ -2,7 +2,7 @@
  * An in-memory file system that models unsynced data. It tracks a cached and a durable version of each file and
  * directory. `crash` discards the difference or keeps a random part of it.
  */
-import type { File, FileMode, FileSystem, Random, Scheduler } from '@kavka/kernel'
+import type { File, FileMode, FileSystem, Random, RenameMode, Scheduler } from '@kavka/kernel'
 import { FaultInjector, fileError } from './file-faults.ts'
 import type { FileFault } from './file-faults.ts'
 import { MemoryDirectory, MemoryNames } from './memory-names.ts'
@@ -19,6 +19,9 @@ export interface MemoryFileSystemOptions {
   /** A rename then fails if it would move a directory with an open file, or replace an open file. */
   readonly isWindowsDrive?: boolean
 }
+
+/** The root directory of a file system that can be mounted. */
+export type MemoryVolume = MemoryDirectory
 
 /** Simulated logs are small. */
 const DIRECT_BYTES_MIN = 16
@@ -99,6 +102,24 @@ export class MemoryFileSystem implements FileSystem {
     return [...this.#behind.values()]
   }
 
+  /**
+   * Mounts a volume, by default an empty one, on an existing directory. The directory's own entries are hidden until
+   * `unmount`. Mounts outlast a `crash`, and all volumes share the capacity.
+   */
+  mount(path: string, volume: MemoryVolume = new MemoryDirectory()): void {
+    this.#names.mount(this.realPath(path), volume)
+  }
+
+  /** Like `umount --lazy`: open files stay valid. Returns the volume, which can be mounted again. */
+  unmount(path: string): MemoryVolume {
+    return this.#names.unmount(this.realPath(path))
+  }
+
+  /** The path need not exist. */
+  mountPointOf(path: string): string {
+    return this.#names.mountPointOf(path)
+  }
+
   /** Silently corrupts bytes of a file. */
   corrupt(path: string, position: number, bytes: Uint8Array): void {
     this.#fileAt(path).corrupt(position, bytes)
@@ -134,6 +155,7 @@ export class MemoryFileSystem implements FileSystem {
   open(path: string, mode: FileMode): File {
     this.#faults.check('open', path)
     const node = this.#names.find(path)
+    if (node !== null && mode === 'create') throw fileError('EEXIST', 'open', path)
     if (node instanceof MemoryDirectory) throw fileError('EISDIR', 'open', path)
     if (node === null && mode !== 'create') throw fileError('ENOENT', 'open', path)
     const content = node ?? this.#createFile(path)
@@ -158,7 +180,7 @@ export class MemoryFileSystem implements FileSystem {
   }
 
   writeFile(path: string, content: string | Uint8Array): void {
-    const file = this.open(path, 'create')
+    const file = this.open(path, this.exists(path) ? 'read-write' : 'create')
     file.truncateSync(0)
     file.writevSync([typeof content === 'string' ? Buffer.from(content) : content], 0)
     file.close()
@@ -184,13 +206,24 @@ export class MemoryFileSystem implements FileSystem {
       .join('/')}`
   }
 
+  identityOf(path: string): string | null {
+    return this.#names.identityOf(path)
+  }
+
+  createDirectory(path: string): void {
+    this.#faults.check('make-directory', path)
+    if (this.exists(path)) throw fileError('EEXIST', 'mkdir', path)
+    this.#names.link(path, new MemoryDirectory())
+  }
+
   makeDirectory(path: string): void {
     this.#faults.check('make-directory', path)
     this.#names.makeDirectory(path)
   }
 
-  rename(from: string, to: string): void {
+  rename(from: string, to: string, existing: RenameMode = 'keep'): void {
     this.#faults.check('rename', from)
+    if (existing === 'keep' && this.exists(to)) throw fileError('EEXIST', 'rename', to)
     if (this.#hasOpenFile(this.isDirectory(from) ? from : to)) throw fileError('EACCES', 'rename', from)
     this.#names.rename(from, to)
   }

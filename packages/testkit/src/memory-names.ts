@@ -1,4 +1,5 @@
 /** The directory tree of the in-memory file system, with the current and the durable entries of each directory. */
+import { assert } from '@kavka/kernel'
 import type { Random } from '@kavka/kernel'
 import { fileError } from './file-faults.ts'
 import { MemoryFileContent } from './memory-file-content.ts'
@@ -8,6 +9,8 @@ export type MemoryNode = MemoryDirectory | MemoryFileContent
 export class MemoryDirectory {
   names = new Map<string, MemoryNode>()
   durableNames = new Map<string, MemoryNode>()
+  /** The root of the volume that is mounted on this directory, and hides its entries. */
+  mounted: MemoryDirectory | null = null
 }
 
 /** Adds or removes one directory entry. */
@@ -27,6 +30,10 @@ interface NumberedChange {
 
 export class MemoryNames {
   readonly #root = new MemoryDirectory()
+  /** The roots of all volumes, including the unmounted ones. */
+  readonly #volumes = new Set([this.#root])
+  readonly #inodes = new WeakMap<MemoryNode, number>()
+  #inodeCount = 0
   #unsynced: NumberedChange[] = []
   #changes = 0
   /** A cache of split paths. */
@@ -42,8 +49,44 @@ export class MemoryNames {
       if (!(node instanceof MemoryDirectory)) return null
       const next = node.names.get(name)
       if (next === undefined) return null
-      node = next
+      node = next instanceof MemoryDirectory ? (next.mounted ?? next) : next
     }
+    return node
+  }
+
+  identityOf(path: string): string | null {
+    const node = this.find(path)
+    if (node === null) return null
+    if (!this.#inodes.has(node)) this.#inodes.set(node, ++this.#inodeCount)
+    return String(this.#inodes.get(node))
+  }
+
+  mount(path: string, volume: MemoryDirectory): void {
+    const mountPoint = this.#mountPointAt(path)
+    assert(mountPoint.mounted === null, 'mounts are not stacked', { path })
+    mountPoint.mounted = volume
+    this.#volumes.add(volume)
+  }
+
+  unmount(path: string): MemoryDirectory {
+    const mountPoint = this.#mountPointAt(path)
+    const volume = mountPoint.mounted
+    assert(volume !== null, 'only a mounted volume is unmounted', { path })
+    mountPoint.mounted = null
+    return volume
+  }
+
+  mountPointOf(path: string): string {
+    const parts = [...this.#partsOf(path)]
+    const isVolume = (node: MemoryNode | null): boolean => node instanceof MemoryDirectory && this.#volumes.has(node)
+    while (!isVolume(this.#walk(parts))) parts.pop()
+    return `/${parts.join('/')}`
+  }
+
+  #mountPointAt(path: string): MemoryDirectory {
+    const { directory, name } = this.#parentOf(path, 'mount')
+    const node = directory.names.get(name)
+    if (!(node instanceof MemoryDirectory)) throw fileError('ENOTDIR', 'mount', path)
     return node
   }
 
@@ -56,7 +99,7 @@ export class MemoryNames {
         next = new MemoryDirectory()
         this.#change([{ directory, name, node: next }])
       }
-      directory = next
+      directory = next.mounted ?? next
     }
   }
 
@@ -107,11 +150,15 @@ export class MemoryNames {
       if (random !== undefined && random.below(2) === 0) applyDurably(change.edits)
     }
     this.#unsynced = []
-    restore(this.#root)
+    for (const root of this.#volumes) restore(root)
   }
 
-  /** Yields every file that has a directory entry. */
-  *contents(directory: MemoryDirectory = this.#root): Iterable<MemoryFileContent> {
+  /** Yields every file that has a directory entry, by default on all volumes. */
+  *contents(directory?: MemoryDirectory): Iterable<MemoryFileContent> {
+    if (directory === undefined) {
+      for (const root of this.#volumes) yield* this.contents(root)
+      return
+    }
     for (const node of directory.names.values()) {
       if (node instanceof MemoryDirectory) yield* this.contents(node)
       else yield node

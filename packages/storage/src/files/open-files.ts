@@ -1,7 +1,9 @@
 /** A bounded cache of open segment files, so that thousands of partitions do not need thousands of descriptors. */
-import { assert } from '@kavka/kernel'
+import { dirname } from 'node:path'
+import { assert, isDiskError } from '@kavka/kernel'
 import type { FileSystem } from '@kavka/kernel'
 import { BadBlockFile } from './bad-block-file.ts'
+import { missingFile } from './missing-file.ts'
 
 interface OpenFile {
   readonly file: BadBlockFile
@@ -44,7 +46,14 @@ export class OpenFiles {
     return this.#open.get(path)?.file.unreadablePosition ?? null
   }
 
-  /** Returns a file that is valid only during this tick. Creates it if it is missing. */
+  /** Creates an empty file. Throws EEXIST if the path exists. */
+  create(path: string): void {
+    // A file that has disappeared can still be open. Its successor must not write to that descriptor.
+    this.forget(path)
+    this.#add(path, 'create')
+  }
+
+  /** Returns a file that is valid only during this tick. A file that has disappeared is a `missingFile`. */
   file(path: string): BadBlockFile {
     return this.#use(path).file
   }
@@ -90,8 +99,18 @@ export class OpenFiles {
       known.wasUsed = true
       return known
     }
+    try {
+      return this.#add(path, 'read-write')
+    } catch (error) {
+      if (!isDiskError(error) || error.code !== 'ENOENT' || !this.#fs.isDirectory(dirname(path))) throw error
+      // It is not cached, so the next use finds a file that has been put back.
+      return { file: new BadBlockFile(missingFile(path, error), this.#fs), users: 0, forgotten: true, wasUsed: false }
+    }
+  }
+
+  #add(path: string, mode: 'create' | 'read-write'): OpenFile {
     this.#closeIdleAbove(this.#openMax - 1)
-    const file = new BadBlockFile(this.#fs.open(path, 'create'), this.#fs)
+    const file = new BadBlockFile(this.#fs.open(path, mode), this.#fs)
     const open: OpenFile = { file, users: 0, forgotten: false, wasUsed: false }
     this.#open.set(path, open)
     return open

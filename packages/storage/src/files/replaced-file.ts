@@ -46,7 +46,7 @@ export class ReplacedFile {
     }
     if (version !== this.#version) return
     this.#content = null
-    this.#fs.rename(temporary, this.path)
+    this.#fs.rename(temporary, this.path, 'replace')
     await this.#fs.syncDirectoryInBackground(this.path.slice(0, Math.max(1, this.path.lastIndexOf('/'))))
     if (version === this.#version) this.#content = content
   }

@@ -44,6 +44,9 @@ export class SpaceGuardFileSystem extends ForwardingFileSystem {
   override makeDirectory: FileSystem['makeDirectory'] = (path) =>
     this.#write(path, 0, () => this.disk.makeDirectory(path))
 
+  override createDirectory: FileSystem['createDirectory'] = (path) =>
+    this.#write(path, 0, () => this.disk.createDirectory(path))
+
   readonly #write: GuardedWrite = (path, bytes, write) => {
     this.#uncheckedBytesLeft -= bytes
     if (this.#uncheckedBytesLeft < 0) this.#makeRoom(bytes)

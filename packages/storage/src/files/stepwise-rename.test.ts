@@ -48,7 +48,7 @@ test.each([
     for (let steps = 0, isComplete = false; !isComplete; steps++) {
       const disk = diskWithOpenFile()
       const fs = new StepwiseRenameFileSystem({ logDirs: ['/data'] }, { disk })
-      isComplete = runSteps(disk, steps, () => fs.rename(`/data/${from}`, `/data/${to}`))
+      isComplete = runSteps(disk, steps, () => fs.rename(`/data/${from}`, `/data/${to}`, 'replace'))
       if (seed % 2 === 0) disk.abandonOpenFiles()
       else disk.crash(random)
       runSteps(disk, random.below(10), () => rollBackInterruptedRenames(disk, '/data'))

@@ -25,14 +25,14 @@ export class StepwiseRenameFileSystem extends ForwardingFileSystem {
     this.#logDirs = options.logDirs.toSorted((a, b) => b.length - a.length)
   }
 
-  override rename: FileSystem['rename'] = (from, to) => {
+  override rename: FileSystem['rename'] = (from, to, existing) => {
     const fs = this.disk
     try {
-      fs.rename(from, to)
+      fs.rename(from, to, existing)
     } catch (error) {
       if (!isSharingError(error)) throw error
       if (fs.isDirectory(from) && !fs.exists(to)) this.#moveDirectory(from, to)
-      else if (!fs.isDirectory(from) && fs.exists(to)) this.#replaceFile(from, to)
+      else if (existing === 'replace' && !fs.isDirectory(from) && fs.exists(to)) this.#replaceFile(from, to)
       else throw error
     }
   }
@@ -41,7 +41,7 @@ export class StepwiseRenameFileSystem extends ForwardingFileSystem {
   #moveDirectory(from: string, to: string): void {
     const fs = this.disk
     const marker = this.#writeMarker(from, to)
-    fs.makeDirectory(to)
+    fs.createDirectory(to)
     fs.syncDirectory(dirname(to))
     moveFiles(fs, from, to)
     removeMarker(fs, marker)
@@ -51,7 +51,7 @@ export class StepwiseRenameFileSystem extends ForwardingFileSystem {
     const fs = this.disk
     const marker = this.#writeMarker(to, to + REPLACED_SUFFIX)
     fs.syncDirectory(dirname(to))
-    fs.rename(to, to + REPLACED_SUFFIX)
+    fs.rename(to, to + REPLACED_SUFFIX, 'replace')
     fs.syncDirectory(dirname(to))
     fs.rename(from, to)
     endReplacement(fs, to)

@@ -95,9 +95,9 @@ test.each(['before', 'after'])('a kill just %s the move out of the trash keeps t
   const fixture = await trashed()
   const rename = fixture.fs.rename.bind(fixture.fs)
   let isKilled = false
-  const spy = jest.spyOn(fixture.fs, 'rename').mockImplementation((from, to) => {
+  const spy = jest.spyOn(fixture.fs, 'rename').mockImplementation((from, to, existing) => {
     isKilled = from.endsWith('-trash')
-    if (!isKilled || when === 'after') rename(from, to)
+    if (!isKilled || when === 'after') rename(from, to, existing)
     if (isKilled) throw Object.assign(new Error('killed'), { code: 'EIO' })
   })
   await restore(fixture)

@@ -197,6 +197,7 @@ export class PartitionLogs {
     const other = [...store.logs].find((log) => log.directory.toLowerCase() === directory.toLowerCase())
     if (other !== undefined)
       return `this file system ignores case, and ${other.directory} holds another topic. Use a different topic name`
+    if (!this.#fs.isDirectory(directory)) return `${directory} is not a directory. Move it away`
     return isNodeDirectory(directory, this.#fs) ? `${directory} belongs to a node` : null
   }
 
@@ -344,7 +345,7 @@ export class PartitionLogs {
     const directory = `${store.directory.path}/${partition}`
     store.forgetDeparted(partition)
     store.journal.revoke({ topicId, name: partition })
-    this.#fs.makeDirectory(directory)
+    this.#createDirectory(store, topicPartition)
     this.#fs.writeFile(`${directory}/${PARTITION_METADATA_FILE}`, formatPartitionMetadata(topicId))
     const { indexIntervalBytes } = config
     const made = newLog({ directory, partition, indexIntervalBytes }, this.#ports.get(store)!)
@@ -353,6 +354,29 @@ export class PartitionLogs {
     if (missingEndOffset === 0) return this.hold({ log: this.#newDiskLog(store, own, made, directory), store }).log
     const incomplete = { ...made, corruption: { places: [], missingEndOffset } }
     return this.hold({ log: this.#newDiskLog(store, own, incomplete, directory), store }, missingEndOffset).log
+  }
+
+  /** Only the startup can load a log, so a log that has appeared since then becomes a stray log. */
+  #createDirectory(store: LogDirectoryStore, topicPartition: TopicPartition): void {
+    const partition = topicPartitionName(topicPartition)
+    const directory = `${store.directory.path}/${partition}`
+    if (this.#fs.exists(directory)) {
+      if (this.#fs.list(directory).length === 0) return
+      const path = this.#strayPath(store, topicPartition)
+      this.#fs.rename(directory, path)
+      // Otherwise a power failure could give the old directory its name back.
+      this.#fs.syncDirectory(store.directory.path)
+      this.#dependencies.logger.warn(
+        { event: 'existing-directory-kept', partition, path },
+        `Cannot create partition ${partition} in ${directory}, because that directory appeared while the node was running. Renamed it to ${path} and created an empty log. See "Recover stray partitions" in docs/diagnose/recovery.md`,
+      )
+    }
+    this.#fs.createDirectory(directory)
+  }
+
+  #strayPath(store: LogDirectoryStore, topicPartition: TopicPartition): string {
+    const id = Buffer.from(this.#dependencies.random.bytes(16)).toString('hex')
+    return `${store.directory.path}/${leavingDirectoryName(topicPartition, id, 'stray')}`
   }
 
   #newDiskLog(store: LogDirectoryStore, own: OwnLogOptions, loaded: LoadedLog, directory: string): DiskLog {
@@ -364,8 +388,7 @@ export class PartitionLogs {
   #moveToStray(held: HeldLog): void {
     held.log.saveEpochs()
     this.#moveAway(held, (directory) => {
-      const id = Buffer.from(this.#dependencies.random.bytes(16)).toString('hex')
-      const path = `${held.store.directory.path}/${leavingDirectoryName(held.log.topicPartition, id, 'stray')}`
+      const path = this.#strayPath(held.store, held.log.topicPartition)
       held.store.journal.revoke(held.log)
       this.#fs.rename(directory, path)
       this.#dependencies.removals.leftoversIn(path)

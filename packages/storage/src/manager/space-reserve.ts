@@ -5,7 +5,7 @@
  */
 import { isDiskError, roomForCopies } from '@kavka/kernel'
 import type { FileSystem, Logger, Random } from '@kavka/kernel'
-import { removeAuxiliaryFile } from '../files/auxiliary-files.ts'
+import { openAuxiliaryFile, removeAuxiliaryFile } from '../files/auxiliary-files.ts'
 import { listJournalFiles } from '../log/journal/journal-files.ts'
 import type { LogDirectory } from '../log-directory.ts'
 
@@ -80,7 +80,7 @@ export class SpaceReserve {
     const { fs, random } = this.#ports
     const pattern = random.bytes(Math.min(PATTERN_BYTES, bytes))
     try {
-      const file = fs.open(`${this.#directory.path}/${FILE}`, 'create')
+      const file = openAuxiliaryFile(fs, `${this.#directory.path}/${FILE}`)
       try {
         const pieces = []
         for (let left = bytes; left > 0; left -= pattern.length) pieces.push(pattern.subarray(0, left))

@@ -35,6 +35,7 @@ export function fileSystemConformance(name: string, open: () => FileSystemFixtur
       expect(codeOf(() => fs.open(at('no'), 'read'))).toBe('ENOENT')
       expect(codeOf(() => fs.open(at('no'), 'read-write'))).toBe('ENOENT')
       expect(codeOf(() => fs.open(at('no/no'), 'create'))).toBe('ENOENT')
+      expect(codeOf(() => fs.createDirectory(at('no/no')))).toBe('ENOENT')
       expect(codeOf(() => fs.readFile(at('no')))).toBe('ENOENT')
       expect(codeOf(() => fs.list(at('no')))).toBe('ENOENT')
       expect(codeOf(() => fs.removeFile(at('no')))).toBe('ENOENT')
@@ -77,10 +78,31 @@ export function fileSystemConformance(name: string, open: () => FileSystemFixtur
       file.close()
     })
 
-    test('create keeps the content of an existing file', () => {
-      fs.writeFile(at('a'), 'kept')
-      fs.open(at('a'), 'create').close()
-      expect(fs.readFile(at('a')).toString()).toBe('kept')
+    test.each(['file', 'directory', 'empty'])('creating or renaming onto an existing %s fails with EEXIST', (name) => {
+      fs.writeFile(at('file'), 'kept')
+      fs.createDirectory(at('directory'))
+      fs.writeFile(at('directory/file'), 'kept')
+      fs.createDirectory(at('empty'))
+      fs.writeFile(at('other-file'), 'other')
+      fs.createDirectory(at('other-directory'))
+      const names = fs.list(fixture.directory)
+      expect(codeOf(() => fs.open(at(name), 'create'))).toBe('EEXIST')
+      expect(codeOf(() => fs.createDirectory(at(name)))).toBe('EEXIST')
+      expect(codeOf(() => fs.rename(at('other-file'), at(name)))).toBe('EEXIST')
+      expect(codeOf(() => fs.rename(at('other-directory'), at(name)))).toBe('EEXIST')
+      expect(fs.list(fixture.directory)).toEqual(names)
+      expect(`${fs.readFile(at('file'))} ${fs.readFile(at('directory/file'))}`).toBe('kept kept')
+    })
+
+    test('the identity of a directory follows a rename, and differs from that of its replacement', () => {
+      fs.createDirectory(at('a'))
+      const identity = fs.identityOf(at('a'))
+      fs.writeFile(at('a/file'), '')
+      fs.rename(at('a'), at('b'))
+      expect(fs.identityOf(at('a'))).toBeNull()
+      fs.createDirectory(at('a'))
+      expect(fs.identityOf(at('b'))).toBe(identity)
+      expect([null, identity]).not.toContain(fs.identityOf(at('a')))
     })
 
     test('a file opened for reading cannot be written', () => {
@@ -150,11 +172,11 @@ export function fileSystemConformance(name: string, open: () => FileSystemFixtur
       await expect(fs.syncDirectoryInBackground(at('no'))).rejects.toMatchObject({ code: 'ENOENT' })
     })
 
-    test('a rename replaces its target; open files stay valid; directories move with their content', () => {
+    test('a rename replaces its target on request; open files stay valid; directories move with their content', () => {
       fs.writeFile(at('a'), 'new')
       fs.writeFile(at('b'), 'old')
       const file = fs.open(at('a'), 'read-write')
-      fs.rename(at('a'), at('b'))
+      fs.rename(at('a'), at('b'), 'replace')
       file.writevSync([Buffer.from('NEW')], 0)
       file.close()
       expect(fs.exists(at('a'))).toBe(false)

@@ -3,7 +3,7 @@
  * operation.
  */
 import { dirname } from 'node:path'
-import type { File, FileMode, FileSystem } from '@kavka/kernel'
+import type { File, FileMode, FileSystem, RenameMode } from '@kavka/kernel'
 import type { MemoryFileSystem } from '../memory-file-system.ts'
 import type { SimulatedProcess } from './process.ts'
 
@@ -55,7 +55,8 @@ export class ProcessFileSystem implements FileSystem {
   }
 
   writeFile(path: string, content: string | Uint8Array): void {
-    const file = this.open(path, 'create')
+    this.#change('open', path)
+    const file = this.#wrap(this.#disk.open(path, this.#disk.exists(path) ? 'read-write' : 'create'))
     file.truncateSync(0)
     file.writevSync([typeof content === 'string' ? Buffer.from(content) : content], 0)
     file.close()
@@ -81,15 +82,26 @@ export class ProcessFileSystem implements FileSystem {
     return this.#disk.realPath(path)
   }
 
+  identityOf(path: string): string | null {
+    this.#enter(path)
+    return this.#disk.identityOf(path)
+  }
+
+  createDirectory(path: string): void {
+    this.#change('make-directory', path)
+    this.#disk.createDirectory(path)
+    this.#events.names.moved(path)
+  }
+
   makeDirectory(path: string): void {
     this.#change('make-directory', path)
     this.#disk.makeDirectory(path)
     this.#events.names.moved(path)
   }
 
-  rename(from: string, to: string): void {
+  rename(from: string, to: string, existing?: RenameMode): void {
     this.#change('rename', from)
-    this.#disk.rename(from, to)
+    this.#disk.rename(from, to, existing)
     if (this.#disk.isDirectory(to)) this.#events.names.moved(to)
     else if (dirname(from) === dirname(to)) this.#events.names.renamed(from, to)
   }

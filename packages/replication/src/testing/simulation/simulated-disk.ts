@@ -1,6 +1,6 @@
 /** The in-memory disk of one broker. It delays syncs and reads, and shows the batches in its segment files. */
 import { seededRandom, silentLogger } from '@kavka/kernel'
-import type { File, FileMode, Random, Scheduler, TimerHandle } from '@kavka/kernel'
+import type { File, FileMode, Random, RenameMode, Scheduler, TimerHandle } from '@kavka/kernel'
 import { verifyBatchCrc } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import { LogManager, logManagerDefaults } from '@kavka/storage'
@@ -111,8 +111,8 @@ export class SimulatedDisk extends MemoryFileSystem {
     return file
   }
 
-  override rename(from: string, to: string): void {
-    this.#change(() => super.rename(from, to))
+  override rename(from: string, to: string, existing?: RenameMode): void {
+    this.#change(() => super.rename(from, to, existing))
   }
 
   override removeFile(path: string): void {

@@ -198,7 +198,7 @@ export class LogCopier {
     const sizeBytes = this.#fromSource(() => fs.sizeBytes(sourcePath))
     if (this.#copies.get(name)?.bytes === sizeBytes && fs.sizeBytes(targetPath) === sizeBytes) return null
     const modifiedMs = this.#fromSource(() => fs.modifiedMs(sourcePath))
-    const target = fs.open(targetPath, 'create')
+    const target = fs.open(targetPath, this.#copies.has(name) ? 'read-write' : 'create')
     try {
       const copy = this.#copyOf(name)
       if (target.sizeBytes() > copy.bytes) this.#log.ports.gate.truncateFile(target, copy.bytes, 'disk-move')

@@ -165,7 +165,8 @@ export class DeletionGate {
     const paths = suffixes.map((suffix) => segment.path(suffix)).filter((path) => fs.exists(path))
     return paths.map((path) => {
       if (path === segment.logPath) this.#note(path, reason)
-      fs.rename(path, `${path}.deleted`)
+      // An earlier segment with this base offset may still await its removal.
+      fs.rename(path, `${path}.deleted`, 'replace')
       return `${path}.deleted`
     })
   }

@@ -44,7 +44,7 @@ export class SetAside {
     const id = Buffer.from(random.bytes(16)).toString('hex')
     this.path = `${parent}/${leavingDirectoryName(log.topicPartition, id, 'aside')}`
     this.#ports = ports
-    fs.makeDirectory(this.path)
+    fs.createDirectory(this.path)
     replaceFileDurably(fs, `${this.path}/${PARTITION_METADATA_FILE}`, formatPartitionMetadata(log.topicId))
     fs.syncDirectory(parent)
     const partition = topicPartitionName(log.topicPartition)

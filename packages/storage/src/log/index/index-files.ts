@@ -6,7 +6,7 @@ import { replaceFileDurably } from '@kavka/kernel'
 import type { File, FileSystem } from '@kavka/kernel'
 import { isDiskReadable, isReadError } from '../../files/bad-block-file.ts'
 import { readFileIfExists } from '../../files/read-file-if-exists.ts'
-import { truncateAuxiliaryFile } from '../../files/auxiliary-files.ts'
+import { openAuxiliaryFile, truncateAuxiliaryFile } from '../../files/auxiliary-files.ts'
 
 /** The `heldBytes` of a file whose content is unknown or stale. Such a file is replaced entirely. */
 export const UNKNOWN = -1
@@ -15,7 +15,7 @@ export const UNKNOWN = -1
 export function updateFile(fs: FileSystem, path: string, content: Buffer, heldBytes: number): void {
   // Recovery trusts index files below the recovery point, so a crash must never leave the file shorter.
   if (heldBytes === UNKNOWN && content.length > 0) return replaceFileDurably(fs, path, content)
-  const file = fs.open(path, 'create')
+  const file = openAuxiliaryFile(fs, path)
   try {
     const position = Math.max(0, heldBytes)
     if (heldBytes === UNKNOWN || file.sizeBytes() > content.length)
@@ -28,7 +28,7 @@ export function updateFile(fs: FileSystem, path: string, content: Buffer, heldBy
 
 /** Replaces the file's content from `position` with `rest`. A crash can leave it partly written. */
 export function writeFileFrom(fs: FileSystem, path: string, rest: Buffer, position: number): void {
-  const file = fs.open(path, 'create')
+  const file = openAuxiliaryFile(fs, path)
   try {
     if (file.sizeBytes() > position) truncateAuxiliaryFile(file, position)
     if (rest.length > 0) file.writevSync([rest], position)

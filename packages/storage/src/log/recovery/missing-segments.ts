@@ -45,7 +45,7 @@ export function recreateMissingSegments(evidence: Evidence, options: LoadOptions
   const hasHead = options.isEpochStartCurrent && logs.length > 0
   const head = hasHead ? missingHead(logs[0]!, orphans, evidence, options) : []
   const created = [...head, ...inner].map((offset) => offsetFileName(offset, '.log'))
-  for (const name of created) fs.writeFile(`${directory}/${name}`, '')
+  for (const name of created) files.create(`${directory}/${name}`)
   if (created.length > 0) fs.syncDirectory(directory)
   return created
 }

@@ -1,5 +1,6 @@
 /** Completes interrupted compaction swaps: `.swap` files replace the segments whose offsets they cover. */
 import type { FileSystem } from '@kavka/kernel'
+import { renameModeFor } from '../../files/auxiliary-files.ts'
 import { parseSegmentFile } from '../../files/log-directory-names.ts'
 import type { SegmentFile } from '../../files/log-directory-names.ts'
 import type { OpenFiles } from '../../files/open-files.ts'
@@ -47,7 +48,10 @@ export function completeSwaps(directory: string, { fs, files, gate }: LoadPorts)
       fs.syncDirectory(directory)
     }
   }
-  for (const { path } of swaps) fs.rename(path, path.slice(0, -'.swap'.length))
+  for (const { path } of swaps) {
+    const target = path.slice(0, -'.swap'.length)
+    fs.rename(path, target, renameModeFor(target))
+  }
   if (swaps.length > 0) fs.syncDirectory(directory)
 }
 

@@ -326,9 +326,9 @@ test('lost offsets are reported before a restart could complete the repair', asy
   const log = await fixture.log()
   const rename = fixture.fs.rename.bind(fixture.fs)
   const counts: number[] = []
-  jest.spyOn(fixture.fs, 'rename').mockImplementation((from, to) => {
+  jest.spyOn(fixture.fs, 'rename').mockImplementation((from, to, existing) => {
     if (to.endsWith('.log.swap')) counts.push(log.repair.lostOffsetCount)
-    rename(from, to)
+    rename(from, to, existing)
   })
   await repair(fixture, log)
   expect(counts).toEqual([2])

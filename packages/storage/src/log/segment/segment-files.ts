@@ -1,4 +1,5 @@
 import type { FileSystem } from '@kavka/kernel'
+import { renameModeFor } from '../../files/auxiliary-files.ts'
 import { INDEX_SUFFIXES, offsetFileName } from '../../files/log-directory-names.ts'
 import type { SegmentSuffix } from '../../files/log-directory-names.ts'
 import type { OpenFiles } from '../../files/open-files.ts'
@@ -68,7 +69,8 @@ export class SegmentFiles {
     this.#logPath = null
     for (const [index, path] of before.entries()) {
       this.#openFiles.forget(path)
-      if (this.#fs.exists(path)) this.#fs.rename(path, this.path(SUFFIXES[index]!))
+      const target = this.path(SUFFIXES[index]!)
+      if (this.#fs.exists(path)) this.#fs.rename(path, target, renameModeFor(target))
     }
   }
 

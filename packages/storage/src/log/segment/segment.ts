@@ -179,9 +179,9 @@ export class Segment {
     return this.largestTimestamp.timestampMs === timestampMs
   }
 
-  /** Creates the files of a new, empty segment and overwrites any leftover index files. */
+  /** Creates the files of a new, empty segment and overwrites leftover indexes. Its log file must not exist. */
   create(): void {
-    this.#ports.files.file(this.logPath)
+    this.#ports.files.create(this.logPath)
     this.#indexes = emptyIndexes(this.baseOffset)
     this.#aborted.clear()
     this.#isSealed = false

@@ -100,7 +100,7 @@ export class LogMove {
   async #copy(copier: LogCopier): Promise<MoveOutcome> {
     const { fs, throttle } = this.#dependencies
     if (!(await this.#waitUntil(() => copier.canStart))) return this.#interrupted()
-    fs.makeDirectory(this.futurePath)
+    fs.createDirectory(this.futurePath)
     await fs.syncDirectoryInBackground(this.target.directory.path)
     const pace: CopyPace = { chunkBytes: () => throttle.chunkBytes, copied: (bytes) => this.#copied(bytes) }
     for (let lastBytes = LAST_BYTES_FIRST; this.#goesOn(); lastBytes = Math.min(2 * lastBytes, LAST_BYTES_MAX)) {
