@@ -1,6 +1,7 @@
 export { runScript } from './datadriven.ts'
 export type { ScriptCommand } from './datadriven.ts'
 export { VirtualScheduler } from './virtual-scheduler.ts'
+export type { Allocation } from './memory-space.ts'
 export { MemoryFileSystem } from './memory-file-system.ts'
 export type { FileFault } from './file-faults.ts'
 export { MemoryKeyValueStore } from './memory-key-value-store.ts'

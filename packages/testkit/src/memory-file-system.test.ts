@@ -136,15 +136,56 @@ test('after a failed sync, the data stays readable until a crash but never becom
   expect(fs.readFile('/d/f').toString()).toBe('base')
 })
 
-test('a full disk accepts a partial write, fails with ENOSPC, and reuses freed space', () => {
-  const fs = new MemoryFileSystem({ capacityBytes: 10 })
-  fs.writeFile('/a', '12345678')
-  const file = fs.open('/b', 'create')
-  expect(() => file.writevSync([Buffer.from('abcd')], 0)).toThrow('ENOSPC')
-  expect(fs.readFile('/b').toString()).toBe('ab')
-  expect(fs.space('/')).toEqual({ totalBytes: 10, usableBytes: 0 })
-  fs.removeFile('/a')
-  file.writevSync([Buffer.from('abcd')], 0)
+describe('a limited disk', () => {
+  const BLOCK = 4_096
+
+  test('accepts a partial write, fails with ENOSPC, and reuses freed space', () => {
+    const fs = new MemoryFileSystem({ capacityBytes: 2 * BLOCK, inodeCount: 5 })
+    fs.writeFile('/a', 'x')
+    const file = fs.open('/b', 'create')
+    expect(() => file.writevSync([Buffer.alloc(BLOCK + 1)], 0)).toThrow('ENOSPC')
+    expect(fs.sizeBytes('/b')).toBe(BLOCK)
+    expect(fs.space('/')).toEqual({ totalBytes: 2 * BLOCK, usableBytes: 0, totalInodes: 5, freeInodes: 3 })
+    fs.removeFile('/a')
+    file.writevSync([Buffer.alloc(BLOCK + 1)], 0)
+    file.truncateSync(BLOCK)
+    expect(fs.space('/').usableBytes).toBe(BLOCK)
+  })
+
+  test('without bytes allows overwrites, appends within a block and empty files, but no directory', () => {
+    const fs = new MemoryFileSystem()
+    fs.writeFile('/a', 'old')
+    fs.otherProgram.takeAll('bytes')
+    fs.open('/a', 'read-write').writevSync([Buffer.alloc(BLOCK)], 0)
+    expect(() => fs.open('/b', 'create').writevSync([Buffer.alloc(1)], 0)).toThrow('ENOSPC: write')
+    expect(() => fs.makeDirectory('/d')).toThrow('ENOSPC: mkdir')
+    fs.otherProgram.returnAll()
+    fs.makeDirectory('/d')
+  })
+
+  test('without inodes allows appends and renames, but no new file or directory', () => {
+    const fs = new MemoryFileSystem()
+    fs.writeFile('/a', '')
+    fs.otherProgram.takeAll('inodes')
+    fs.writeFile('/a', Buffer.alloc(2 * BLOCK))
+    fs.rename('/a', '/b')
+    expect(() => fs.open('/c', 'create')).toThrow('ENOSPC: open')
+    expect(() => fs.createDirectory('/d')).toThrow('ENOSPC: mkdir')
+    expect(fs.list('/')).toEqual(['b'])
+    fs.removeFile('/b')
+    fs.createDirectory('/d')
+  })
+
+  test.each(['closed', 'abandoned'])('frees a removed file only when it is %s', (how) => {
+    const fs = new MemoryFileSystem({ capacityBytes: BLOCK, inodeCount: 1 })
+    const file = fs.open('/a', 'create')
+    file.writevSync([Buffer.alloc(1)], 0)
+    fs.removeFile('/a')
+    expect(fs.space('/')).toMatchObject({ usableBytes: 0, freeInodes: 0 })
+    if (how === 'closed') file.close()
+    else fs.abandonOpenFiles()
+    expect(fs.space('/')).toMatchObject({ usableBytes: BLOCK, freeInodes: 1 })
+  })
 })
 
 test('faults can be restricted to paths and removed', () => {

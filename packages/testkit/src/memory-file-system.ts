@@ -9,10 +9,10 @@ import { MemoryDirectory, MemoryNames } from './memory-names.ts'
 import type { MemoryNode } from './memory-names.ts'
 import { MemoryFile } from './memory-file.ts'
 import { MemoryFileContent } from './memory-file-content.ts'
+import { BLOCK_BYTES, MemorySpace } from './memory-space.ts'
+import type { Allocation, OtherProgram, SpaceLimits } from './memory-space.ts'
 
-export interface MemoryFileSystemOptions {
-  /** The total capacity of the disk. */
-  readonly capacityBytes?: number
+export interface MemoryFileSystemOptions extends SpaceLimits {
   /** How long `File.sync` and `syncDirectoryInBackground` take; needs a scheduler. */
   readonly syncDelayMs?: number
   readonly hasDirectReads?: boolean
@@ -35,18 +35,22 @@ export class MemoryFileSystem implements FileSystem {
   readonly #lies = new Set<{ readonly pathIncludes: string }>()
   /** The files whose syncs were lost. Each file is mapped to the path that it had at the time of the lost sync. */
   readonly #behind = new Map<MemoryFileContent, string>()
-  /** Tracked only on a Windows drive. */
+  /** An open file keeps its space after its removal. */
   readonly #openFiles = new Map<File, MemoryFileContent>()
   /** Incremented on each crash to invalidate open files. */
   #crashes = 0
-  #capacityBytes: number
-  /** An upper bound on the used space. Computing the exact value on each write would cost more than the write. */
-  #usedBytesMax = 0
+  readonly #space: MemorySpace
+  /** Called before each operation that needs space, so that a test can fill the disk at that moment. */
+  onAllocate: ((allocation: Allocation) => void) | null = null
 
   constructor(options: MemoryFileSystemOptions = {}, dependencies: { readonly scheduler?: Scheduler } = {}) {
     this.#options = options
     this.#scheduler = dependencies.scheduler ?? null
-    this.#capacityBytes = options.capacityBytes ?? 2 ** 40
+    this.#space = new MemorySpace(options, () => new Set([...this.#names.nodes(), ...this.#openFiles.values()]))
+  }
+
+  get otherProgram(): OtherProgram {
+    return this.#space
   }
 
   /** Makes matching operations fail, at most `times` times. Returns a function that removes the fault. */
@@ -65,7 +69,7 @@ export class MemoryFileSystem implements FileSystem {
    */
   crash(random?: Random): void {
     this.abandonOpenFiles()
-    this.#usedBytesMax = Infinity
+    this.#space.changed()
     this.#lies.clear()
     this.#behind.clear()
     this.#names.crash(random)
@@ -81,6 +85,7 @@ export class MemoryFileSystem implements FileSystem {
   abandonOpenFiles(): void {
     this.#crashes++
     this.#openFiles.clear()
+    this.#space.shrunk()
   }
 
   /**
@@ -123,6 +128,7 @@ export class MemoryFileSystem implements FileSystem {
   /** Silently corrupts bytes of a file. */
   corrupt(path: string, position: number, bytes: Uint8Array): void {
     this.#fileAt(path).corrupt(position, bytes)
+    this.#space.changed()
   }
 
   /**
@@ -213,12 +219,13 @@ export class MemoryFileSystem implements FileSystem {
   createDirectory(path: string): void {
     this.#faults.check('make-directory', path)
     if (this.exists(path)) throw fileError('EEXIST', 'mkdir', path)
+    this.#allocate('make-directory', path)
     this.#names.link(path, new MemoryDirectory())
   }
 
   makeDirectory(path: string): void {
     this.#faults.check('make-directory', path)
-    this.#names.makeDirectory(path)
+    this.#names.makeDirectory(path, () => this.#allocate('make-directory', path))
   }
 
   rename(from: string, to: string, existing: RenameMode = 'keep'): void {
@@ -226,10 +233,11 @@ export class MemoryFileSystem implements FileSystem {
     if (existing === 'keep' && this.exists(to)) throw fileError('EEXIST', 'rename', to)
     if (this.#hasOpenFile(this.isDirectory(from) ? from : to)) throw fileError('EACCES', 'rename', from)
     this.#names.rename(from, to)
+    this.#space.shrunk()
   }
 
   #hasOpenFile(path: string): boolean {
-    if (this.#openFiles.size === 0) return false
+    if (this.#options.isWindowsDrive !== true || this.#openFiles.size === 0) return false
     const node = this.#names.find(path)
     const contents = new Set<MemoryNode | null>(node instanceof MemoryDirectory ? this.#names.contents(node) : [node])
     return [...this.#openFiles.values()].some((content) => contents.has(content))
@@ -239,11 +247,13 @@ export class MemoryFileSystem implements FileSystem {
     this.#faults.check('remove', path)
     this.#fileAt(path)
     this.#names.unlink(path)
+    this.#space.shrunk()
   }
 
   removeDirectory(path: string): void {
     this.#faults.check('remove', path)
     if (this.exists(path)) this.#names.unlink(path)
+    this.#space.shrunk()
   }
 
   async removeInBackground(path: string): Promise<void> {
@@ -253,7 +263,7 @@ export class MemoryFileSystem implements FileSystem {
   sizeBytes(path: string): number {
     const node = this.#names.find(path)
     if (node === null) throw fileError('ENOENT', 'stat', path)
-    return node instanceof MemoryDirectory ? 4096 : node.sizeBytes
+    return node instanceof MemoryDirectory ? BLOCK_BYTES : node.sizeBytes
   }
 
   async sizeBytesInBackground(path: string): Promise<number> {
@@ -283,26 +293,21 @@ export class MemoryFileSystem implements FileSystem {
     this.#names.sync(directory, mark)
   }
 
-  space(path: string): { readonly totalBytes: number; readonly usableBytes: number } {
+  space(path: string): ReturnType<FileSystem['space']> {
     if (!this.exists(path)) throw fileError('ENOENT', 'statfs', path)
-    return { totalBytes: this.#capacityBytes, usableBytes: this.#usableBytes() }
+    return this.#space.describe()
   }
 
-  #usableBytes(): number {
-    let used = 0
-    for (const content of this.#names.contents()) used += content.sizeBytes
-    this.#usedBytesMax = used
-    return Math.max(0, this.#capacityBytes - used)
-  }
-
-  /** Returns the number of bytes of `growth` that exceed the capacity. */
-  #excessOf(growth: number): number {
-    const excess = this.#usedBytesMax + growth <= this.#capacityBytes ? 0 : Math.max(0, growth - this.#usableBytes())
-    this.#usedBytesMax += growth - excess
-    return excess
+  #allocate(operation: 'open' | 'make-directory', path: string): void {
+    this.onAllocate?.({ operation, path })
+    const isFile = operation === 'open'
+    if (!this.#space.add(isFile ? 'file' : 'directory')) throw fileError('ENOSPC', isFile ? 'open' : 'mkdir', path)
+    // The operation can still fail for another reason.
+    this.#space.shrunk()
   }
 
   #createFile(path: string): MemoryFileContent {
+    this.#allocate('open', path)
     const content = new MemoryFileContent(this.#wallMs())
     this.#names.link(path, content)
     return content
@@ -331,33 +336,37 @@ export class MemoryFileSystem implements FileSystem {
       truncate: (sizeBytes) => this.#truncate(path, content, sizeBytes),
       syncDelay: () => this.#syncDelay(),
       sync: (mark) => this.#sync(path, content, mark),
-      closed: () => void this.#openFiles.delete(file),
+      closed: () => {
+        this.#openFiles.delete(file)
+        this.#space.shrunk()
+      },
     })
-    if (this.#options.isWindowsDrive === true) this.#openFiles.set(file, content)
+    this.#openFiles.set(file, content)
     return file
   }
 
   #truncate(path: string, content: MemoryFileContent, sizeBytes: number): void {
     this.#faults.check('truncate', path)
     content.modifiedMs = this.#wallMs()
-    this.#usedBytesMax += Math.max(0, sizeBytes - content.sizeBytes)
+    if (sizeBytes > content.sizeBytes) this.#space.changed()
+    else this.#space.shrunk()
     content.truncate(sizeBytes)
   }
 
   /** A failed write is partial: half is written on an I/O error, and as much as fits on a full disk. */
   #write(path: string, content: MemoryFileContent, bytes: Uint8Array, position: number): void {
     content.modifiedMs = this.#wallMs()
+    if (bytes.length > 0 && position + bytes.length > content.sizeBytes) this.onAllocate?.({ operation: 'write', path })
     const fault = this.#faults.take('write', path)
-    if (fault !== null) {
-      this.#usedBytesMax = Infinity
-      content.write(bytes.subarray(0, bytes.length >> 1), position)
-      throw fileError(fault, 'write', path)
-    }
-    const growth = Math.max(0, position + bytes.length - content.sizeBytes)
-    const excess = this.#excessOf(growth)
-    if (excess === 0) return content.write(bytes, position)
-    content.write(bytes.subarray(0, Math.max(0, bytes.length - excess)), position)
-    throw fileError('ENOSPC', 'write', path)
+    const wanted = fault === null ? bytes.length : bytes.length >> 1
+    const fitting =
+      wanted > 0 && position + wanted > content.sizeBytes
+        ? this.#space.grow(content.sizeBytes, position + wanted) - position
+        : wanted
+    content.write(fitting === bytes.length ? bytes : bytes.subarray(0, Math.max(0, fitting)), position)
+    if (fault === null && fitting === bytes.length) return
+    this.#space.shrunk()
+    throw fileError(fault ?? 'ENOSPC', 'write', path)
   }
 
   /**

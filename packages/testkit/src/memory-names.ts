@@ -90,12 +90,14 @@ export class MemoryNames {
     return node
   }
 
-  makeDirectory(path: string): void {
+  /** Calls `beforeCreating` for each missing directory. */
+  makeDirectory(path: string, beforeCreating: () => void): void {
     let directory = this.#root
     for (const name of this.#partsOf(path)) {
       let next = directory.names.get(name)
       if (next instanceof MemoryFileContent) throw fileError('EEXIST', 'mkdir', path)
       if (next === undefined) {
+        beforeCreating()
         next = new MemoryDirectory()
         this.#change([{ directory, name, node: next }])
       }
@@ -163,6 +165,13 @@ export class MemoryNames {
       if (node instanceof MemoryDirectory) yield* this.contents(node)
       else yield node
     }
+  }
+
+  /** Returns every file and directory that has a directory entry, on all volumes. */
+  nodes(): MemoryNode[] {
+    const nodes = [...this.#volumes].flatMap((root) => [...root.names.values()])
+    for (const node of nodes) if (node instanceof MemoryDirectory) nodes.push(...node.names.values())
+    return nodes
   }
 
   #parentOf(path: string, call: string): { readonly directory: MemoryDirectory; readonly name: string } {

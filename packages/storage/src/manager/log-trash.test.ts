@@ -220,7 +220,7 @@ test.each(['writes', 'another process'])(
     fixture.manager.trash.space.allowEviction([TOPIC_ID])
     fixture.manager.trash.space.evict(0)
     const log = await fixture.log()
-    if (filler === 'another process') fixture.fs.writeFile('/other', Buffer.alloc(650_000))
+    if (filler === 'another process') fixture.fs.writeFile('/other', Buffer.alloc(600_000))
     const count = filler === 'writes' ? 9 : 3
     await write(log, count)
     expect([log.durableEndOffset, fixture.manager.directories[0]!.state]).toEqual([count, 'online'])
