@@ -27,7 +27,7 @@ import { createBrokerSide, openLogs } from './assembly/broker-side.ts'
 import { settingsErrors } from './assembly/check-node.ts'
 import { clocksOf, withClusterTime } from './assembly/cluster-time.ts'
 import { Fatality } from './assembly/fatality.ts'
-import { expireKeptLogs } from './assembly/kept-metadata-logs.ts'
+import { watchKeptLogs } from './assembly/kept-metadata-logs.ts'
 import { findCluster } from './assembly/find-cluster.ts'
 import { followMetadata } from './assembly/follow-metadata.ts'
 import { createQuotas } from './assembly/node-quotas.ts'
@@ -173,7 +173,7 @@ interface SharedServices extends NodeDependencies, SecuredNode {
 interface NodeState extends Pick<NodeParts, 'metadata' | 'broker' | 'failed'> {
   /** The configured settings, with the cluster ID that the node has found. */
   readonly settings: NodeSettings
-  readonly deps: SharedServices
+  readonly deps: SharedServices & { readonly keptMetadataLogs: () => readonly string[] }
 }
 
 interface Endpoints extends NodeListeners, HttpPort {
@@ -246,31 +246,14 @@ async function openState(
   const connected = { ...deps, transport, voters, fail }
   const metadata = await createMetadataSide({ ...settings, past, quorumFile: file }, connected)
   stops.add(() => metadata.stop())
-  stops.add(startKeptLogExpiry(settings, metadata, dynamicConfig, withClusterTime(deps)))
 
   const broker =
     logs === null ? null : createBrokerSide(settings, metadata, { logs, dynamicConfig }, { ...connected, trust })
   if (broker !== null) stops.add(() => broker.stop())
-  return success({
-    settings,
-    deps: { ...deps, ...secured.value, dynamicConfig, voters, transport, shares: new FairShares(world.scheduler) },
-    metadata,
-    broker,
-    failed,
-  })
-}
-
-function startKeptLogExpiry(
-  { layout }: NodeSettings,
-  { quorum }: NodeState['metadata'],
-  dynamicConfig: DynamicConfig,
-  deps: NodeDependencies,
-): () => void {
-  return expireKeptLogs(layout.metadataDirectory, {
-    ...deps,
-    retentionMs: () => dynamicConfig.current.kavkaStrayLogRetentionMs,
-    hasActiveController: () => quorum.role.leaderId !== null,
-  })
+  const keptMetadataLogs = watchKeptLogs(settings.layout.metadataDirectory, deps.fs)
+  const shares = new FairShares(world.scheduler)
+  const shared = { ...deps, ...secured.value, dynamicConfig, voters, transport, shares, keptMetadataLogs }
+  return success({ settings, deps: shared, metadata, broker, failed })
 }
 
 function batchWorkersOf({ createBatchWorkers, scheduler }: NodeDependencies, loggers: LoggerLevels): BatchWorkers {

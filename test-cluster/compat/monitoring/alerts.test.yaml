@@ -92,7 +92,7 @@ tests:
           - exp_labels: {job: kavka, instance: "a:8080", directory: /data, severity: warning}
             exp_annotations:
               summary: Log directory /data of a:8080 holds stray logs
-              description: The broker keeps records that no partition serves, and deletes them after kavka.stray.log.retention.ms. The log event stray-log-kept names the files.
+              description: The node keeps records that no partition serves, or a corrupt metadata log. They may be the only copy. Recover what you need, then remove the files. kavka cluster health names them.
               runbook: docs/runbook.md#kafkastraylogs
       - alertname: KafkaGroupFallsBehind
         eval_time: 30m

@@ -1,5 +1,6 @@
 /** A corrupt file in the metadata log, in whole clusters on the virtual clock. */
 import type { NodeId } from '@kavka/protocol'
+import { verdictsOf } from '../faults/diagnosis.ts'
 import { range, withTieredCluster } from '../tiering/tiered-cluster.ts'
 import type { TieredCluster } from '../tiering/tiered-cluster.ts'
 
@@ -43,6 +44,17 @@ test.each([
     expect(await cluster.readAll('orders')).toEqual(range(0, 5))
   }),
 )
+
+test('health reports a corrupt metadata log until the operator removes it', () =>
+  withTieredCluster({ nodeCount: 2 }, async (cluster) => {
+    const reported = async () => (await verdictsOf(cluster, 'stray-logs')).flatMap(({ evidence }) => evidence)
+    await corrupt(cluster, SECOND)
+    await cluster.heal()
+    const paths = await reported()
+    expect(paths).toEqual([expect.stringMatching(/^\/metadata\/__cluster_metadata-0\.\d+\.corrupt$/)])
+    cluster.cluster.machine(SECOND).disk.removeDirectory(paths[0]!)
+    expect(await reported()).toEqual([])
+  }))
 
 test('the only controller does not start', () =>
   withTieredCluster({ nodeCount: 2 }, async (cluster) => {

@@ -193,12 +193,12 @@ groups:
           runbook: docs/runbook.md#kafkarecordssetaside
 
       - alert: KafkaStrayLogs
-        expr: kavka_log_stray_logs > 0
+        expr: kavka_log_stray_logs > 0 or kavka_metadata_corrupt_logs > 0
         labels:
           severity: warning
         annotations:
           summary: "Log directory {{ $labels.directory }} of {{ $labels.instance }} holds stray logs"
-          description: The broker keeps records that no partition serves, and deletes them after kavka.stray.log.retention.ms. The log event stray-log-kept names the files.
+          description: The node keeps records that no partition serves, or a corrupt metadata log. They may be the only copy. Recover what you need, then remove the files. kavka cluster health names them.
           runbook: docs/runbook.md#kafkastraylogs
 
       - alert: KafkaGroupFallsBehind

@@ -344,7 +344,7 @@ export const logKeys = {
     default: 30 * DAY_MS,
     min: -1,
     scope: 'cluster-wide',
-    doc: 'Time for which a broker keeps stray logs, set-aside logs and `*.corrupt` files after its first warning about them. -1 keeps them until you remove them.',
+    doc: 'Time after which a running broker deletes a stray or set-aside log, if the leader of the partition has all its records. Any other such log stays until you remove it or its topic is erased. -1 turns this expiry off.',
   }),
   kavkaOpenFilesMax: int('kavka.open.files.max', {
     default: 10000,

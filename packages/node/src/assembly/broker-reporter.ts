@@ -9,6 +9,7 @@ import type { OverloadWatch } from '../vitals/overload-watch.ts'
 import type { BrokerSide } from './broker-side.ts'
 import { conditionReports } from './condition-reports.ts'
 import type { MetadataSide } from './metadata-side.ts'
+import { strayReports } from './stray-reports.ts'
 
 interface ReporterDependencies {
   readonly build: string
@@ -21,6 +22,7 @@ interface ReporterDependencies {
   readonly quotas: RequestQuotas
   readonly dynamicConfig: DynamicConfig
   readonly interBrokerListener: string
+  readonly keptMetadataLogs: () => readonly string[]
   readonly listeners: () => readonly Listener[]
 }
 
@@ -47,7 +49,11 @@ export function createReporter(nodeId: NodeId, broker: BrokerSide, deps: Reporte
     controller: broker.gateway,
     probes: broker.channels.channel('probes'),
     replicas: broker.replicas,
-    features: [...broker.features, conditionReports(broker, deps.metadata, deps.overload)],
+    features: [
+      ...broker.features,
+      conditionReports(broker, deps.metadata, deps.overload),
+      strayReports(broker.logs, deps.keptMetadataLogs),
+    ],
     placement: broker.placement,
     groups: broker.groups,
     transactions: broker.transactions.coordinator,

@@ -7,7 +7,7 @@ import { lineageRules } from '@kavka/lineage'
 import { FetchSessionCache, ReplicaManagerShell } from '@kavka/replication'
 import { LogManager, logManagerDefaults } from '@kavka/storage'
 import type { BatchWorkers, LogCleanerSettings } from '@kavka/storage'
-import { BrokerMembership, requestReplicaBatches, TrashedReplicas } from '@kavka/broker'
+import { BrokerMembership, leaderReader, requestReplicaBatches, TrashedReplicas } from '@kavka/broker'
 import type { DynamicConfig, PlacementService } from '@kavka/broker'
 import type { NodeTransport } from '../world/node-transport.ts'
 import type { MetadataSide } from './metadata-side.ts'
@@ -180,6 +180,7 @@ export function createBrokerSide(
     { logs, replicas, dynamicConfig, isCurrentBroker, servingChanges },
     deps,
   )
+  logs.compareStraysWith(leaderReader(coordinators.channels.channel('repair'), () => loader.publishedImage, scheduler))
   handleFailedDirectories(logs, membership, deps)
   const placement = createPlacement(metadata, { channels: coordinators.channels, dynamicConfig, isCurrentBroker }, deps)
   const { features, tiering, backup } = createFeatures(

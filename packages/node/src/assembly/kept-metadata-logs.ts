@@ -1,49 +1,28 @@
-/** The metadata logs that a node has set aside. */
-import { expiryTimeMs, isDiskError } from '@kavka/kernel'
-import type { FileSystem, Logger, Scheduler } from '@kavka/kernel'
+/**
+ * The metadata logs that a node has set aside. They never expire: a corrupt log cannot be compared with the quorum's
+ * log, which may have been restored from an older backup.
+ */
+import { isDiskError } from '@kavka/kernel'
+import type { FileSystem } from '@kavka/kernel'
 import { METADATA_FOLDER } from './metadata-directory.ts'
 
 /** The number is the time of the rename. */
-const KEPT_NAME = new RegExp(`^${METADATA_FOLDER}\\.(\\d+)\\.corrupt$`)
-const EXPIRY_INTERVAL_MS = 3_600_000
-const SETTING = 'kavka.stray.log.retention.ms'
+const KEPT_NAME = new RegExp(`^${METADATA_FOLDER}\\.\\d+\\.corrupt$`)
 
 /** The names of the corrupt logs that were set aside. */
 export function keptLogsIn(metadataDirectory: string, fs: FileSystem): string[] {
   return fs.list(metadataDirectory).filter((name) => KEPT_NAME.test(name))
 }
 
-interface ExpiryDependencies {
-  readonly fs: FileSystem
-  readonly scheduler: Scheduler
-  readonly logger: Logger
-  /** -1 means unlimited. */
-  retentionMs(): number
-  hasActiveController(): boolean
-}
-
-/**
- * Deletes the kept logs after the retention of stray logs, and no sooner than an hour after the start. `StrayExpiry`
- * covers only the log directories of brokers. Returns a function that stops the timer.
- */
-export function expireKeptLogs(metadataDirectory: string, deps: ExpiryDependencies): () => void {
-  const { fs, scheduler, logger } = deps
-  if (keptLogsIn(metadataDirectory, fs).length === 0) return () => {}
-  const check = (): void => {
-    timer = scheduler.after(EXPIRY_INTERVAL_MS, check)
-    if (deps.retentionMs() < 0 || !deps.hasActiveController()) return
+/** Returns a function for the paths that the operator has not removed yet. Only a start sets a log aside. */
+export function watchKeptLogs(metadataDirectory: string, fs: FileSystem): () => string[] {
+  const paths = keptLogsIn(metadataDirectory, fs).map((name) => `${metadataDirectory}/${name}`)
+  return () => {
     try {
-      for (const name of keptLogsIn(metadataDirectory, fs)) {
-        if (Number(KEPT_NAME.exec(name)![1]) + deps.retentionMs() > expiryTimeMs(scheduler)) continue
-        const path = `${metadataDirectory}/${name}`
-        fs.removeDirectory(path)
-        logger.warn({ event: 'stray-log-deleted', path }, `Deleted ${path} because it is older than ${SETTING}`)
-      }
+      return paths.filter((path) => fs.exists(path))
     } catch (error) {
       if (!isDiskError(error)) throw error
-      logger.warn({}, `Failed to apply ${SETTING} in ${metadataDirectory}; will retry: ${error.message}`)
+      return paths
     }
   }
-  let timer = scheduler.after(EXPIRY_INTERVAL_MS, check)
-  return () => timer.cancel()
 }

@@ -45,6 +45,7 @@ export function registerNodeMetrics(
   settings: NodeSettings,
   deps: Pick<NodeDependencies, 'metrics' | 'scheduler' | 'version' | 'commit' | 'process'> & {
     readonly dynamicConfig: DynamicConfig
+    readonly keptMetadataLogs: () => readonly string[]
   },
   metadata: MetadataSide,
   listeners: readonly Listener[],
@@ -63,6 +64,12 @@ export function registerNodeMetrics(
   })
   if (metadata.controller !== null) registerControllerMetrics(metrics, metadata.controller.metrics)
   if (!settings.layout.isBroker) registerPartitions(settings, metrics, metadata, () => [])
+  metrics.gauge({
+    name: 'kavka_metadata_corrupt_logs',
+    help: 'Corrupt metadata logs that this node has replaced, and keeps until you remove them.',
+    labels: ['directory'],
+    collect: () => [[deps.keptMetadataLogs().length, settings.layout.metadataDirectory]],
+  })
   metrics.gauge({
     name: 'kavka_build_info',
     help: 'Version and commit of this node.',

@@ -34,9 +34,12 @@ export function registerLogDirectoryMetrics(metrics: Metrics, logs: LogManager):
   })
   metrics.gauge({
     name: 'kavka_log_stray_logs',
-    help: 'Stray logs, halves of interrupted moves and *.corrupt files that are kept until kavka.stray.log.retention.ms has passed.',
+    help: 'Stray logs, halves of interrupted moves and *.corrupt files that the broker keeps. They may hold the only copy of records.',
     labels: ['directory'],
-    collect: () => logs.strayCounts().map(([directory, count]) => [count, directory]),
+    collect: () =>
+      logs
+        .strayPaths()
+        .map(([directory, paths]) => [paths.filter((path) => !path.endsWith('-aside')).length, directory]),
   })
   metrics.observedCounter({
     name: 'kavka_log_read_cache_hit_bytes_total',

@@ -28,11 +28,17 @@ export function inactiveLogs(
     const found = stranded.has(path) ? 'stray' : parsePartitionDirectory(name)?.kind
     const kind = kinds.find((one) => one === found)
     if (kind === undefined || !fs.isDirectory(path)) return []
-    const textOf = (file: string): string => readWithFillerIfExists(fs, `${path}/${file}`)?.toString() ?? ''
-    const topicId = parsePartitionMetadata(textOf(PARTITION_METADATA_FILE))
-    if (!topicId.ok) return []
-    const epochs = parseLeaderEpochs(textOf(LEADER_EPOCH_FILE))
-    const latestEpoch = (epochs.ok ? epochs.value.at(-1)?.epoch : undefined) ?? -1
-    return [{ path, kind, topicId: topicId.value, partition: Number(/-(\d+)\.[^.]+$/.exec(name)![1]), latestEpoch }]
+    const log = inactiveLogAt(fs, path)
+    return log === null ? [] : [{ ...log, kind }]
   })
+}
+
+/** Returns null if the directory has no readable topic ID. Throws file system errors. */
+export function inactiveLogAt(fs: FileSystem, path: string): Omit<InactiveLog, 'kind'> | null {
+  const textOf = (file: string): string => readWithFillerIfExists(fs, `${path}/${file}`)?.toString() ?? ''
+  const topicId = parsePartitionMetadata(textOf(PARTITION_METADATA_FILE))
+  if (!topicId.ok) return null
+  const epochs = parseLeaderEpochs(textOf(LEADER_EPOCH_FILE))
+  const latestEpoch = (epochs.ok ? epochs.value.at(-1)?.epoch : undefined) ?? -1
+  return { path, topicId: topicId.value, partition: Number(/-(\d+)\.[^.]+$/.exec(path)![1]), latestEpoch }
 }

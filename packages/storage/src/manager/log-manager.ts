@@ -39,6 +39,7 @@ import type { LogStartupError, OpenedLogDirectories } from './open-log-directori
 import type { PartitionLog } from '../partition-log.ts'
 import { PartitionLogs } from './partition-logs.ts'
 import type { StorageError } from './partition-logs.ts'
+import type { ReadLeader } from './replicated-records.ts'
 import { RetentionRounds } from './retention-rounds.ts'
 import { removeUnfinishedCopies, setAsideBytes } from './set-aside-directories.ts'
 import type { ScrubberDependencies } from './scrub/directory-scrubber.ts'
@@ -83,6 +84,7 @@ export class LogManager {
   readonly #removals: DelayedRemovals
   readonly #retention: RetentionRounds
   readonly #strays: readonly StrayExpiry[]
+  #readLeader: ReadLeader = () => Promise.resolve({ kind: 'unknown' })
   #cleaner: LogCleaner | null = null
   #scrubber: Scrubber | null = null
   #timers: readonly TimerHandle[] = []
@@ -149,7 +151,8 @@ export class LogManager {
     })
     const strandedMoves = (): ReadonlySet<string> => this.moves.strandedPaths
     const binPorts = { fs, gate, random, logger, removals: this.#removals, strandedMoves }
-    const strayPorts = { ...binPorts, scheduler, retentionMs: options.strayRetentionMs }
+    const readLeader: ReadLeader = (log, wanted) => this.#readLeader(log, wanted)
+    const strayPorts = { ...binPorts, scheduler, readLeader, retentionMs: options.strayRetentionMs }
     this.#strays = stores.map(({ directory }) => new StrayExpiry(directory, strayPorts))
     this.#bins = new Map(stores.map((store) => [store, new TrashBin(store, binPorts)]))
     this.trash = new LogTrash([...this.#bins.values()], { logs: this.#logs, fs, guard, scheduler, logger })
@@ -207,9 +210,14 @@ export class LogManager {
     })
   }
 
-  /** The number of stray logs, halves of moves and `*.corrupt` files in each log directory at the last check. */
-  strayCounts(): (readonly [directory: string, count: number])[] {
-    return this.#strays.map(({ directory, strayCount }) => [directory.path, strayCount])
+  /** The stray and set-aside logs, halves of moves and `*.corrupt` files of each log directory. */
+  strayPaths(): (readonly [directory: string, paths: readonly string[]])[] {
+    return this.#strays.map((strays) => [strays.directory.path, strays.paths()])
+  }
+
+  /** Until this call, no stray log with records expires. */
+  compareStraysWith(readLeader: ReadLeader): void {
+    this.#readLeader = readLeader
   }
 
   journals(): (readonly [directory: string, statistics: JournalStatistics])[] {
@@ -367,7 +375,7 @@ export class LogManager {
       logs: () => this.#allLogs(),
       applyRetention: () => {
         this.#retention.begin()
-        for (const strays of this.#strays) strays.check()
+        for (const strays of this.#strays) void strays.check()
       },
     }
     const { fs, scheduler, random, logger, createCleaningRunner } = { ...this.#deps, fs: this.#fs }
@@ -396,6 +404,7 @@ export class LogManager {
     for (const timer of this.#timers) timer.cancel()
     this.#timers = []
     this.#retention.stop()
+    for (const strays of this.#strays) strays.stop()
     this.#removals.cancel()
   }
 

@@ -1,24 +1,25 @@
 /**
- * Deletes the records that a log directory keeps for the operator: stray and set-aside logs, the halves of moves whose
- * other disk is missing, and `*.corrupt` files. They can be the only copy, so their retention starts with a warning.
- * `stray-checkpoint` stores the time of that warning. If the file is lost, the retention starts again.
+ * Tracks the records that a log directory keeps for the operator: stray and set-aside logs, the halves of moves whose
+ * other disk is missing, and `*.corrupt` files. They can be the only copy, so age alone deletes nothing. A log expires
+ * only if the leader of its partition has the same bytes. The trash erases the logs of purged topics.
  */
-import { expiryTimeMs, formatDuration, isDiskError } from '@kavka/kernel'
+import { basename } from 'node:path'
+import { isDiskError } from '@kavka/kernel'
 import type { Clock, FileSystem, Logger } from '@kavka/kernel'
-import { topicPartitionName } from '@kavka/protocol'
-import type { TopicPartition } from '@kavka/protocol'
-import { parseOffset } from '../files/checkpoint-text.ts'
+import { removeAuxiliaryFile } from '../files/auxiliary-files.ts'
 import { parsePartitionDirectory } from '../files/log-directory-names.ts'
-import { PartitionCheckpointFile } from '../files/partition-checkpoint-file.ts'
 import type { LogDirectory } from '../log-directory.ts'
 import type { DeletionGate } from '../log/deletion/deletion-gate.ts'
 import type { DelayedRemovals } from './delayed-removals.ts'
+import { isReplicated } from './replicated-records.ts'
+import type { ReadLeader } from './replicated-records.ts'
 
-const HOUR_MS = 3_600_000
-const WARNING_INTERVAL_MS = 24 * HOUR_MS
-/** A node that was down beyond the retention leaves the operator this much time after its warning. */
-const RESTART_GRACE_MS = HOUR_MS
+const DAY_MS = 86_400_000
+/** Every scrape of every broker asks for the paths, and a log directory can have thousands of entries. */
+const LISTING_AGE_MS_MAX = 1_000
 const CORRUPT_FILE = /\.[0-9a-f]{8}\.corrupt$/
+/** After a rollback, 0.6.0 would delete every log whose time in this file is old enough. */
+const OBSOLETE_FILE = 'stray-checkpoint'
 const SETTING = 'kavka.stray.log.retention.ms'
 
 export interface StrayExpiryDependencies {
@@ -31,95 +32,121 @@ export interface StrayExpiryDependencies {
   readonly retentionMs: () => number
   /** The paths of the halves of moves whose other disk is missing. */
   readonly strandedMoves: () => ReadonlySet<string>
+  readonly readLeader: ReadLeader
 }
 
+/** The times are monotonic. */
 interface Kept {
-  /** The wall time of the first warning, which an earlier process may have logged. */
-  readonly sinceMs: number
-  readonly isFromEarlierProcess: boolean
-  /** The monotonic time at which this process found it. A jump of the wall clock must not shorten the retention. */
-  readonly foundMs: number
-  /** The monotonic time of the latest warning. */
+  /** When this process found it, or last failed to find its records in the leader's log. */
+  sinceMs: number
+  wasCompared: boolean
   warnedMs: number
 }
 
 export class StrayExpiry {
   readonly directory: LogDirectory
   readonly #deps: StrayExpiryDependencies
-  readonly #file: PartitionCheckpointFile<number>
-  #stored: ReadonlyMap<string, number> | null = null
-  /** By file name, as of the last check. */
+  /** By path, as of `#listedMs`. */
   #kept = new Map<string, Kept>()
+  #listedMs = -Infinity
+  #isChecking = false
+  #isStopped = false
 
   constructor(directory: LogDirectory, deps: StrayExpiryDependencies) {
     this.directory = directory
     this.#deps = deps
-    this.#file = new PartitionCheckpointFile<number>(`${directory.path}/stray-checkpoint`, parseOffset, deps)
   }
 
-  /** Set-aside logs have their own metric. */
-  get strayCount(): number {
-    return [...this.#kept.keys()].filter((name) => !name.endsWith('-aside')).length
+  /** The paths that hold kept records. An offline directory has none, because it cannot be listed. */
+  paths(): string[] {
+    if (!this.#isActive) return []
+    try {
+      if (this.#deps.scheduler.monotonicMs() - this.#listedMs >= LISTING_AGE_MS_MAX) this.#discover()
+    } catch (error) {
+      if (!isDiskError(error)) throw error
+    }
+    return [...this.#kept.keys()]
   }
 
   /** An error leaves the directory online, because the disk may be full, or the operator may be removing the files. */
-  check(): void {
-    const nowMs = expiryTimeMs(this.#deps.scheduler)
-    if (this.directory.state !== 'online' || nowMs === -Infinity) return
+  async check(): Promise<void> {
+    if (!this.#isActive || this.#isChecking) return
+    this.#isChecking = true
     try {
-      this.#discover(Math.floor(nowMs))
-      for (const [name, kept] of this.#kept) this.#expire(name, kept, nowMs)
-      const entries = Array.from(this.#kept, ([name, { sinceMs }]) => ({ topicPartition: keyOf(name), value: sinceMs }))
-      if (entries.length > 0 || this.#file.exists) this.#file.replace(entries)
+      await this.#attempt(this.directory.path, () => this.#discover())
+      for (const [path, kept] of this.#kept) this.#warn(path, kept)
+      for (const [path, kept] of this.#kept) await this.#attempt(path, () => this.#expire(path, kept))
+    } finally {
+      this.#isChecking = false
+    }
+  }
+
+  stop(): void {
+    this.#isStopped = true
+  }
+
+  get #isActive(): boolean {
+    return !this.#isStopped && this.directory.state === 'online'
+  }
+
+  async #attempt(path: string, work: () => Promise<void> | void): Promise<void> {
+    try {
+      if (this.#isActive) await work()
     } catch (error) {
       if (!isDiskError(error)) throw error
-      const { path } = this.directory
-      this.#deps.logger.warn({ directory: path }, `Failed to apply ${SETTING} in ${path}; will retry: ${error.message}`)
+      const fields = { directory: this.directory.path }
+      this.#deps.logger.warn(fields, `Failed to apply ${SETTING} to ${path}; will retry: ${error.message}`)
     }
   }
 
-  #discover(nowMs: number): void {
-    const { fs, logger, scheduler, strandedMoves } = this.#deps
-    const { path } = this.directory
-    const stored = (this.#stored ??= this.#file.readOrEmpty(logger))
+  #discover(): void {
+    const { fs, scheduler, strandedMoves } = this.#deps
+    const nowMs = (this.#listedMs = scheduler.monotonicMs())
     const stranded = strandedMoves()
-    const names = fs.list(path).filter((name) => {
-      const kind = parsePartitionDirectory(name)?.kind
-      if (kind === 'stray' || kind === 'aside' || stranded.has(`${path}/${name}`)) return true
-      return CORRUPT_FILE.test(name) && !fs.isDirectory(`${path}/${name}`)
+    const names = fs.list(this.directory.path)
+    const paths = names.flatMap((name) => {
+      const path = `${this.directory.path}/${name}`
+      if (isStrayName(name) || stranded.has(path)) return path
+      return CORRUPT_FILE.test(name) && !fs.isDirectory(path) ? path : []
     })
-    const found = (name: string): Kept => {
-      const sinceMs = stored.get(topicPartitionName(keyOf(name)))
-      const times = { foundMs: scheduler.monotonicMs(), warnedMs: -Infinity }
-      return { sinceMs: sinceMs ?? nowMs, isFromEarlierProcess: sinceMs !== undefined, ...times }
-    }
-    this.#kept = new Map(names.map((name) => [name, this.#kept.get(name) ?? found(name)]))
+    const found = (): Kept => ({ sinceMs: nowMs, wasCompared: false, warnedMs: -Infinity })
+    this.#kept = new Map(paths.toSorted().map((path) => [path, this.#kept.get(path) ?? found()]))
+    if (names.includes(OBSOLETE_FILE)) removeAuxiliaryFile(fs, `${this.directory.path}/${OBSOLETE_FILE}`)
   }
 
-  #expire(name: string, kept: Kept, nowMs: number): void {
-    const { scheduler, logger, gate, removals } = this.#deps
-    const path = `${this.directory.path}/${name}`
-    const retentionMs = this.#deps.retentionMs() < 0 ? Infinity : this.#deps.retentionMs()
-    const monotonicMs = scheduler.monotonicMs()
-    const waitMs = kept.isFromEarlierProcess ? Math.min(retentionMs, RESTART_GRACE_MS) : retentionMs
-    const leftMs = Math.max(kept.sinceMs + retentionMs - nowMs, kept.foundMs + waitMs - monotonicMs)
-    if (leftMs > 0) {
-      if (monotonicMs - kept.warnedMs < WARNING_INTERVAL_MS) return
-      kept.warnedMs = monotonicMs
-      const life = leftMs === Infinity ? 'is kept until you remove it' : `will be deleted in ${formatDuration(leftMs)}`
-      return logger.warn(
-        { event: 'stray-log-kept', path },
-        `${path} holds records that no partition serves, and ${life} (${SETTING}). To keep them, move it out of the log directory`,
-      )
-    }
-    if (CORRUPT_FILE.test(name)) gate.deleteFile(path, 'stray-retention')
-    else removals.directory(gate.markDirectoryDeleted(path, 'stray-retention'), 0)
-    this.#kept.delete(name)
-    logger.warn({ event: 'stray-log-deleted', path }, `Deleted ${path} because it is older than ${SETTING}`)
+  #warn(path: string, kept: Kept): void {
+    const nowMs = this.#deps.scheduler.monotonicMs()
+    if (nowMs - kept.warnedMs < DAY_MS) return
+    kept.warnedMs = nowMs
+    this.#deps.logger.warn(
+      { event: 'stray-log-kept', path },
+      `${path} holds records that no partition serves, and may be their only copy. Recover the records if you need them (docs/diagnose/recovery.md), and then remove it`,
+    )
+  }
+
+  async #expire(path: string, kept: Kept): Promise<void> {
+    const { fs, scheduler, logger, gate, removals, retentionMs, readLeader } = this.#deps
+    // A journal has the records of many partitions, and its corrupt part cannot be compared.
+    if (CORRUPT_FILE.test(path) || retentionMs() < 0) return
+    const waitMs = kept.wasCompared ? Math.min(retentionMs(), DAY_MS) : retentionMs()
+    if (scheduler.monotonicMs() - kept.sinceMs < waitMs) return
+    const isRedundant = await isReplicated(fs, path, async (log, wanted) => {
+      const batches = await readLeader(log, wanted)
+      return this.#isActive ? batches : { kind: 'unknown' }
+    }).finally(() => Object.assign(kept, { sinceMs: scheduler.monotonicMs(), wasCompared: true }))
+    if (!isRedundant || !this.#isActive || retentionMs() < 0) return
+    // A move can have ended during the comparison.
+    if (!isStrayName(basename(path)) && !this.#deps.strandedMoves().has(path)) return
+    removals.directory(gate.markDirectoryDeleted(path, 'stray-retention'), 0)
+    this.#kept.delete(path)
+    logger.warn(
+      { event: 'stray-log-deleted', path },
+      `Deleted ${path} because it is older than ${SETTING} and has no record that the partition's leader lacks`,
+    )
   }
 }
 
-/** The file has the format of the other checkpoints, with the file name in place of the topic. */
-function keyOf(name: string): TopicPartition {
-  return { topic: encodeURIComponent(name), partition: 0 }
+function isStrayName(name: string): boolean {
+  const kind = parsePartitionDirectory(name)?.kind
+  return kind === 'stray' || kind === 'aside'
 }

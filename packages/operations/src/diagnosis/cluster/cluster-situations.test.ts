@@ -133,6 +133,13 @@ test.each<[string, Situation, status: string, verdicts: string[], text: string]>
     '4 partitions until broker 3',
   ],
   [
+    'a stray log',
+    { brokers: { 2: reporting({ strays: { count: 1, paths: ['/data/orders-0.1-stray'] } }) } },
+    'healthy',
+    ['stray-logs unknown 2'],
+    'only copy of records: /data/orders-0.1-stray',
+  ],
+  [
     'a dedicated controller with a wrong clock',
     { brokers: { 1: reporting({ expiryPauses: [{ nodeId: 9, reason: 'wrong', offsetMs: -90_000 }] }) } },
     'degraded',

@@ -1,13 +1,13 @@
 /** Verdicts on the work that a safeguard has stopped in order to protect data. */
 import type { ClusterEvidence, ExpiryPause } from '@kavka/protocol'
-import { counted } from '../wording.ts'
+import { counted, listed } from '../wording.ts'
 import { ascending, verdict } from './verdict.ts'
 import type { Verdict } from './verdict.ts'
 
 const SYNCHRONIZE = 'Synchronize the clocks of the hosts (NTP). The allowed difference is kavka.clock.skew.max.ms.'
 
 export function safeguardVerdicts(evidence: ClusterEvidence): Verdict[] {
-  return [...pausedExpiry(evidence), ...pausedReplicas(evidence), ...heldTombstones(evidence)]
+  return [...pausedExpiry(evidence), ...pausedReplicas(evidence), ...heldTombstones(evidence), ...strayLogs(evidence)]
 }
 
 /** A broker speaks for itself. A dedicated controller has no report, so the brokers judge its clock. */
@@ -76,6 +76,24 @@ function heldTombstones({ brokers }: ClusterEvidence): Verdict[] {
       severity: 'info',
       cause: `Expired tombstones and transaction markers are kept in ${counted(count, 'partition')} until broker ${id} has compacted past them.`,
       fix: 'If this lasts, start that broker, check its log cleaner, or reassign its replicas.',
+      count,
+      nodes: [id],
+    })
+  })
+}
+
+/** This is a notice, because it lasts until the operator acts, and must not block a rolling restart. */
+function strayLogs({ brokers }: ClusterEvidence): Verdict[] {
+  return brokers.flatMap(({ id, self }) => {
+    if (self?.strays === undefined) return []
+    const { count, paths } = self.strays
+    return verdict({
+      kind: 'stray-logs',
+      reason: 'unknown',
+      severity: 'info',
+      cause: `Broker ${id} keeps ${counted(count, 'stray, set-aside or corrupt log')}, which may hold the only copy of records: ${listed(paths)}.`,
+      fix: 'Recover the records that you need (docs/diagnose/recovery.md), and then remove these paths. The broker can keep running.',
+      evidence: [...paths],
       count,
       nodes: [id],
     })

@@ -34,6 +34,7 @@ export const VERDICT_KINDS = [
   ...BACKUP_VERDICT_KINDS,
   'link-stopped',
   'link-late-writes',
+  'stray-logs',
   'placement-stalled',
   'reassignment-paused',
   'tombstone-removal-blocked',

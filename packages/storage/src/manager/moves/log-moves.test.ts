@@ -1,6 +1,7 @@
 import { buildBatch } from '@kavka/protocol'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
 import { chosenSeeds } from '@kavka/testkit'
+import { offsetFileName } from '../../files/log-directory-names.ts'
 import type { DiskLog } from '../../log/disk-log.ts'
 import { play } from '../../testing/cleaned-log-story.ts'
 import { LogFixture, PARTITION, TOPIC_ID } from '../../testing/log-fixture.ts'
@@ -239,10 +240,14 @@ describe.each([
     expect(directories(fixture).filter((name) => !name.startsWith(failed))).toEqual([])
   })
 
-  test('expires like a stray log', async () => {
+  test('expires only when the leader has its records', async () => {
     const fixture = await stranded()
-    await fixture.scheduler.advance(350_000)
+    await fixture.scheduler.advance(950_000)
     expect(directories(fixture)).toContain(half)
+    const path = fixture.manager.strayPaths().flatMap(([, paths]) => paths)[0]!
+    fixture.manager.compareStraysWith(async (_log, { firstOffset }) => {
+      return { kind: 'batches', records: fixture.fs.peek(`${path}/${offsetFileName(firstOffset, '.log')}`) }
+    })
     await fixture.scheduler.advance(300_000)
     expect(directories(fixture).filter((name) => !name.startsWith(failed))).toEqual([])
   })
