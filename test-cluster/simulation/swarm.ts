@@ -56,6 +56,8 @@ export interface SwarmOptions {
     /** Small, so that the journal reuses its files and can fill up within a run. */
     readonly journalFileBytes: number
     readonly capacityBytes: number
+    /** Only with this limit does the metadata store take space on the disk. */
+    readonly inodeCount?: number
     readonly hasDirectReads: boolean
     readonly isWindowsDrive: boolean
   }

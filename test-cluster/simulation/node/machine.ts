@@ -69,6 +69,7 @@ export function createMachine(id: NodeId, { disk }: SwarmOptions, world: World):
       {
         syncDelayMs: disk.syncMs,
         capacityBytes: disk.capacityBytes,
+        ...(disk.inodeCount !== undefined && { inodeCount: disk.inodeCount }),
         hasDirectReads: disk.hasDirectReads,
         isWindowsDrive: disk.isWindowsDrive,
       },

@@ -64,6 +64,7 @@ export class NodeSurroundings {
       store,
       random,
       observer: this.#observer,
+      isStoreOnDisk: this.#cluster.swarm.disk.inodeCount !== undefined,
       loadsSlowly: this.#cluster.swarm.loadsSlowly,
       earlyFencing: this.#cluster.earlyFencing,
       onImage: tiering && ((image) => bucket.published(image)),

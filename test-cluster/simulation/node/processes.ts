@@ -89,6 +89,8 @@ export class Processes {
     world.probes.hit('clean restart')
     this.#over(machine)
     network.unbind(id, 'up')
+    // `StoreOnDisk` leaves it open.
+    void machine.store.close()
     machine.store = machine.store.reopen()
   }
 

@@ -17,6 +17,7 @@ import { ObservedLogs } from './observed-logs.ts'
 import type { ReplicaObserver, Rot } from './observed-logs.ts'
 import { observeChannel, observedService, observedStore, observeLoader, slowDownLoads } from './observed-quorum.ts'
 import type { QuorumObserver } from './observed-quorum.ts'
+import { StoreOnDisk } from './store-on-disk.ts'
 import { watchedLogger } from './watched-logger.ts'
 
 export interface NodeDependencies {
@@ -40,6 +41,7 @@ export interface NodeDependencies {
   }
   /** Called when the node has applied metadata. Null if no checker needs that. */
   readonly onImage: ((image: MetadataImage) => void) | null
+  readonly isStoreOnDisk: boolean
   readonly loadsSlowly: boolean
   readonly congestionMs: () => number | null
   readonly isCleaned: (topic: string) => boolean
@@ -116,6 +118,10 @@ export class SimulatedNode {
     return this.#parts?.schemaRegistry.current ?? null
   }
 
+  get hasFullDirectory(): boolean {
+    return this.#parts?.broker?.logs.directories.some(({ isFull }) => isFull) ?? false
+  }
+
   get brokerEpoch(): number {
     return this.#parts?.broker?.membership.brokerEpoch ?? -1
   }
@@ -162,12 +168,13 @@ export class SimulatedNode {
       version: 'simulated',
       fs: new QueuedFileSystem(new ProcessFileSystem(disk, process, diskEvents), process, this.#deps.diskQueue),
       openStore: (directory) => {
-        // This file tells a node that it has a metadata log. The simulated metadata store itself is not on the disk.
+        // This file tells a node that it has a metadata log. The content of the simulated store is not on the disk.
         if (!disk.exists(`${directory}/CURRENT`)) replaceFileDurably(disk, `${directory}/CURRENT`, '')
         // Any content stands for a LevelDB file that fails its verification.
         if (disk.sizeBytes(`${directory}/CURRENT`) > 0)
           return Promise.reject(new CorruptStoreError(`${directory} is corrupt: CURRENT has an invalid manifest name`))
-        return Promise.resolve(observer === null ? this.store : observedStore(this, observer))
+        const store = observer === null ? this.store : observedStore(this, observer)
+        return this.#deps.isStoreOnDisk ? StoreOnDisk.open(store, disk, directory) : Promise.resolve(store)
       },
       openObjectStore: () => world.bucket.connect(process),
       processes: { id: 1, host: `node-${this.id}`, incarnation: () => null },

@@ -150,7 +150,7 @@ export class Hosts {
   #exited(id: NodeId, problem: string, code: string | undefined): void {
     const { world } = this.#cluster
     const repair = this.repairs.get(id)
-    if (code === 'ENOSPC' || problem.includes('ENOSPC')) this.#judgeFullDisk(id)
+    if (this.#load.theme === 'small-disk' && (code === 'ENOSPC' || problem.includes('ENOSPC'))) this.#judgeFullDisk(id)
     else
       world.judge(
         'D9 IntactNodeKeepsRunning',

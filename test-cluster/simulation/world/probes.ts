@@ -172,6 +172,8 @@ export const probeNames = [
   'older metadata restored',
   'voter list extended',
   'trash filled a disk',
+  'producers filled the disks',
+  'another program filled a disk',
   'bucket faulty',
   'records only in the bucket',
   'retention passed uploaded records',
