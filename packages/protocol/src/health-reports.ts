@@ -63,8 +63,8 @@ export interface BrokerSelfReport {
   /** The followers for which partitions that this broker leads keep expired tombstones. */
   readonly tombstoneBlockers?: readonly { readonly broker: number; readonly partitions: number }[]
   /**
-   * The stray logs, set-aside logs and corrupt files, and the paths of some. Absent if there are none, before 0.7.0, and
-   * if the user may not describe the cluster.
+   * The stray logs, set-aside logs and corrupt files, and the paths of some. Absent if there are none, before 0.7.0,
+   * and if the user may not describe the cluster.
    */
   readonly strays?: { readonly count: number; readonly paths: readonly string[] } | undefined
   /** Absent if the cluster has no tier, or if the user may not describe the cluster. */

@@ -50,7 +50,7 @@ export class SetAside {
     const partition = topicPartitionName(log.topicPartition)
     logger.warn(
       { event: 'records-set-aside', partition, topicId: log.topicId, reason, path: this.path },
-      `Setting aside ${what} of partition ${partition} in ${this.path} (${reason}). Read the files with kafka-dump-log --print-data-log. The directory is deleted after kavka.stray.log.retention.ms`,
+      `Setting aside ${what} of partition ${partition} in ${this.path} (${reason}). Read the files with kafka-dump-log --print-data-log, and then remove the directory`,
     )
   }
 
