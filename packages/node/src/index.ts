@@ -2,6 +2,7 @@
 export { newClusterWarning } from './assembly/metadata-directory.ts'
 export { METADATA_FOLDER, SECOND_LOG_FILE } from './assembly/metadata-directory.ts'
 export { startErrors } from './assembly/check-node.ts'
+export { unmountedMetadataError } from './assembly/node-disks.ts'
 export { replicaSource } from './assembly/replica-source.ts'
 export { ownEndpointsOf } from './assembly/voters.ts'
 export type { Monitoring, NodeSettings, ProcessMonitoring, RunningNode } from './assembly/node-settings.ts'

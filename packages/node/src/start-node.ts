@@ -30,6 +30,7 @@ import { Fatality } from './assembly/fatality.ts'
 import { watchKeptLogs } from './assembly/kept-metadata-logs.ts'
 import { findCluster } from './assembly/find-cluster.ts'
 import { followMetadata } from './assembly/follow-metadata.ts'
+import { BoundMetadataDirectory, recordMetadataDisk } from './assembly/node-disks.ts'
 import { createQuotas } from './assembly/node-quotas.ts'
 import { createHttpApis, servesConsole, servesHttpApi } from './assembly/http-apis.ts'
 import { createHttpPort } from './assembly/http-port.ts'
@@ -191,17 +192,22 @@ async function openState(
 ): Promise<Result<NodeState, string>> {
   const { config, layout } = configured
   const nodeId = brandedNodeId(config.nodeId)
-  const quorumFile = readQuorumFile(layout, world.fs)
   const loggers = new LoggerLevels(world.logger)
   const audit = new AuditTrail({ logger: loggers.get(AUDIT_LOGGER), clock: world.scheduler })
   const schemaRegistry: SchemaRegistrySlot = { current: null }
   const disks = new DiskMeter([...layout.dataDirectories, layout.metadataDirectory], world.scheduler)
+  const fs = new MeteredFileSystem(world.fs, disks)
+  const { failed, fail } = new Fatality()
+  const bound = new BoundMetadataDirectory(layout.metadataDirectory, { ...world, disk: fs, fail })
+  stops.add(() => bound.stop())
+  const quorumFile = readQuorumFile(layout, world.fs)
   const deps = {
     ...world,
     ...clocksOf(configured, world, loggers),
     disks,
-    fs: new MeteredFileSystem(world.fs, disks),
-    openStore: async (directory: string) => meteredStore(await world.openStore(directory, world.logger), disks),
+    fs: bound.fs,
+    openStore: (directory: string) =>
+      bound.openStore(directory, async () => meteredStore(await world.openStore(directory, world.logger), disks)),
     loggers,
     audit,
     schemaRegistry,
@@ -211,7 +217,6 @@ async function openState(
   }
   stops.add(() => deps.batchWorkers.stop())
   const { incarnation } = deps
-  const { failed, fail } = new Fatality()
   const dynamicConfig = new DynamicConfig(
     { ...configured, nodeId, image: emptyImage },
     { logger: loggers.get('kafka.server.DynamicBrokerConfig') },
@@ -230,7 +235,9 @@ async function openState(
   const { clusterId, overridesVoters } = found.value
   const settings = { ...configured, clusterId }
 
-  const opened = layout.isBroker ? await openLogs(settings, dynamicConfig, deps) : success(null)
+  if (!layout.isBroker) recordMetadataDisk(layout, deps)
+  // The log manager binds its own directories.
+  const opened = layout.isBroker ? await openLogs(settings, dynamicConfig, { ...deps, fs }) : success(null)
   if (!opened.ok) return opened
   const logs = opened.value
   // A broker that has not registered in this run keeps its previous epoch, because that is the epoch that the
@@ -238,7 +245,7 @@ async function openState(
   if (logs !== null)
     stops.add(() => logs.close(incarnation.brokerEpoch < 0 ? logs.previousBrokerEpoch : incarnation.brokerEpoch))
 
-  const file = overridesVoters ? noteJoining(settings, incarnation.id, world.fs) : quorumFile
+  const file = overridesVoters ? noteJoining(settings, incarnation.id, deps.fs) : quorumFile
   const voters = overridesVoters ? votersOf(settings, file) : configuredVoters
   const transport = world.createTransport({ clusterId, nodeId, voters }, { ...deps, trust })
   stops.add(() => transport.close())

@@ -185,6 +185,8 @@ export class LevelStore implements KeyValueStore {
     if (this.#loss !== null) throw this.#loss
     // After a failed write, LevelDB itself may have retired the log.
     if (this.#intactLog() !== null || (await isInTables(this.#directory, this.#log.logNumber))) return
+    // A compaction would overwrite and delete the files of the other directory.
+    if (!this.#recorder.isInPlace) throw new Error(`${this.#directory} is no longer the directory that was opened`)
     const path = join(this.#directory, logNameOf(this.#log.logNumber))
     // Any compaction starts by moving the memory into a table. It reports no error, so the manifest must confirm it.
     await (this.#level as unknown as Compactable).compactRange('', '')

@@ -26,7 +26,10 @@ export async function run(options: NodeOptions): Promise<KavkaNode> {
     const settings = settingsOf(propertiesOf(options, data))
     const logger = options.log === undefined ? silentLogger : createLogger({ KAVKA_LOG_LEVEL: options.log })
     for (const warning of settings.warnings) logger.warn(warning)
-    const started = await startNode(settings, { ...machineWorld, ...BUILD, metrics: createMetrics(), logger })
+    // A temporary directory is never started again, so nothing about it is remembered.
+    const stateDirectory = options.data === undefined ? null : (machineWorld.stateDirectory ?? null)
+    const world = { ...machineWorld, ...BUILD, stateDirectory, metrics: createMetrics(), logger }
+    const started = await startNode(settings, world)
     if (!started.ok) throw new Error(`kavka: ${started.error}`)
     return handleOf(started.value, settings.layout.listeners, removeData)
   } catch (error) {

@@ -1,6 +1,6 @@
 import { flushCompileCache } from 'node:module'
 import { createMetrics, nodeFileSystem, systemScheduler } from '@kavka/kernel'
-import { machineWorld, newClusterWarning, startNode } from '@kavka/node'
+import { machineWorld, newClusterWarning, startNode, unmountedMetadataError } from '@kavka/node'
 import type { Monitoring, ProcessMonitoring, RunningNode } from '@kavka/node'
 import type { Serving } from '../supervisor/messages.ts'
 import { UsageError } from '../usage-error.ts'
@@ -16,6 +16,8 @@ import { connectToSupervisor } from './supervisor-channel.ts'
 
 /** For `kavka server`, where an empty data directory may be a mistake. */
 export function withNewClusterWarning(settings: LoadedNodeSettings): LoadedNodeSettings {
+  // Such a node does not start.
+  if (unmountedMetadataError(settings.layout, machineWorld) !== null) return settings
   const warning = newClusterWarning(settings, nodeFileSystem)
   return warning === null ? settings : { ...settings, warnings: [...settings.warnings, warning] }
 }

@@ -44,8 +44,10 @@ LimitNOFILE=1000000
 # A core dump would contain passwords.
 LimitCORE=0
 UMask=0027
+# The node remembers its disks here, so that it does not start empty if one is not mounted.
+StateDirectory=${name}-state
 
-# Only the data directories and the bucket are writable. With the prefix -, the node starts even if a disk is missing.
+# Only that directory, the data and the bucket are writable. With the prefix -, the unit starts even if a disk is missing.
 # Run \`kavka install-service\` again after you change a path in the configuration or replace a disk.
 ProtectSystem=strict
 ReadWritePaths=${writable.map((directory) => path(`-${directory}`)).join(' ')}

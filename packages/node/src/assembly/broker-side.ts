@@ -12,6 +12,8 @@ import type { DynamicConfig, PlacementService } from '@kavka/broker'
 import type { NodeTransport } from '../world/node-transport.ts'
 import type { MetadataSide } from './metadata-side.ts'
 import type { World } from '../world/world.ts'
+import { knownDisksOptions } from './node-disks.ts'
+import type { DiskWorld } from './node-disks.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
 import { createFeatures } from './broker-features.ts'
 import type { BrokerFeatures, FeatureDependencies } from './broker-features.ts'
@@ -65,18 +67,14 @@ const PRODUCER_BYTES = 414
 export async function openLogs(
   settings: NodeSettings,
   dynamicConfig: DynamicConfig,
-  deps: PartDependencies & { readonly batchWorkers: BatchWorkers } & Pick<
-      World,
-      'calendar' | 'random' | 'fs' | 'process' | 'processes' | 'lockFile' | 'mountPointOf' | 'createCleaningRunner'
-    >,
+  deps: PartDependencies & { readonly batchWorkers: BatchWorkers } & DiskWorld &
+    Pick<World, 'calendar' | 'random' | 'process' | 'lockFile' | 'createCleaningRunner'>,
 ): Promise<Result<LogManager, string>> {
   const { config, layout, clusterId } = settings
   const opened = await LogManager.open(
     {
       ...logManagerDefaults,
-      logDirs: layout.dataDirectories,
-      placesAlsoKnownIn: layout.dataDirectories.includes(layout.metadataDirectory) ? [] : [layout.metadataDirectory],
-      voterDirectory: layout.isController ? layout.metadataDirectory : null,
+      ...knownDisksOptions(layout, deps),
       clusterId,
       nodeId: brandedNodeId(config.nodeId),
       isCordoned: (path) => isCordonedPath(dynamicConfig.current.cordonedLogDirs, path),

@@ -2,11 +2,13 @@
 import { LoggerLevels, DynamicConfig } from '@kavka/broker'
 import { emptyImage } from '@kavka/controller'
 import { AssertionError } from '@kavka/kernel'
-import type { FileSystem, QuorumFile } from '@kavka/kernel'
+import type { QuorumFile } from '@kavka/kernel'
 import { nodeId } from '@kavka/protocol'
 import { httpApiErrors } from './http-apis.ts'
 import { kafkaDataError } from './kafka-data.ts'
 import { misplacedMetadataError, secondLogError } from './metadata-directory.ts'
+import { unmountedMetadataError } from './node-disks.ts'
+import type { DiskWorld } from './node-disks.ts'
 import type { NodeSettings } from './node-settings.ts'
 import type { NodeDependencies } from './node-parts.ts'
 import { secureNode } from './secure-node.ts'
@@ -16,12 +18,14 @@ import { readQuorumFile, unreachableControllerError, votersOf } from './voters.t
 export function settingsErrors(
   settings: NodeSettings,
   quorumFile: QuorumFile | null,
-  { fs, dynamicConfig }: { readonly fs: FileSystem; readonly dynamicConfig: DynamicConfig },
+  deps: DiskWorld & { readonly dynamicConfig: DynamicConfig },
 ): string[] {
   const { layout } = settings
+  const { fs, dynamicConfig } = deps
   return [
     unreachableControllerError(layout, quorumFile),
-    kafkaDataError(new Set([...layout.dataDirectories, layout.metadataDirectory]), fs) ??
+    unmountedMetadataError(layout, deps) ??
+      kafkaDataError(new Set([...layout.dataDirectories, layout.metadataDirectory]), fs) ??
       misplacedMetadataError(layout, fs) ??
       secondLogError(layout, fs),
     ...httpApiErrors(settings, dynamicConfig),

@@ -11,6 +11,7 @@ import { lockFile } from './file-lock.ts'
 import { createGrpcTransport } from './grpc-transport.ts'
 import { lastingHeapBytesMax } from './lasting-heap.ts'
 import { mountPointOf } from './mount-point.ts'
+import { stateDirectoryOf } from './state-directory.ts'
 import type { World } from './world.ts'
 
 export const machineWorld: World = {
@@ -24,6 +25,9 @@ export const machineWorld: World = {
   processes: systemProcesses,
   lockFile,
   mountPointOf,
+  get stateDirectory() {
+    return stateDirectoryOf(process.env)
+  },
   createCleaningRunner: (inline) => new ThreadedCleaningRunner(inline),
   createBatchWorkers: (logger) => new ThreadedBatchWorkers({ scheduler: systemScheduler, logger }),
   net: machineNet,

@@ -87,10 +87,12 @@ export function lockDirectory(directory: string, { disk, processes, lockFile }: 
     return failure(`${directory} was locked by another process just now`)
   }
   held.set(path, processes.id)
+  const identity = disk.identityOf(directory)
   return success(() => {
     held.delete(path)
     try {
-      if (disk.exists(path)) removeAuxiliaryFile(disk, path)
+      // If the directory has been displaced, the path leads to the lock of another node.
+      if (disk.exists(path) && disk.identityOf(directory) === identity) removeAuxiliaryFile(disk, path)
     } finally {
       unlockFile()
     }

@@ -6,7 +6,7 @@ import { constants } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
-import { isDiskError } from '@kavka/kernel'
+import { isDiskError, nodeFileSystem } from '@kavka/kernel'
 import { formatPosition, logNameOf, NO_POSITION } from './write-position.ts'
 import type { WritePosition } from './write-position.ts'
 
@@ -16,6 +16,7 @@ const CHUNK_BYTES = 2 ** 20
 
 export class PositionRecorder {
   readonly #directory: string
+  readonly #identity: string | null
   readonly #paths: readonly string[]
   #position = NO_POSITION
   /** The newest durable end that no task has started to record. */
@@ -24,7 +25,13 @@ export class PositionRecorder {
 
   constructor(directory: string, paths: readonly string[]) {
     this.#directory = directory
+    this.#identity = nodeFileSystem.identityOf(directory)
     this.#paths = paths
+  }
+
+  /** False if the path of the store leads to another directory, as after a mount. Throws file system errors. */
+  get isInPlace(): boolean {
+    return nodeFileSystem.identityOf(this.#directory) === this.#identity
   }
 
   /** The log must be durable up to `end`, including its name. */
@@ -68,7 +75,13 @@ export class PositionRecorder {
 
   async #write(durability: 'cached' | 'synced'): Promise<void> {
     const content = formatPosition(this.#position)
-    for (const path of this.#paths) await overwrite(path, content, durability).catch(ignoreDiskError)
+    for (const path of this.#paths) {
+      try {
+        if (this.isInPlace) await overwrite(path, content, durability)
+      } catch (error) {
+        ignoreDiskError(error)
+      }
+    }
   }
 }
 

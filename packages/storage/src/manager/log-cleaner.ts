@@ -169,7 +169,9 @@ export class LogCleaner {
     // A concurrent `stop` found no running pass to cancel and is waiting for this one.
     if (this.#isStopped) return log.cleaner.end(null)
     this.#runner ??= createRunner()
-    const outcome = await this.#runner.clean(job, settings().ioBytesPerSecondMax, async (group) => {
+    const { path } = store.directory
+    const boundTo = { path, identity: this.#dependencies.fs.identityOf(path) }
+    const outcome = await this.#runner.clean({ ...job, boundTo }, settings().ioBytesPerSecondMax, async (group) => {
       const replaced = await log.cleaner.swapIn(group)
       return replaced !== null && this.#makeRoom(replaced, job, { log, store })
     })

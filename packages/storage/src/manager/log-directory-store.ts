@@ -1,5 +1,5 @@
 /** The manager's view of one log directory: its lock, identity, checkpoint files and logs. */
-import { makeDirectoryDurably, success } from '@kavka/kernel'
+import { success } from '@kavka/kernel'
 import type { FileSystem, Logger, Random, Result, Scheduler } from '@kavka/kernel'
 import { topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import type { Offset, TopicPartition, Uuid } from '@kavka/protocol'
@@ -133,10 +133,9 @@ export class LogDirectoryStore {
     this.#previousBrokerEpoch = readBrokerEpoch(fs, path)
   }
 
-  /** Locks and identifies the directory, or returns an error message. Throws file system errors. */
+  /** Locks and identifies an existing directory, or returns an error message. Throws file system errors. */
   static open(path: string, options: LogManagerOptions, ports: StorePorts): Result<LogDirectoryStore, string> {
     const { fs, logger } = ports
-    makeDirectoryDurably(fs, path)
     const isFull = releaseReserveIfFull(fs, path, reserveUnitBytes(options))
     const wasKilled = wasKilledSinceBoot(path, ports)
     const locked = lockDirectory(path, ports)

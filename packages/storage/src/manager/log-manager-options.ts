@@ -26,8 +26,10 @@ export interface LogManagerOptions {
   readonly moveBytesPerSecond: () => number
   /** Other directories that also store the `known-log-dirs` file. */
   readonly placesAlsoKnownIn: readonly string[]
-  /** A controller's metadata directory. The start fails if it is on the unmounted disk of a log directory. */
+  /** A controller's metadata directory. The start fails if its disk is not mounted. */
   readonly voterDirectory: string | null
+  /** The path of the `known-log-dirs` file on the host (`hostRecordPath`), or null if there is no place for it. */
+  readonly hostRecord: string | null
   /** Directories of another cluster are rejected. */
   readonly clusterId: string
   /** Directories of another node are rejected. */
@@ -87,6 +89,7 @@ export const logManagerDefaults = {
   moveBytesPerSecond: (): number => Infinity,
   placesAlsoKnownIn: [],
   voterDirectory: null,
+  hostRecord: null,
   retentionCheckIntervalMs: 300_000,
   strayRetentionMs: (): number => 30 * 86_400_000,
   highWatermarkCheckpointIntervalMs: 5_000,

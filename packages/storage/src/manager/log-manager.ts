@@ -7,6 +7,7 @@ import type { DiskSpace, FileSystem, Logger, Random, Result, Scheduler, TimerHan
 import { topicPartitionName } from '@kavka/protocol'
 import type { Offset, TopicPartition, Uuid } from '@kavka/protocol'
 import { DelayedRemovals } from './delayed-removals.ts'
+import { BoundFileSystem } from '../files/bound-file-system.ts'
 import { removeCleanShutdown, UNCLEAN_BROKER_EPOCH, writeCleanShutdown } from '../files/clean-shutdown.ts'
 import { DescriptorRetryFileSystem } from '../files/descriptor-retry.ts'
 import { withoutFileLock } from '../files/directory-lock.ts'
@@ -169,11 +170,12 @@ export class LogManager {
    * shutdown. A directory whose disk fails goes offline without affecting the others.
    */
   static async open(options: LogManagerOptions, deps: LogManagerDeps): Promise<Result<LogManager, LogStartupError>> {
-    const guard = new SpaceGuardFileSystem({ disk: deps.fs })
+    const bound = new BoundFileSystem({ disk: deps.fs, clock: deps.scheduler })
+    const guard = new SpaceGuardFileSystem({ disk: bound })
     const room = new DescriptorRetryFileSystem({ disk: guard })
     const { fs: disk, processes = systemProcesses, lockFile = withoutFileLock, mountPointOf = () => null } = deps
     const shared = { ...deps, tickEnd: new TickEnd(deps) }
-    const opened = openLogDirectories(options, { ...shared, fs: room, disk, processes, lockFile, mountPointOf })
+    const opened = openLogDirectories(options, { ...shared, fs: room, bound, disk, processes, lockFile, mountPointOf })
     if (!opened.ok) return opened
     const manager = new LogManager(opened.value, options, shared, room, guard)
     const problem = await manager.#openLogs()
@@ -181,7 +183,7 @@ export class LogManager {
       manager.#abandon()
       return failure(problem)
     }
-    manager.#startTimers()
+    manager.#startTimers(bound)
     // Most partitions are idle, and their files are reopened on demand.
     manager.#files.closeIdle()
     return success(manager)
@@ -369,10 +371,11 @@ export class LogManager {
     }
   }
 
-  #startTimers(): void {
+  #startTimers(bound: BoundFileSystem): void {
     const subjects = {
       stores: this.#stores,
       logs: () => this.#allLogs(),
+      verifyDirectory: (path: string) => bound.verify(path),
       applyRetention: () => {
         this.#retention.begin()
         for (const strays of this.#strays) void strays.check()

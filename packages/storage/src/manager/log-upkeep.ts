@@ -14,12 +14,14 @@ export interface UpkeepSubjects {
   /** Each log is open when the iterator returns it. */
   readonly logs: () => Iterable<DiskLog>
   readonly applyRetention: () => void
+  /** Throws if the path no longer leads to the log directory that was opened. */
+  readonly verifyDirectory: (path: string) => void
 }
 
 /** Returns the timers, which the caller must cancel. A failed checkpoint takes its directory offline. */
 export function startUpkeep(
   options: LogManagerOptions,
-  { stores, logs, applyRetention }: UpkeepSubjects,
+  { stores, logs, applyRetention, verifyDirectory }: UpkeepSubjects,
   scheduler: Scheduler,
 ): readonly TimerHandle[] {
   const onLogs = (act: (log: DiskLog) => void) => () => void forEachInSlices(scheduler, logs(), act)
@@ -33,6 +35,7 @@ export function startUpkeep(
     await forEachInSlices(scheduler, logs(), ({ producerCount }) => (count += producerCount))
     if (count > options.producersMax) boundProducers(logs(), options.producersMax)
   }
+  const verifyDirectories = onStores(async (store) => verifyDirectory(store.directory.path))
   const continueCheckpoints = onStores((store) => store.continueCheckpoints())
   const reviewReserves = onStores(async (store) => store.reserve.review(store.logs.size))
   // Creating a reserve blocks the event loop for a sync, so it must happen before the node serves requests.
@@ -45,6 +48,7 @@ export function startUpkeep(
       onLogs((log) => log.syncWhenOverdue()),
     ),
     every(scheduler, BOUNDS_CHECK_INTERVAL_MS, () => {
+      verifyDirectories()
       void checkProducers()
       continueCheckpoints()
       reviewReserves()

@@ -2,15 +2,10 @@
 import { assert, failure, makeDirectoryDurably, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import { ZERO_UUID } from '@kavka/protocol'
-import {
-  unmountedDiskProblem,
-  logDirsOnOwnDisks,
-  readKnownLogDirs,
-  writeKnownLogDirs,
-} from '../files/known-log-dirs.ts'
-import type { KnownLogDir, MountPointOf } from '../files/known-log-dirs.ts'
-import { META_PROPERTIES_FILE, parseMetaProperties } from '../files/meta-properties.ts'
-import { readFileIfExists } from '../files/read-file-if-exists.ts'
+import type { BoundFileSystem } from '../files/bound-file-system.ts'
+import type { MountPointOf } from '../files/known-log-dirs.ts'
+import { META_PROPERTIES_FILE } from '../files/meta-properties.ts'
+import { KnownDisks } from './known-disks.ts'
 import { LogDirectoryStore } from './log-directory-store.ts'
 import type { LogDirectoryStatus, StorePorts } from './log-directory-store.ts'
 import type { LogManagerOptions } from './log-manager-options.ts'
@@ -24,6 +19,8 @@ export interface LogStartupError {
 
 interface OpeningPorts extends StorePorts {
   readonly mountPointOf: MountPointOf
+  /** The layer of `fs` that binds the directories. */
+  readonly bound: Pick<BoundFileSystem, 'bind'>
 }
 
 export interface OpenedLogDirectories {
@@ -38,15 +35,17 @@ export function openLogDirectories(
   ports: OpeningPorts,
 ): Result<OpenedLogDirectories, LogStartupError> {
   assert(options.logDirs.length > 0, 'a node needs a log directory')
-  const known = readKnownLogDirs(ports.fs, [...options.logDirs, ...options.placesAlsoKnownIn])
+  const known = new KnownDisks(options, ports)
+  const { voterProblem } = known
+  if (voterProblem !== null) return failure({ kind: 'metadata-unmounted', message: voterProblem })
   const stores: LogDirectoryStore[] = []
   const unusable: LogDirectoryStatus[] = []
   for (const path of knownFirst(options.logDirs, ports)) {
-    const absence = unmountedDiskProblem(known.get(path), idIn(path, ports), ports.mountPointOf)
+    const absence = known.problemOf(path)
     const opened =
       absence === null
         ? openOriginal(path, stores, options, ports)
-        : failure(unmountedDiskError(absence, known.get(path)!.mountPoint, options))
+        : failure<LogStartupError>({ kind: 'failed', message: absence })
     if (opened.ok) {
       stores.push(opened.value)
     } else if (opened.error.kind === 'failed' && options.logDirs.length > unusable.length + 1) {
@@ -57,10 +56,10 @@ export function openLogDirectories(
       return opened
     }
   }
-  const absent = options.logDirs.flatMap((path) =>
-    unusable.some((one) => one.path === path) ? (known.get(path) ?? []) : [],
+  known.record(
+    stores.map(({ directory }) => directory),
+    ports.logger,
   )
-  recordKnownLogDirs(stores, absent, options, ports)
   const placeOf = ({ directory }: LogDirectoryStore): number => options.logDirs.indexOf(directory.path)
   return success({ stores: stores.toSorted((one, other) => placeOf(one) - placeOf(other)), unusable })
 }
@@ -74,62 +73,6 @@ function knownFirst(paths: readonly string[], { fs }: OpeningPorts): readonly st
 }
 
 /**
- * A controller would create a second metadata log on the mount point, and vote with it. When the disk returns, it hides
- * the records that the controller has acknowledged since.
- */
-function unmountedDiskError(
-  problem: string,
-  mountPoint: string,
-  { voterDirectory }: LogManagerOptions,
-): LogStartupError {
-  if (voterDirectory === null || !`${voterDirectory}/`.startsWith(`${mountPoint}/`))
-    return { kind: 'failed', message: problem }
-  return {
-    kind: 'metadata-unmounted',
-    message:
-      `The metadata log in ${voterDirectory} was on a disk mounted at ${mountPoint}, but no disk is mounted there. Mount the disk and start the node again. ` +
-      'If the disk is lost, mount a new one, or remove its directories from log.dirs and metadata.log.dir',
-  }
-}
-
-/** Records the mount points, and keeps the entries of missing directories. */
-function recordKnownLogDirs(
-  stores: readonly LogDirectoryStore[],
-  absent: readonly KnownLogDir[],
-  { placesAlsoKnownIn }: LogManagerOptions,
-  { fs, mountPointOf }: OpeningPorts,
-): void {
-  const places = [
-    ...logDirsOnOwnDisks(
-      stores.map(({ status }) => status),
-      mountPointOf,
-    ),
-    ...absent,
-  ]
-  for (const { directory } of stores) {
-    try {
-      writeKnownLogDirs(fs, directory.path, places)
-    } catch (error) {
-      directory.fail(error)
-    }
-  }
-  for (const directory of placesAlsoKnownIn) {
-    if (places.length > 0) makeDirectoryDurably(fs, directory)
-    if (fs.exists(directory)) writeKnownLogDirs(fs, directory, places)
-  }
-}
-
-/** Returns null for a new or unreadable directory. Any error is reported later, when the directory is opened. */
-function idIn(path: string, { fs }: OpeningPorts): string | null {
-  try {
-    const parsed = parseMetaProperties(readFileIfExists(fs, `${path}/${META_PROPERTIES_FILE}`)?.toString('utf8') ?? '')
-    return parsed.ok ? parsed.value.directoryId : null
-  } catch {
-    return null
-  }
-}
-
-/**
  * Rejects a copy of an open directory, such as a cloned disk. The controller would permanently reject a broker with
  * duplicate directory IDs.
  */
@@ -137,7 +80,7 @@ function openOriginal(
   path: string,
   open: readonly LogDirectoryStore[],
   options: LogManagerOptions,
-  ports: StorePorts,
+  ports: OpeningPorts,
 ): Result<LogDirectoryStore, LogStartupError> {
   const opened = openStore(path, options, ports)
   const twin = opened.ok
@@ -152,9 +95,11 @@ function openOriginal(
 function openStore(
   path: string,
   options: LogManagerOptions,
-  ports: StorePorts,
+  ports: OpeningPorts,
 ): Result<LogDirectoryStore, LogStartupError> {
   try {
+    makeDirectoryDurably(ports.fs, path)
+    ports.bound.bind(path)
     const opened = LogDirectoryStore.open(path, options, ports)
     return opened.ok ? opened : failure({ kind: 'locked-or-foreign', message: opened.error })
   } catch (error) {

@@ -15,6 +15,8 @@ export interface JobSegment {
 
 /** One pass over one log. */
 export interface CleaningJob {
+  /** The log directory and its identity. A thread needs them for its own `BoundFileSystem`. */
+  readonly boundTo?: { readonly path: string; readonly identity: string | null }
   readonly directory: string
   /** The sealed segments that start before `endOffset`. */
   readonly segments: readonly JobSegment[]

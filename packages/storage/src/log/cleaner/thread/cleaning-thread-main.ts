@@ -2,6 +2,7 @@
 import { setPriority } from 'node:os'
 import { parentPort } from 'node:worker_threads'
 import { nodeFileSystem, systemScheduler } from '@kavka/kernel'
+import { BoundFileSystem } from '../../../files/bound-file-system.ts'
 import { InlineCleaningRunner } from '../cleaning-runner.ts'
 import type { FromThread, ToThread } from './cleaning-messages.ts'
 
@@ -10,7 +11,8 @@ const PRIORITY = 19
 
 const port = parentPort!
 const tell = (message: FromThread): void => port.postMessage(message)
-const runner = new InlineCleaningRunner({ fs: nodeFileSystem, scheduler: systemScheduler })
+const fs = new BoundFileSystem({ disk: nodeFileSystem, clock: systemScheduler })
+const runner = new InlineCleaningRunner({ fs, scheduler: systemScheduler })
 let onSwapped: (isWanted: boolean) => void = () => {}
 
 if (process.platform === 'linux') setPriority(0, PRIORITY)
@@ -23,6 +25,7 @@ port.on('message', (message: ToThread) => {
 })
 
 async function clean({ job, bytesPerSecond }: Extract<ToThread, { readonly kind: 'clean' }>): Promise<void> {
+  if (job.boundTo !== undefined) fs.bind(job.boundTo.path, job.boundTo.identity)
   const outcome = await runner.clean(job, bytesPerSecond, (group) => {
     tell({ kind: 'swap', group })
     return new Promise((resolve) => {
