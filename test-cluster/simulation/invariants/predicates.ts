@@ -142,6 +142,8 @@ export const predicateNames = [
   'D7 VacatedDiskIsDisposable',
   'D8 TrashYieldsToWrites',
   'D9 IntactNodeKeepsRunning',
+  'D10 SwappedDirectoryGoesOffline',
+  'D10 ForeignDirectoryIsUntouched',
   'F1 FullNodeServes',
   'F2 FullBrokerYields',
   'F3 RemedyFreesSpace',

@@ -122,6 +122,10 @@ export class SimulatedNode {
     return this.#parts?.broker?.logs.directories.some(({ isFull }) => isFull) ?? false
   }
 
+  get offlineDirectories(): string[] {
+    return this.#parts?.broker?.logs.directories.flatMap(({ path, state }) => (state === 'offline' ? path : [])) ?? []
+  }
+
   get brokerEpoch(): number {
     return this.#parts?.broker?.membership.brokerEpoch ?? -1
   }
@@ -179,7 +183,8 @@ export class SimulatedNode {
       openObjectStore: () => world.bucket.connect(process),
       processes: { id: 1, host: `node-${this.id}`, incarnation: () => null },
       lockFile: () => () => {},
-      mountPointOf: () => null,
+      mountPointOf: (path) => disk.mountPointOf(path),
+      stateDirectory: '/state',
       createBatchWorkers: () => new ScheduledBatchWorkers((run) => this.#onThread(run), INLINE_BYTES_MAX),
       net: sockets.netOf(this.id, process),
       createTransport: this.#transportFactory(),

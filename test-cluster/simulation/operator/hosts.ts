@@ -39,6 +39,7 @@ export class Hosts {
     const key = isStatic ? 'controller.quorum.voters' : 'controller.quorum.bootstrap.servers'
     for (const id of cluster.nodeIds) {
       cluster.machine(id).onExit = (problem, code) => this.#exited(id, problem, code)
+      if (load.theme === 'mounts') this.#mountDisks(id)
       this.configure(id, { key, ids: cluster.staticVoterIds })
       if (!isStatic) this.format(id, id === 1 ? 'standalone' : 'no-initial-controllers')
     }
@@ -145,6 +146,14 @@ export class Hosts {
         if (isr.length < replicas.length) return `${name}-${partition}: in sync ${isr.join()} of ${replicas.join()}`
       }
     return null
+  }
+
+  #mountDisks(id: NodeId): void {
+    const { disk } = this.#cluster.machine(id)
+    for (const directory of this.#load.dataDirectories) {
+      makeDirectoryDurably(disk, directory)
+      disk.mount(directory)
+    }
   }
 
   #exited(id: NodeId, problem: string, code: string | undefined): void {

@@ -41,6 +41,10 @@ const themes = {
     ...(['quorum-recover', 'format-again', 'older-metadata', 'replace-host'] as const),
     ...(['delete', 'restore', 'recreate', 'node-away', 'node-back', 'crash-all'] as const),
   ],
+  mounts: [
+    ...(['unmount-under-node', 'mount-under-node', 'mount-under-node', 'start-without-disk'] as const),
+    ...(['start-without-disk', 'delete-and-restore', 'trim', 'node-away', 'node-back', 'crash-all'] as const),
+  ],
   growth: ['extend-voter-list', 'delete-and-restore', 'crash-all'],
   'small-disk': ['fill-disk', 'fill-disk', 'delete-and-restore', 'purge', 'crash-all'],
 } as const
@@ -72,7 +76,7 @@ export const SMALL_DISK_BYTES = 3_000_000
 const THEMES: readonly Theme[] = [
   ...(['trash', 'trash', 'trash', 'trash', 'placement', 'placement', 'hardware', 'corruption'] as const),
   ...(['corruption', 'corruption', 'elections', 'elections', 'metadata', 'metadata', 'metadata'] as const),
-  ...(['growth', 'small-disk'] as const),
+  ...(['mounts', 'mounts', 'growth', 'small-disk'] as const),
 ]
 
 const NODE_COUNTS: Readonly<Record<Theme, readonly number[]>> = {
@@ -82,6 +86,7 @@ const NODE_COUNTS: Readonly<Record<Theme, readonly number[]>> = {
   corruption: [1, 3, 3],
   elections: [3],
   metadata: [1, 3, 3, 3],
+  mounts: [1, 3, 3],
   growth: [1],
   'small-disk': [1, 1, 3],
 }
@@ -90,6 +95,7 @@ const REPLICATION_FACTORS: Partial<Record<Theme, readonly number[]>> = {
   placement: [1, 2, 2, 3],
   hardware: [1, 3, 1, 2],
   elections: [2, 2, 3],
+  mounts: [1, 2, 3],
 }
 
 /** The other values of each setting. A seed keeps the default of a setting in three of four cases. */
@@ -143,7 +149,7 @@ function chooseOperator(random: Random): OperatorLoad {
   const varied = Object.entries(VARIED).flatMap(([key, values]) =>
     random.below(4) === 0 ? [[key, pick(...values)] as const] : [],
   )
-  const keepsDisks = theme === 'trash' || theme === 'growth' || theme === 'small-disk'
+  const keepsDisks = theme === 'trash' || theme === 'mounts' || theme === 'growth' || theme === 'small-disk'
   return {
     theme,
     steps: themes[theme],
@@ -163,19 +169,24 @@ function chooseOperator(random: Random): OperatorLoad {
         : ['/data'],
     metadataDirectory: keepsDisks ? null : '/metadata',
     segmentBytes: theme === 'small-disk' ? null : pick(null, null, 2_000, 8_000),
-    properties: {
-      ...Object.fromEntries(varied),
-      ...(replicationFactor > 1 && random.below(3) > 0 && replicationFactor + random.below(2) > 2
-        ? { 'min.insync.replicas': '2' }
-        : {}),
-      ...(theme === 'metadata' && random.below(2) === 0 ? { 'kavka.topic.trash.retention.ms': '15000' } : {}),
-      // D1 has no exemption for this expiry, so it must spare every last copy.
-      ...(random.below(2) === 0 ? SHORT_STRAY_RETENTION : {}),
-      // Every deleted topic is evicted at once.
-      ...(theme === 'trash' && random.below(8) === 0 ? { 'kavka.topic.trash.min.free.disk.percent': '100' } : {}),
-      // Otherwise the disk fills with deleted segments, as it does in Kafka.
-      ...(theme === 'small-disk' ? { 'log.segment.delete.delay.ms': '100', 'log.initial.task.delay.ms': '100' } : {}),
-    },
+    properties:
+      theme === 'mounts'
+        ? {}
+        : {
+            ...Object.fromEntries(varied),
+            ...(replicationFactor > 1 && random.below(3) > 0 && replicationFactor + random.below(2) > 2
+              ? { 'min.insync.replicas': '2' }
+              : {}),
+            ...(theme === 'metadata' && random.below(2) === 0 ? { 'kavka.topic.trash.retention.ms': '15000' } : {}),
+            // D1 has no exemption for this expiry, so it must spare every last copy.
+            ...(random.below(2) === 0 ? SHORT_STRAY_RETENTION : {}),
+            // Every deleted topic is evicted at once.
+            ...(theme === 'trash' && random.below(8) === 0 ? { 'kavka.topic.trash.min.free.disk.percent': '100' } : {}),
+            // Otherwise the disk fills with deleted segments, as it does in Kafka.
+            ...(theme === 'small-disk'
+              ? { 'log.segment.delete.delay.ms': '100', 'log.initial.task.delay.ms': '100' }
+              : {}),
+          },
   }
 }
 

@@ -13,6 +13,7 @@ import { powerFailureWithIdleTopic, uncleanElection } from './election-steps.ts'
 import { judgeAtTheEnd } from './final-checks.ts'
 import { rebuildFailedDisk, removeLostBroker } from './hardware-steps.ts'
 import { extendVoterList, formatAgain, olderMetadata, quorumRecover, replaceHost } from './metadata-steps.ts'
+import { mountUnderNode, startWithoutDisk, unmountUnderNode } from './mount-steps.ts'
 import { crashAll, lateMetadata, nodeAway, nodeBack } from './node-steps.ts'
 import type { OperatorLoad, OperatorStep } from './operator-load.ts'
 import { changeReplication, decommission, drain, moveBetweenDisks, moveReplica, rebalance } from './placement-steps.ts'
@@ -68,6 +69,9 @@ const steps: Readonly<Record<OperatorStep, Step>> = {
   'format-again': formatAgain,
   'older-metadata': olderMetadata,
   'extend-voter-list': extendVoterList,
+  'unmount-under-node': unmountUnderNode,
+  'mount-under-node': mountUnderNode,
+  'start-without-disk': startWithoutDisk,
 }
 
 /** The other invariants rely on observers inside the nodes, and on a metadata log that is never replaced. */

@@ -48,6 +48,8 @@ export interface TieredClusterOptions {
   readonly world?: World
   readonly generation?: number
   readonly clientPort?: number
+  /** Overrides the layout of the hosts' disks. */
+  readonly operator?: Partial<Pick<OperatorLoad, 'theme' | 'dataDirectories' | 'metadataDirectory'>>
 }
 
 /** Runs `scenario` on the virtual clock. It also fails if an invariant of the bucket is violated. */
@@ -87,6 +89,7 @@ export class TieredCluster {
     world = new World({ seed: 1 }),
     generation = 0,
     clientPort,
+    operator: layout,
   }: TieredClusterOptions) {
     this.world = world
     this.bucket = world.bucket
@@ -100,6 +103,7 @@ export class TieredCluster {
       replicationFactor: 1,
       dataDirectories: ['/data', '/data2'],
       metadataDirectory: '/metadata',
+      ...layout,
       segmentBytes: segmentBytes ?? null,
       properties: {
         'kavka.bucket.url': 's3://bucket/test',
