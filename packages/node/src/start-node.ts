@@ -195,19 +195,13 @@ async function openState(
   const loggers = new LoggerLevels(world.logger)
   const audit = new AuditTrail({ logger: loggers.get(AUDIT_LOGGER), clock: world.scheduler })
   const schemaRegistry: SchemaRegistrySlot = { current: null }
-  const disks = new DiskMeter([...layout.dataDirectories, layout.metadataDirectory], world.scheduler)
-  const fs = new MeteredFileSystem(world.fs, disks)
   const { failed, fail } = new Fatality()
-  const bound = new BoundMetadataDirectory(layout.metadataDirectory, { ...world, disk: fs, fail })
-  stops.add(() => bound.stop())
+  const { unboundFs, ...storage } = storageOf(configured, world, fail, stops)
   const quorumFile = readQuorumFile(layout, world.fs)
   const deps = {
     ...world,
     ...clocksOf(configured, world, loggers),
-    disks,
-    fs: bound.fs,
-    openStore: (directory: string) =>
-      bound.openStore(directory, async () => meteredStore(await world.openStore(directory, world.logger), disks)),
+    ...storage,
     loggers,
     audit,
     schemaRegistry,
@@ -237,7 +231,7 @@ async function openState(
 
   if (!layout.isBroker) recordMetadataDisk(layout, deps)
   // The log manager binds its own directories.
-  const opened = layout.isBroker ? await openLogs(settings, dynamicConfig, { ...deps, fs }) : success(null)
+  const opened = layout.isBroker ? await openLogs(settings, dynamicConfig, { ...deps, fs: unboundFs }) : success(null)
   if (!opened.ok) return opened
   const logs = opened.value
   // A broker that has not registered in this run keeps its previous epoch, because that is the epoch that the
@@ -261,6 +255,22 @@ async function openState(
   const shares = new FairShares(world.scheduler)
   const shared = { ...deps, ...secured.value, dynamicConfig, voters, transport, shares, keptMetadataLogs }
   return success({ settings, deps: shared, metadata, broker, failed })
+}
+
+/** Meters the node's disk access, and binds it to the metadata directory. */
+function storageOf(
+  { layout }: NodeSettings,
+  world: NodeDependencies,
+  fail: (cause: Error) => void,
+  stops: StopList,
+): Pick<SharedServices, 'disks' | 'fs' | 'openStore'> & { readonly unboundFs: MeteredFileSystem } {
+  const disks = new DiskMeter([...layout.dataDirectories, layout.metadataDirectory], world.scheduler)
+  const unboundFs = new MeteredFileSystem(world.fs, disks)
+  const bound = new BoundMetadataDirectory(layout.metadataDirectory, { ...world, disk: unboundFs, fail })
+  stops.add(() => bound.stop())
+  const openStore = (directory: string) =>
+    bound.openStore(directory, async () => meteredStore(await world.openStore(directory, world.logger), disks))
+  return { disks, fs: bound.fs, unboundFs, openStore }
 }
 
 function batchWorkersOf({ createBatchWorkers, scheduler }: NodeDependencies, loggers: LoggerLevels): BatchWorkers {
