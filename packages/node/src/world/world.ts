@@ -38,7 +38,7 @@ export interface World {
   readonly processes: Processes
   readonly lockFile: LockFile
   readonly mountPointOf: MountPointOf
-  /** A directory outside the data directories, in which the node remembers its disks. Absent or null if there is none. */
+  /** A directory apart from the data, in which the node remembers its disks. Absent or null if there is none. */
   readonly stateDirectory?: string | null
   /**
    * Runs log compaction. If absent, compaction runs on the event loop in small steps. A worker thread can access only

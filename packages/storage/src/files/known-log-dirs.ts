@@ -50,7 +50,7 @@ export function logDirsOnOwnDisks(
   })).filter(({ mountPoint }) => mountPoint !== ROOT)
 }
 
-/** Whether the path has fallen back to a file system above its mount point. Any disk at that point counts as mounted. */
+/** Whether the path has fallen back to a file system above its mount point. Any disk there counts as mounted. */
 export function isUnmounted(known: KnownLogDir, mountPointOf: MountPointOf): boolean {
   const mountPoint = mountPointOf(known.path)
   return (
