@@ -4,7 +4,10 @@ import type { LogManager } from '@kavka/storage'
 
 const PATHS_MAX = 20
 
-export function strayReports(logs: LogManager, keptMetadataLogs: () => readonly string[]): FeatureReports {
+export function strayReports(
+  logs: Pick<LogManager, 'strayPaths'>,
+  keptMetadataLogs: () => readonly string[],
+): FeatureReports {
   return {
     selfReport: () => {
       const paths = [...logs.strayPaths().flatMap(([, ofDirectory]) => ofDirectory), ...keptMetadataLogs()]
