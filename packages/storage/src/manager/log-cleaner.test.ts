@@ -165,6 +165,29 @@ test('marks a log as uncleanable while the disk is nearly full, and compacts it 
   const fixture = await opened()
   const log = await write(fixture, 'states', 20)
   const before = log.sizeBytes
+  const { space } = fixture.fs
+  fixture.fs.space = () => ({ totalBytes: 1e9, usableBytes: 500 })
+  await fixture.scheduler.advance(2_000)
+  expect(uncleanable(fixture)).toEqual(['states: the disk has 500 bytes free, but compaction needs 2000'])
+  fixture.fs.space = space
+  await fixture.scheduler.advance(601_000)
+  expect([uncleanable(fixture), log.sizeBytes < before / 3]).toEqual([[], true])
+  await fixture.close()
+})
+
+test('a long compaction does not fill the disk with replaced segments', async () => {
+  const fixture = await opened({ fileDeleteDelayMs: 60_000, minCleanableDirtyRatio: 0 })
+  const log = await write(fixture, 'states', 1)
+  for (let key = 0; key < 60; key++) {
+    log.appendAsLeader(
+      buildBatch([{ timestamp: 0, key: Buffer.from(`only ${key}`), value: Buffer.alloc(250) }]),
+      EPOCH,
+      'client',
+    )
+    await fixture.settle()
+  }
+  log.updateHighWatermark(log.logEndOffset)
+  const { sizeBytes } = log
   // These segments are smaller than a block, so the test counts bytes.
   const bytesIn = (path: string): number =>
     fixture.fs.isDirectory(path)
