@@ -67,6 +67,8 @@ export interface BrokerSelfReport {
    * and if the user may not describe the cluster.
    */
   readonly strays?: { readonly count: number; readonly paths: readonly string[] } | undefined
+  /** Some replicas with lost offsets, newest loss first. An unknown count is 0. Absent before 0.7.0. */
+  readonly losses?: readonly (TopicPartition & { readonly offsetCount: number; readonly ageMs: number })[] | undefined
   /** Absent if the cluster has no tier, or if the user may not describe the cluster. */
   readonly tiering?: TieringReport | undefined
   /** Absent if the cluster has neither a backup nor a running restore, or if the user may not describe the cluster. */

@@ -192,6 +192,11 @@ export interface LogCompaction {
 export interface LogRepair {
   /** The number of offsets that were given up since the log was opened. */
   readonly lostOffsetCount: number
+  /**
+   * The lost offsets above the log start offset, and the time since the newest loss. Null if there are none. The
+   * count is 0 if an unknown number of records may have been lost since the log was opened.
+   */
+  readonly loss: { readonly offsetCount: number; readonly ageMs: number } | null
   /** The offsets that this replica or its leaders have ever given up. They can be below the log start offset. */
   readonly lostRanges: readonly OffsetRange[]
   /**

@@ -1,8 +1,10 @@
-/** Adds a broker's overload and its active safeguards to its health report. */
+/** Adds a broker's overload, its active safeguards and its lost records to its health report. */
 import type { FeatureReports } from '@kavka/broker'
 import type { OverloadWatch } from '../vitals/overload-watch.ts'
 import type { BrokerSide } from './broker-side.ts'
 import type { MetadataSide } from './metadata-side.ts'
+
+const LOSSES_MAX = 100
 
 export function conditionReports(broker: BrokerSide, { clock }: MetadataSide, watch: OverloadWatch): FeatureReports {
   return {
@@ -14,8 +16,16 @@ export function conditionReports(broker: BrokerSide, { clock }: MetadataSide, wa
         broker: id,
         partitions,
       })),
+      losses: [...broker.logs.logs()]
+        .flatMap(({ topicPartition, repair }) => {
+          const loss = repair?.loss ?? null
+          return loss === null ? [] : { ...topicPartition, ...loss }
+        })
+        .toSorted((one, other) => one.ageMs - other.ageMs)
+        .slice(0, LOSSES_MAX),
     }),
-    redact: ({ overload }, { isVisible, mayDescribeCluster }) => ({
+    redact: ({ overload, losses }, { isVisible, mayDescribeCluster }) => ({
+      losses: losses?.filter(({ topic }) => isVisible(topic)),
       overload: overload && {
         ...overload,
         partitions: overload.partitions.filter(({ topic }) => isVisible(topic)),

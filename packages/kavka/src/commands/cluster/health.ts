@@ -62,6 +62,7 @@ const PROBLEMS: Readonly<Partial<Record<VerdictKind, string>>> = {
   'log-directories-offline': 'offline log directories on brokers:',
   'log-directories-full': 'full log directories on brokers:',
   'corrupt-logs': 'corrupt logs',
+  'records-lost': 'lost records',
   'offline-partitions': 'offline partitions',
   'under-min-isr': 'partitions under min ISR',
   'under-replicated': 'under-replicated partitions',

@@ -133,6 +133,20 @@ test.each<[string, Situation, status: string, verdicts: string[], text: string]>
     '4 partitions until broker 3',
   ],
   [
+    'records that were lost a minute ago',
+    { brokers: { 2: reporting({ losses: [{ topic: 'orders', partition: 0, offsetCount: 3, ageMs: 60_000 }] }) } },
+    'degraded',
+    ['records-lost corruption 2'],
+    'consumers skip them: orders-0',
+  ],
+  [
+    'records that were lost an hour ago',
+    { brokers: { 2: reporting({ losses: [{ topic: 'orders', partition: 0, offsetCount: 3, ageMs: 3_600_000 }] }) } },
+    'healthy',
+    ['records-lost corruption 2'],
+    'consumers skip them: orders-0',
+  ],
+  [
     'a stray log',
     { brokers: { 2: reporting({ strays: { count: 1, paths: ['/data/orders-0.1-stray'] } }) } },
     'healthy',

@@ -8,6 +8,9 @@ import { isUnderMinIsr, missingReplicas } from './topic-survey.ts'
 import { ascending, verdict, VERDICT_REASONS } from './verdict.ts'
 import type { Verdict, VerdictReason } from './verdict.ts'
 
+/** As long as the alert KafkaRecordsLost fires. */
+const RECENT_LOSS_MS = 3_600_000
+
 interface Finding {
   readonly partition: PartitionEvidence
   readonly reason: VerdictReason
@@ -38,6 +41,7 @@ export function partitionVerdicts(evidence: ClusterEvidence, brokers: Brokers): 
       explainReplicas,
     ),
     ...corruptLogs(evidence, brokers),
+    ...lostRecords(evidence),
   ]
 }
 
@@ -141,6 +145,32 @@ function corruptLogs({ brokers: all, irregular }: ClusterEvidence, brokers: Brok
       count: logs.length,
       nodes: ascending([...logs.map(({ id }) => id), ...awaited]),
       topics: logs.map(({ topic }) => topic),
+    }),
+  ]
+}
+
+/** Nothing undoes a loss, so the verdict becomes a notice after a while. Otherwise it would block rolling restarts. */
+function lostRecords({ brokers }: ClusterEvidence): Verdict[] {
+  const losses = brokers.flatMap(({ id, self }) => (self?.losses ?? []).map((loss) => ({ ...loss, id })))
+  if (losses.length === 0) return []
+  const names = [...new Set(losses.map((loss) => topicPartitionName(loss)))]
+  return [
+    verdict({
+      kind: 'records-lost',
+      reason: 'corruption',
+      severity: losses.some(({ ageMs }) => ageMs < RECENT_LOSS_MS) ? 'warning' : 'info',
+      cause: `Records of ${counted(names.length, 'partition')} were corrupt or missing on every replica, and consumers skip them: ${listed(names)}.`,
+      fix: "Search the broker's log for log-corrupt and records-lost, which name the files and offsets. Send the records again, and check the disk. The cluster counts as healthy again an hour after the loss.",
+      command: null,
+      evidence: losses
+        .slice(0, 5)
+        .map(
+          (loss) =>
+            `Broker ${loss.id} lacks ${loss.offsetCount === 0 ? 'possibly the newest records' : counted(loss.offsetCount, 'offset')} of ${topicPartitionName(loss)}.`,
+        ),
+      count: names.length,
+      nodes: ascending(losses.map(({ id }) => id)),
+      topics: losses.map(({ topic }) => topic),
     }),
   ]
 }

@@ -20,6 +20,7 @@ export const VERDICT_KINDS = [
   'offline-partitions',
   'under-min-isr',
   'corrupt-logs',
+  'records-lost',
   'brokers-degraded',
   'brokers-unreachable',
   'brokers-down',

@@ -85,7 +85,7 @@ export class LogAppender {
     if (showsCompaction(batches, log)) log.guarded(() => log.compaction.noteRemovedRecords(leaderEpochMax))
     for (const batch of batches)
       if (batch.recordCount === 0 && isLossBatch(batch.buffer, batch.position))
-        log.guarded(() => log.lostOffsets.add(batch.baseOffset, batch.lastOffset + 1))
+        log.guarded(() => log.lostOffsets.add(batch.baseOffset, batch.lastOffset + 1, batch.maxTimestampMs))
     if (batches.length > 0) this.#append(batches, caching)
     return { kind: 'appended', logEndOffset: log.logEndOffset as Offset }
   }

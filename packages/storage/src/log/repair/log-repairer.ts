@@ -18,6 +18,7 @@ export class LogRepairer implements LogRepair {
   readonly #appender: LogAppender
   #current: SegmentRepair | null = null
   #lostOffsetCount = 0
+  #unknownLossMs: number | null = null
 
   constructor(log: LogState, appender: LogAppender) {
     this.#log = log
@@ -26,6 +27,16 @@ export class LogRepairer implements LogRepair {
 
   get lostOffsetCount(): number {
     return this.#lostOffsetCount
+  }
+
+  get loss(): LogRepair['loss'] {
+    const { lostOffsets, logStartOffset, ports } = this.#log
+    const offsetCount = lostOffsets.ranges.reduce(
+      (sum, { firstOffset, endOffset }) => sum + Math.max(0, endOffset - Math.max(firstOffset, logStartOffset)),
+      0,
+    )
+    if (offsetCount === 0 && this.#unknownLossMs === null) return null
+    return { offsetCount, ageMs: ports.scheduler.wallMs() - Math.max(lostOffsets.lastLossMs, this.#unknownLossMs ?? 0) }
   }
 
   get lostRanges(): readonly OffsetRange[] {
@@ -118,6 +129,7 @@ export class LogRepairer implements LogRepair {
 
   #reportUnknownLoss(firstOffset: number): void {
     const { name: partition, ports } = this.#log
+    this.#unknownLossMs = ports.scheduler.wallMs()
     ports.logger.error(
       { event: 'records-possibly-lost', partition, firstOffset },
       `Partition ${partition} continues at offset ${firstOffset}. If it had later records, they were lost with ` +

@@ -141,7 +141,8 @@ export class SegmentRepair {
       if (lost.length > 0) await this.#confirmUnreadable(file)
       this.#check()
       this.#setAside(lost)
-      for (const { firstOffset, endOffset } of lost) log.lostOffsets.add(firstOffset, endOffset)
+      for (const { firstOffset, endOffset } of lost)
+        log.lostOffsets.add(firstOffset, endOffset, log.ports.scheduler.wallMs())
     } catch (error) {
       if (log.unavailable() === null) output.abandon()
       throw error
@@ -200,7 +201,8 @@ export class SegmentRepair {
       // The records of several missing segments may not fit. An intact replica then becomes the leader instead.
       if (output.sizeBytes + sizeBytes > FILLED_BYTES_MAX) throw new Postponed()
       for (const { bytes, baseOffset, lastOffset } of batches) {
-        if (isLossBatch(bytes, 0)) this.#log.lostOffsets.add(baseOffset, lastOffset + 1)
+        if (isLossBatch(bytes, 0))
+          this.#log.lostOffsets.add(baseOffset, lastOffset + 1, new BatchView(bytes, 0).maxTimestampMs)
         output.add(bytes)
       }
       // The transaction index of a missing segment is missing too.

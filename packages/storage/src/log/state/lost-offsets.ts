@@ -15,6 +15,8 @@ export class LostOffsets {
   readonly #fs: FileSystem
   #directory: string
   #ranges: readonly OffsetRange[] = []
+  /** Stored as the file's modification time, because earlier releases would reject a further field. */
+  #lastLossMs = 0
 
   /** `names` are the files in the directory. */
   constructor(directory: string, names: readonly string[], ports: { fs: FileSystem; logger: Logger }) {
@@ -22,6 +24,7 @@ export class LostOffsets {
     this.#directory = directory
     if (!names.includes(LOST_OFFSETS_FILE)) return
     const path = this.#path
+    this.#lastLossMs = ports.fs.modifiedMs(path)
     const parsed = parseOffsetRanges(readWithFiller(ports.fs, path).toString())
     if (parsed.ok) this.#ranges = parsed.value
     else ports.logger.error({ path }, `Ignoring the list of lost offsets in ${path}: ${parsed.error}`)
@@ -32,8 +35,14 @@ export class LostOffsets {
     return this.#ranges
   }
 
+  /** The wall-clock time of the newest loss. Meaningless if there are no ranges. */
+  get lastLossMs(): number {
+    return this.#lastLossMs
+  }
+
   /** Call it before the loss batch is written, so that a crash cannot hide the loss. */
-  add(firstOffset: number, endOffset: number): void {
+  add(firstOffset: number, endOffset: number, lostMs: number): void {
+    this.#lastLossMs = Math.max(this.#lastLossMs, lostMs)
     const before = this.#ranges.filter((range) => range.endOffset < firstOffset)
     const after = this.#ranges.filter((range) => range.firstOffset > endOffset)
     const touched = this.#ranges.slice(before.length, this.#ranges.length - after.length)
@@ -65,5 +74,6 @@ export class LostOffsets {
   #store(ranges: readonly OffsetRange[]): void {
     replaceFileDurably(this.#fs, this.#path, formatOffsetRanges(ranges))
     this.#ranges = ranges
+    this.#fs.setModifiedMs(this.#path, this.#lastLossMs)
   }
 }
