@@ -79,8 +79,9 @@ export class LevelStore implements KeyValueStore {
   }
 
   /**
-   * Opens the store in `directory` and creates it if it is missing. Throws, and changes nothing, if the store is corrupt
-   * or lacks earlier writes. If another process has it open, throws a `level` error whose `cause.code` is `LEVEL_LOCKED`.
+   * Opens the store in `directory` and creates it if it is missing. Throws, and changes nothing, if the store is
+   * corrupt or lacks earlier writes. If another process has it open, throws a `level` error whose `cause.code` is
+   * `LEVEL_LOCKED`.
    */
   static async open(directory: string, options: LevelStoreOptions = {}): Promise<LevelStore> {
     const { owner } = options

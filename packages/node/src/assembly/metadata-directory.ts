@@ -61,7 +61,7 @@ export function missingMetadataError(
   if (!isController || !voters.isAlone(config.nodeId as NodeId) || holdsMetadata(metadataDirectory, fs)) return null
   if (past === 'member') {
     return (
-      `this node keeps partitions, but there is no metadata log in ${metadataDirectory}, and no other controller that has it. ` +
+      `this node keeps partitions, but there is no metadata log in ${metadataDirectory} (${METADATA_FOLDER}/CURRENT is missing), and no other controller that has it. ` +
       `Set metadata.log.dir to the directory that contains ${METADATA_FOLDER}, or restore it from a backup. If it is lost, the records can ` +
       'still be recovered: keep the partition directories and follow docs/diagnose/recovery.md'
     )

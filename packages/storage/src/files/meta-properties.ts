@@ -65,9 +65,38 @@ function readMetaProperties(fs: FileSystem, directory: string): { text: string; 
       const message = `${file} is unreadable (${error.code}) and has no backup. Check that the directory belongs to this node, and remove the file`
       throw Object.assign(new Error(message, { cause: error }), { code: error.code })
     }
-    const hasJournal = fs.list(directory).some((name) => name.endsWith('.journal'))
-    return { text: formatMetaProperties(backup.value, hasJournal ? JOURNAL_VERSION : '1'), isFromBackup: true }
+    return { text: restoredText(fs, directory, backup.value), isFromBackup: true }
   }
+}
+
+function restoredText(fs: FileSystem, directory: string, backup: MetaProperties): string {
+  const hasJournal = fs.list(directory).some((name) => name.endsWith('.journal'))
+  return formatMetaProperties(backup, hasJournal ? JOURNAL_VERSION : '1')
+}
+
+/**
+ * Restores a missing file from a backup of the same node, and reports a file with another directory ID.
+ * A directory with a new ID no longer counts as the place of its replicas.
+ */
+export function compareWithBackup(
+  fs: FileSystem,
+  directory: string,
+  { clusterId, nodeId }: Omit<MetaProperties, 'directoryId'>,
+  logger: Logger,
+): void {
+  const backup = parseMetaProperties(readBackup(fs, directory))
+  if (!backup.ok || backup.value.clusterId !== clusterId || backup.value.nodeId !== nodeId) return
+  const path = `${directory}/${META_PROPERTIES_FILE}`
+  if (!fs.exists(path)) {
+    logger.warn({ path }, `Restoring the missing file ${path} from ${BACKUP_FILE}`)
+    return replaceFileDurably(fs, path, restoredText(fs, directory, backup.value))
+  }
+  const owner = readOwner(fs, directory)
+  if (owner?.clusterId === clusterId && owner.nodeId === nodeId && owner.directoryId !== backup.value.directoryId)
+    logger.error(
+      { path },
+      `${path} was replaced: its directory.id was ${backup.value.directoryId}. The directory now counts as a new disk, and its replicas may be incomplete`,
+    )
 }
 
 function readBackup(fs: FileSystem, directory: string): string {

@@ -40,7 +40,7 @@ export class PartitionCheckpointFile<T extends string | number> {
     return this.#hadChecksum
   }
 
-  /** Whether `readOrEmpty` has discarded the file as corrupt. */
+  /** Whether `readOrEmpty` has found the file empty or corrupt. */
   get wasLost(): boolean {
     return this.#wasLost
   }
@@ -65,6 +65,8 @@ export class PartitionCheckpointFile<T extends string | number> {
   /** A checkpoint that cannot be corrected is treated as empty, which makes recovery check more data. */
   readOrEmpty(logger: Logger): Map<string, T> {
     const read = this.read()
+    const { path } = this.#file
+    this.#wasLost = this.#fs.exists(path) && this.#fs.sizeBytes(path) === 0
     if (read.ok) return new Map(read.value)
     const text = this.#repeatsEntries ? correctRepeatedEntries(readWithFiller(this.#fs, this.#file.path)) : null
     const corrected = text === null ? read : this.#parse(text)

@@ -46,7 +46,7 @@ async function firstCorruption(directory: string, load: LoadFile): Promise<Corru
   if (manifest === null) return { file: 'CURRENT', at: 0, reason: `a reference to the missing ${manifestName}` }
   const corruption = logCorruption(manifest)
   if (corruption !== null) return { file: manifestName, ...corruption }
-  return liveFileCorruption(directory, manifest, load)
+  return liveFileCorruption(directory, manifestName, manifest, load)
 }
 
 /** A new store writes CURRENT before its first log, so data files without CURRENT indicate corruption. */
@@ -64,7 +64,12 @@ async function namesIn(directory: string): Promise<string[]> {
   }
 }
 
-async function liveFileCorruption(directory: string, manifest: Buffer, load: LoadFile): Promise<CorruptFile | null> {
+async function liveFileCorruption(
+  directory: string,
+  manifestName: string,
+  manifest: Buffer,
+  load: LoadFile,
+): Promise<CorruptFile | null> {
   const live = liveFilesOf(manifest)
   if (live === null) return null
   for (const file of await namesIn(directory)) {
@@ -74,16 +79,16 @@ async function liveFileCorruption(directory: string, manifest: Buffer, load: Loa
     if (size === undefined && !isLog) continue
     const bytes = await load(file)
     if (bytes === null) continue
-    const corruption = size === undefined ? logCorruption(bytes) : sizedTableCorruption(bytes, size)
+    const corruption = size === undefined ? logCorruption(bytes) : sizedTableCorruption(bytes, size, manifestName)
     if (corruption !== null) return { file, ...corruption }
   }
   return null
 }
 
-function sizedTableCorruption(bytes: Buffer, size: number): Corruption | null {
+function sizedTableCorruption(bytes: Buffer, size: number, manifestName: string): Corruption | null {
   return bytes.length === size
     ? tableCorruption(bytes)
-    : { at: Math.min(bytes.length, size), reason: 'a size that differs from the manifest' }
+    : { at: Math.min(bytes.length, size), reason: `a size that differs from ${manifestName}` }
 }
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Evidence of how far a LevelDB store has been written. LevelDB accepts a missing, shortened or foreign write-ahead log,
- * and then deletes the tables that it no longer knows. The evidence is therefore checked before the store is opened.
+ * Evidence of how far a LevelDB store has been written. LevelDB accepts a missing, shortened or foreign write-ahead
+ * log. With an older manifest, it deletes the newer tables. The evidence is therefore checked before the store opens.
  */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -49,7 +49,7 @@ export async function shortfall(directory: string, position: WritePosition): Pro
   if (manifest === null) return 'CURRENT is missing'
   const { manifestName, logNumberMin } = manifest
   if (logNumberMin === 0) return `${manifestName} names no log file`
-  // LevelDB syncs the name of a log before the manifest names it, and removes the log only after the next manifest edit.
+  // LevelDB syncs the name of a log before the manifest names it, and removes the log only after a later edit.
   const oldest = await contentOf(directory, logNameOf(logNumberMin))
   if (oldest === null) return `${logNameOf(logNumberMin)} is missing, although ${manifestName} names it`
   if (position.logNumber < logNumberMin) return null

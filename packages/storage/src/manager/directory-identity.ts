@@ -5,6 +5,7 @@ import type { Uuid } from '@kavka/protocol'
 import { uuidText } from '../files/log-directory-names.ts'
 import {
   backUpMetaProperties,
+  compareWithBackup,
   formatMetaProperties,
   META_PROPERTIES_FILE,
   parseMetaProperties,
@@ -21,6 +22,7 @@ export function identify(
   const file = `${path}/${META_PROPERTIES_FILE}`
   const newId = uuidText(random.bytes(16))
   const { clusterId, nodeId } = options
+  compareWithBackup(fs, path, options, logger)
   const parsed = fs.exists(file)
     ? parseMetaProperties(restoreMetaProperties(fs, path, logger))
     : success({ clusterId, nodeId, directoryId: null })

@@ -66,6 +66,9 @@ export function readTopicId(
   const text = content.toString('utf8')
   const parsed = text.length === 0 ? failure('it is missing or empty') : parsePartitionMetadata(text)
   if (parsed.ok && (recorded === null || !isCorruptTopicId(parsed.value, recorded))) {
+    // After a crash, the checkpoint may have the ID of a deleted topic. The metadata decides in either case.
+    if (recorded !== null && recorded !== parsed.value)
+      logger.warn({ path: file }, `${file} has topic ID ${parsed.value}, but topic-id-checkpoint has ${recorded}`)
     if (recorded === null && shutdown === 'unclean') writeFileAgain(fs, file, Buffer.from(text))
     return parsed
   }

@@ -6,12 +6,13 @@
  */
 import { assert, replaceFileDurably } from '@kavka/kernel'
 import type { FileSystem, Logger, Random } from '@kavka/kernel'
+import { batchBaseOffset } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import { offsetFileName, parsePartitionDirectory, parseSegmentFile } from '../files/log-directory-names.ts'
 import { isMarkedAsJournaled } from '../files/meta-properties.ts'
 import type { OpenFiles } from '../files/open-files.ts'
 import { isCorruptTopicId } from '../files/partition-metadata.ts'
-import { trashedDirectoryName } from '../files/trash-manifest.ts'
+import { manifestPath, readManifest, trashedDirectoryName } from '../files/trash-manifest.ts'
 import { listJournalFiles, removeJournal } from '../log/journal/journal-files.ts'
 import { decodeAddress, logKey, matchesChecksum } from '../log/journal/journal-frame.ts'
 import type { JournalEntry, SegmentAddress } from '../log/journal/journal-frame.ts'
@@ -49,6 +50,12 @@ interface Target extends SegmentFacts {
   endOffset: number
 }
 
+interface CommittedRange {
+  readonly logPath: string
+  readonly firstOffset: number
+  readonly endOffset: number
+}
+
 /** Throws file system errors. */
 export async function replayJournal(store: LogDirectoryStore, ports: ReplayPorts): Promise<void> {
   const { fs, logger } = ports
@@ -66,13 +73,19 @@ export async function replayJournal(store: LogDirectoryStore, ports: ReplayPorts
   await replay.sync()
   const incomplete = new Map([...checkpoint.incomplete, ...replay.incomplete()])
   const isCorrupt = gaps.length > 0 || replay.distrusted.size > 0
-  if (isCorrupt || replay.conflicts.size > 0) {
+  if (isCorrupt || replay.conflicts.size > 0 || replay.unplaced.size > 0) {
     const suffix = `.${Buffer.from(ports.random.bytes(4)).toString('hex')}.corrupt`
     for (const { path, problem } of replay.conflicts.values())
       logger.warn(
         { event: 'journal-entries-skipped', path },
         `Skipping journal entries that were not written for ${path}: ${problem}. The partition's directory was ` +
           `probably replaced. The journal files in ${directory} are renamed to *${suffix}`,
+      )
+    for (const path of replay.unplaced)
+      logger.warn(
+        { event: 'journal-entries-skipped', path },
+        `Skipping journal entries, because ${path} is missing, is too short or belongs to another ` +
+          `topic. The journal files in ${directory} are renamed to *${suffix}`,
       )
     if (isCorrupt)
       logger.error(
@@ -95,11 +108,15 @@ class Replay {
   readonly distrusted = new Set<string>()
   /** The logs with another history, by `logKey`. They get no further entries, and may lack acknowledged records. */
   readonly conflicts = new Map<string, { readonly path: string; readonly problem: string }>()
+  /** The segment files that could not take their entries. The journal may have the only copy of these records. */
+  readonly unplaced = new Set<string>()
   readonly #store: LogDirectoryStore
   readonly #ports: ReplayPorts
   /** Null if the file has been deleted. */
   readonly #bySegmentId = new Map<number, Target | null>()
   readonly #byPath = new Map<string, Target>()
+  /** By `logKey`. Null if the log is gone. */
+  readonly #committed = new Map<string, CommittedRange | null>()
   #bytes = 0
 
   constructor(store: LogDirectoryStore, ports: ReplayPorts) {
@@ -118,9 +135,10 @@ class Replay {
     const { segmentId, position, crc } = entry
     if (!this.#bySegmentId.has(segmentId)) this.#bySegmentId.set(segmentId, this.#find(decodeAddress(entry.address)))
     const target = this.#bySegmentId.get(segmentId)!
-    if (target === null || this.conflicts.has(target.log)) return
+    if (target === null) return this.#skip(entry)
+    if (this.conflicts.has(target.log)) return
     // The log was still syncing the bytes before this entry itself, so the entry was never acknowledged.
-    if (position > target.sizeBytes && !this.distrusted.has(target.log)) return
+    if (position > target.sizeBytes && !this.distrusted.has(target.log)) return this.#skip(entry)
     const file = this.#ports.files.file(target.path)
     let { records } = entry
     let isIntact = matchesChecksum(records, crc)
@@ -164,6 +182,37 @@ class Replay {
     for (const { log, endOffset } of this.#byPath.values())
       if (endOffset > (endOffsets.get(log) ?? Infinity)) endOffsets.set(log, endOffset)
     return endOffsets
+  }
+
+  /** If a log had committed all earlier records, they were durable. Another program then changed the segment. */
+  #skip({ address, records, endOffset }: JournalEntry): void {
+    const { name, topicId, baseOffset } = decodeAddress(address)
+    const key = logKey({ topicId, name })
+    if (!this.#committed.has(key)) this.#committed.set(key, this.#committedRange(name, topicId))
+    const range = this.#committed.get(key)!
+    if (range !== null && endOffset > range.firstOffset && batchBaseOffset(records, 0) <= range.endOffset)
+      this.unplaced.add(`${range.logPath}/${offsetFileName(baseOffset, '.log')}`)
+  }
+
+  #committedRange(name: string, topicId: Uuid): CommittedRange | null {
+    const { fs } = this.#ports
+    const { directory, topicIds, highWatermarks } = this.#store
+    const parsed = parsePartitionDirectory(name)
+    if (parsed?.kind !== 'partition') return null
+    const inTrash = `${directory.path}/${trashedDirectoryName(topicId, parsed.topicPartition)}`
+    const manifest = manifestPath(directory.path, topicId)
+    const isTrashed = fs.exists(inTrash) && fs.exists(manifest)
+    const logPath = isTrashed ? inTrash : `${directory.path}/${name}`
+    if (!isTrashed && (topicIds.get(name) !== topicId || !fs.isDirectory(logPath))) return null
+    const endOffset = isTrashed
+      ? readManifest(fs, manifest)?.find(({ partition }) => partition === parsed.topicPartition.partition)
+          ?.highWatermark
+      : highWatermarks.get(name)
+    // A checkpoint without the log, or a log without committed records, proves nothing.
+    if (endOffset === undefined || endOffset === 0) return null
+    // Retention has deleted the segments below the first one.
+    const firstOffset = nextBaseOffsetIn(fs, logPath, -1)
+    return { logPath, firstOffset: firstOffset === Infinity ? 0 : firstOffset, endOffset }
   }
 
   #find(address: SegmentAddress): Target | null {

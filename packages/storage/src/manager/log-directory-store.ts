@@ -165,9 +165,9 @@ export class LogDirectoryStore {
     return this.shutdown === 'clean' || this.#highWatermarkFile.hadChecksum
   }
 
-  /** See `LoadOptions`. */
+  /** See `LoadOptions`. A clean shutdown always writes the file. */
   get isLogStartLost(): boolean {
-    return this.#logStartFile.wasLost
+    return this.#logStartFile.wasLost || (this.shutdown === 'clean' && !this.#logStartFile.exists)
   }
 
   get status(): LogDirectoryStatus {
@@ -289,9 +289,12 @@ export class LogDirectoryStore {
 
   /** Marks partitions that are in the checkpoint files but have no log as departed. */
   noteFound(): void {
-    const found = new Set(Array.from(this.logs, ({ topicPartition }) => topicPartitionName(topicPartition)))
-    for (const [name, highWatermark] of this.highWatermarks)
-      if (highWatermark > 0 && !found.has(name)) this.#vanished.set(name, highWatermark)
+    const found = new Map(Array.from(this.logs, (log) => [topicPartitionName(log.topicPartition), log.topicId]))
+    for (const [name, highWatermark] of this.highWatermarks) {
+      // A directory with another topic ID has taken the place of the log that the checkpoints describe.
+      const isInPlace = found.has(name) && found.get(name) === (this.topicIds.get(name) ?? found.get(name))
+      if (highWatermark > 0 && !isInPlace) this.#vanished.set(name, highWatermark)
+    }
     if (this.#vanished.size > 0 || [...this.logs].some((log) => log.needsRecovery))
       this.#previousBrokerEpoch = UNCLEAN_BROKER_EPOCH
     const ofCleaner = this.compaction.all.map(({ stored }) => stored)

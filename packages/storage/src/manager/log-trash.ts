@@ -6,6 +6,7 @@ import { replaceFileDurably } from '@kavka/kernel'
 import type { FileSystem, Logger, Scheduler } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
+import { offsetFileName } from '../files/log-directory-names.ts'
 import { formatPartitionMetadata, PARTITION_METADATA_FILE } from '../files/partition-metadata.ts'
 import type { SpaceGuardFileSystem } from '../files/space-guard.ts'
 import { segmentsIn } from '../files/trash-manifest.ts'
@@ -100,7 +101,7 @@ export class LogTrash {
         bin
           .logsOf(topicId)
           .filter((log) => log.partition === partition && !this.#blocked.has(bin.pathOf(topicId, log)))
-          .filter((log) => bin.guarded(() => bin.hasAllSegments(topicId, log)))
+          .filter((log) => bin.guarded(() => bin.missingSegment(topicId, log) === null))
           .map((log) => replicaOf(bin, topicId, log)),
       )
       if (found.length > 0) return found.reduce((best, next) => (next.endOffset > best.endOffset ? next : best))
@@ -165,10 +166,13 @@ export class LogTrash {
   async #inspect(bin: TrashBin, topicId: Uuid, entry: TrashedLog): Promise<InspectedLog | null> {
     const path = bin.pathOf(topicId, entry)
     const ports = { ...this.#deps, isCancelled: () => this.#isClosed }
-    const log = bin.hasAllSegments(topicId, entry) ? await inspectLog(path, entry, ports) : null
+    const missing = bin.missingSegment(topicId, entry)
+    const log = missing === null ? await inspectLog(path, entry, ports) : null
     if (this.#isClosed) return null
-    const shortfall = log !== null && log.endOffset < entry.endOffset ? `it ends at offset ${log.endOffset}` : null
-    const problem = log === null ? 'a segment file is missing' : (log.problem ?? shortfall)
+    const lastName = offsetFileName(entry.segments.at(-1) ?? 0, '.log')
+    const shortfall =
+      log !== null && log.endOffset < entry.endOffset ? `${path}/${lastName} ends at offset ${log.endOffset}` : null
+    const problem = log === null ? `${missing} is missing` : (log.problem ?? shortfall)
     if (problem !== null)
       this.#deps.logger.warn(
         { event: 'trash-replica-incomplete', path, topicId },

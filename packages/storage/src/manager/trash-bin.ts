@@ -6,7 +6,7 @@
 import type { FileSystem, Logger, Random } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
-import { leavingDirectoryName } from '../files/log-directory-names.ts'
+import { leavingDirectoryName, offsetFileName } from '../files/log-directory-names.ts'
 import {
   manifestPath,
   readManifest,
@@ -151,12 +151,14 @@ export class TrashBin {
     this.#deps.removals.leftoversIn(this.pathOf(topicId, log))
   }
 
-  hasAllSegments(topicId: Uuid, log: TrashedLog): boolean {
+  /** Returns the path of the first missing file, or null if the log has all its segments. */
+  missingSegment(topicId: Uuid, log: TrashedLog): string | null {
     const { fs } = this.#deps
     const path = this.pathOf(topicId, log)
-    if (!fs.exists(path)) return false
+    if (!fs.exists(path)) return path
     const found = new Set(segmentsIn(fs, path))
-    return log.segments.every((baseOffset) => found.has(baseOffset))
+    const missing = log.segments.find((baseOffset) => !found.has(baseOffset))
+    return missing === undefined ? null : `${path}/${offsetFileName(missing, '.log')}`
   }
 
   /** The files are removed in the background, without `file.delete.delay.ms`, or with `isUrgent` before the return. */

@@ -1,6 +1,7 @@
 /** Owns the knowledge that a log is corrupt or incomplete. */
 import type { Logger } from '@kavka/kernel'
 import type { Offset } from '@kavka/protocol'
+import { offsetFileName } from '../../files/log-directory-names.ts'
 import type { OpenFiles } from '../../files/open-files.ts'
 import type { LogCorruption } from '../../partition-log.ts'
 import type { SegmentList } from '../segment/segment-list.ts'
@@ -138,12 +139,14 @@ export class LogIntegrity {
 
   #reportMissingTail(endOffset: number): LogCorruption {
     const { logEndOffset, segments, directory } = this.#log
+    const { logPath: path, sizeBytes: position } = segments.active
+    const next = `${directory}/${offsetFileName(logEndOffset, '.log')}`
+    const suspects = next === path ? `${path} was emptied or removed` : `${path} is too short, or ${next} is missing`
     const evidence =
       endOffset > logEndOffset
-        ? `but its checkpoints show that it had records up to offset ${endOffset - 1}`
+        ? `but its checkpoints show that it had records up to offset ${endOffset - 1}: ${suspects}`
         : 'and may lack later records, because a block is unreadable or the journal could not be replayed into it'
     const message = `${directory} ends at offset ${logEndOffset}, ${evidence}`
-    const { logPath: path, sizeBytes: position } = segments.active
     return this.#report({ found: 'missing-tail', path, position, offset: logEndOffset, message })
   }
 

@@ -4,6 +4,7 @@ import { BadBlockFile } from '../../files/bad-block-file.ts'
 import { journalFileName } from './journal-files.ts'
 import { findFrames, JOURNAL_ID_BYTES, readEntries } from './journal-frame.ts'
 import type { JournalEntry } from './journal-frame.ts'
+import { REPLAY_CHECKPOINT_FILE } from './replay-checkpoint.ts'
 import type { ReadJournalFile, ReplayCheckpoint } from './replay-checkpoint.ts'
 
 export interface FoundJournal {
@@ -46,10 +47,17 @@ export function readJournal(read: ReadJournalFile, checkpoint: ReplayCheckpoint)
     // The block can hide the newest frames, which leave no gap in the frame numbers.
     if (unreadablePosition !== null) gaps.push(`${name} has an unreadable block at byte ${unreadablePosition}`)
     else if (content.length < fileBytes) gaps.push(`${name} has ${content.length} of ${fileBytes} bytes`)
-    else if (!journalId.equals(content.subarray(0, JOURNAL_ID_BYTES))) gaps.push(`${name} has a wrong journal ID`)
+    else if (!journalId.equals(content.subarray(0, JOURNAL_ID_BYTES)))
+      gaps.push(`${name} has another journal ID than ${REPLAY_CHECKPOINT_FILE}`)
     if (unreadablePosition !== null) contents.set(name, content)
     for (const { number, at } of findFrames(content, journalId))
       if (number >= firstFrame) frames.push({ number, name, at })
+  }
+  // An older checkpoint can list too few files. One without an ID is written just before the files are removed.
+  for (let index = fileCount; journalId.length > 0; index++) {
+    const content = read(journalFileName(index))?.content
+    if (content === undefined) break
+    if (holdsFrames(content)) gaps.push(`${REPLAY_CHECKPOINT_FILE} does not list ${journalFileName(index)}`)
   }
   frames.sort((one, other) => one.number - other.number)
   const afterGap = frames.find(({ number }, index) => number !== firstFrame + index)
@@ -67,4 +75,9 @@ export function readJournal(read: ReadJournalFile, checkpoint: ReplayCheckpoint)
       }
     },
   }
+}
+
+function holdsFrames(content: Buffer): boolean {
+  const journalId = content.subarray(0, JOURNAL_ID_BYTES)
+  return journalId.some((byte) => byte !== 0) && [...findFrames(content, journalId)].length > 0
 }

@@ -21,7 +21,7 @@ export interface LoadOptions extends NewLogOptions, LogIdentity, LogCheckpoints 
   readonly shutdown: Shutdown
   /** False if `leader-epoch-checkpoint` may lag behind retention, as after a crash of release 0.3.0 or of Kafka. */
   readonly isEpochStartCurrent: boolean
-  /** True if `log-start-offset-checkpoint` was corrupt or unreadable. */
+  /** True if `log-start-offset-checkpoint` was corrupt, unreadable or removed. */
   readonly isLogStartLost: boolean
   /** Set if the log may lack records of a corrupt journal. The log had reached at least this offset. */
   readonly incompleteEndOffset: number | null
