@@ -1,4 +1,5 @@
 import { controllerMutants } from './controller-mutants.ts'
+import { directoryMutants } from './directory-mutants.ts'
 import { featureMutants } from './feature-mutants.ts'
 import { groupMutants } from './group-mutants.ts'
 import type { Mutant } from './mutant.ts'
@@ -13,6 +14,7 @@ export const mutants: readonly Mutant[] = [
   ...controllerMutants,
   ...replicationMutants,
   ...storageMutants,
+  ...directoryMutants,
   ...producerMutants,
   ...groupMutants,
   ...featureMutants,
