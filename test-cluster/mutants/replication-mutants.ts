@@ -3,6 +3,14 @@ import type { Mutant } from './mutant.ts'
 
 export const replicationMutants: readonly Mutant[] = [
   {
+    name: 'a leader takes records that its full followers cannot store',
+    file: 'packages/replication/src/requests/produce-path.ts',
+    find: '  if (follower === null) return null\n',
+    replace: '  if (follower !== undefined) return null\n',
+    test: 'packages/replication/src/full-replicas.test.ts',
+    title: 'full followers that min ISR needs stay in the ISR',
+  },
+  {
     name: 'the high watermark ignores followers',
     file: 'packages/replication/src/core/leader-state.ts',
     find: 'if (inMaximalIsr(this.#isr, follower.id)) return true',

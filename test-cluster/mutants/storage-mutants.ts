@@ -3,6 +3,30 @@ import type { Mutant } from './mutant.ts'
 
 export const storageMutants: readonly Mutant[] = [
   {
+    name: 'a crash during a segment split leaves the records in two segments',
+    file: 'packages/storage/src/log/recovery/swap-files.ts',
+    find: "    gate.truncateFile(file, cut.position, 'split')\n",
+    replace: '',
+    test: 'packages/storage/src/log/retention/full-disk-retention.test.ts',
+    title: 'at any step of a split loses no record',
+  },
+  {
+    name: 'a segment split forgets the aborted transactions',
+    file: 'packages/storage/src/log/retention/segment-split.ts',
+    find: 'if (entry.lastOffset >= baseOffset) output.addAborted(entry)',
+    replace: 'if (entry.lastOffset < 0) output.addAborted(entry)',
+    test: 'packages/storage/src/log/retention/full-disk-retention.test.ts',
+    title: 'frees space in the active segment of a full disk',
+  },
+  {
+    name: 'retention on a full disk deletes uncommitted records',
+    file: 'packages/storage/src/log/retention/exact-retention.ts',
+    find: ' log.highWatermark,',
+    replace: '',
+    test: 'packages/storage/src/log/retention/full-disk-retention.test.ts',
+    title: 'a segment that ends with uncommitted records',
+  },
+  {
     name: 'a crash during a rename on a Windows drive splits a log between two directories',
     file: 'packages/storage/src/manager/log-directory-store.ts',
     find: '    rollBackInterruptedRenames(fs, path)\n',

@@ -57,7 +57,16 @@ export interface FileSystem {
    * Returns the size and free space of the file system that holds `path`. Throws ENOENT if it is missing. `device` is
    * the same for all paths on one file system.
    */
-  space(path: string): { readonly totalBytes: number; readonly usableBytes: number; readonly device?: string }
+  space(path: string): FileSystemSpace
+}
+
+export interface FileSystemSpace {
+  readonly totalBytes: number
+  readonly usableBytes: number
+  /** Both are absent if the file system has no fixed number of inodes. */
+  readonly totalInodes?: number
+  readonly freeInodes?: number
+  readonly device?: string
 }
 
 /** Reads that return what the disk has. The page cache can also hold data that a failed sync has never stored. */
@@ -99,6 +108,11 @@ export interface File {
 export function isDiskError(error: unknown): error is NodeJS.ErrnoException {
   const code = (error as { readonly code?: unknown } | null | undefined)?.code
   return typeof code === 'string' && !code.startsWith('ERR_')
+}
+
+/** Returns true if the disk or a quota has no bytes or no inodes left. */
+export function isOutOfSpace(error: unknown): boolean {
+  return isDiskError(error) && (error.code === 'ENOSPC' || error.code === 'EDQUOT')
 }
 
 /**

@@ -82,11 +82,13 @@ function rename(from: string, to: string, existing: RenameMode = 'keep'): void {
  * `frsize`.
  */
 export function spaceOf(
-  stats: Pick<fs.StatsFs, 'bsize' | 'blocks' | 'bavail'> & { readonly frsize?: number },
+  stats: Pick<fs.StatsFs, 'bsize' | 'blocks' | 'bavail'> & Partial<Record<'frsize' | 'files' | 'ffree', number>>,
 ): ReturnType<FileSystem['space']> {
-  const { frsize = 0, bsize, blocks, bavail } = stats
+  const { frsize = 0, bsize, blocks, bavail, files = 0, ffree = 0 } = stats
   const unitBytes = frsize > 0 ? frsize : bsize
-  return { totalBytes: blocks * unitBytes, usableBytes: bavail * unitBytes }
+  const bytes = { totalBytes: blocks * unitBytes, usableBytes: bavail * unitBytes }
+  // Btrfs and most network file systems report no inodes. CephFS reports -1 free ones.
+  return files > 0 && ffree >= 0 && ffree <= files ? { ...bytes, totalInodes: files, freeInodes: ffree } : bytes
 }
 
 function syncDirectory(path: string): void {

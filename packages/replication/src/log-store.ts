@@ -22,6 +22,13 @@ export interface LogStore {
   directoryIdOf(topicPartition: TopicPartition): Uuid | null
   /** Forgets the log of a failed disk without deleting it. Returns false if the log is on a disk that works. */
   forgetOffline?(topicPartition: TopicPartition): boolean
+  /** The free space of the log directories. A store without it always has space. */
+  readonly space?: {
+    /** Whether `getOrCreate` can create this topic's log without using the space that the existing logs need. */
+    hasRoomFor(topic: string, assigned: Uuid | null): boolean
+    /** The listener is called in a later tick when `PartitionLog.space` has changed for the logs of a directory. */
+    onChanged(listener: () => void): void
+  }
   /** The moves between log directories. A store with a single directory has none. */
   readonly moves?: {
     onMoved(listener: (topicPartition: TopicPartition) => void): void

@@ -1,6 +1,6 @@
 import type { SecurityProtocol } from '@kavka/kernel'
 import type { LeaderEpoch, NodeId, Uuid } from '@kavka/protocol'
-import type { MissingBatches, ReplicaBatches } from '@kavka/storage'
+import type { MissingBatches, ReplicaBatches, SpaceState } from '@kavka/storage'
 
 /**
  * One bidirectional stream per (follower, leader) pair carries all their partitions. The follower is the gRPC client.
@@ -114,6 +114,8 @@ export interface FollowerPosition extends PartitionKey {
    * because leaders that run an older version cannot read it.
    */
   readonly cleanedEndOffset?: number
+  /** Absent if the follower's disk has space. The follower restarts its position when this changes. */
+  readonly space?: Exclude<SpaceState, 'available'> | undefined
 }
 
 export interface LeaderFrame {

@@ -17,12 +17,14 @@ export type {
   PartitionLog,
   ProducerStateView,
   ReplicaBatches,
+  SpaceState,
   TimestampedOffset,
 } from './partition-log.ts'
 export type { ReplicaDeletionReason } from './log/deletion/deletion-reasons.ts'
 export type { LentMemory } from './log/read/read-memory.ts'
 export type { CleaningRunner } from './log/cleaner/cleaning-runner.ts'
 export { ThreadedCleaningRunner } from './log/cleaner/thread/threaded-cleaning-runner.ts'
+export { openWithReserve } from './space/reserved-store.ts'
 export { LogManager } from './manager/log-manager.ts'
 export type { ReadLeader } from './manager/replicated-records.ts'
 export type { Scrubber } from './manager/scrub/scrubber.ts'

@@ -1,9 +1,13 @@
 import { AssertionError, silentLogger } from '@kavka/kernel'
 import type { Uuid } from '@kavka/protocol'
 import { LogDirectory } from './log-directory.ts'
+import type { DirectorySpace } from './space/directory-space.ts'
 
 const directory = () =>
-  new LogDirectory({ path: '/data', directoryId: 'ASNFZ4mrze_-3LqYdlQyEA' as Uuid }, { logger: silentLogger })
+  new LogDirectory(
+    { path: '/data', directoryId: 'ASNFZ4mrze_-3LqYdlQyEA' as Uuid },
+    { logger: silentLogger, space: {} as DirectorySpace },
+  )
 
 /** Returns the error thrown by an out-of-bounds buffer read. */
 function outOfRange(): unknown {

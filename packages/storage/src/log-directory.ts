@@ -1,23 +1,24 @@
 /** The state of one `log.dirs` entry and its failure listeners. A failed directory stays offline until a restart. */
-import { isDiskError } from '@kavka/kernel'
+import { isDiskError, isOutOfSpace } from '@kavka/kernel'
 import type { Logger } from '@kavka/kernel'
 import type { Uuid } from '@kavka/protocol'
+import type { DirectorySpace } from './space/directory-space.ts'
 
 export class LogDirectory {
   readonly path: string
   readonly directoryId: Uuid
-  /** Why the directory takes no new records although it is online, or null. Only `SpaceReserve` sets it. */
-  spaceShortage: string | null = null
+  readonly space: DirectorySpace
   readonly #logger: Logger
   #failure: Error | null = null
   readonly #listeners = new Set<(cause: Error) => void>()
 
   constructor(
     options: { readonly path: string; readonly directoryId: Uuid },
-    dependencies: { readonly logger: Logger },
+    dependencies: { readonly logger: Logger; readonly space: DirectorySpace },
   ) {
     this.path = options.path
     this.directoryId = options.directoryId
+    this.space = dependencies.space
     this.#logger = dependencies.logger
   }
 
@@ -44,10 +45,11 @@ export class LogDirectory {
     if (!isDiskError(cause)) throw cause
     if (this.#failure !== null) return
     this.#failure = cause
-    const isFull = cause.code === 'ENOSPC'
     this.#logger.error(
       { err: cause, directory: this.path },
-      isFull ? 'Log directory is full; taking it offline' : 'Log directory failed; taking it offline',
+      isOutOfSpace(cause)
+        ? 'Log directory is full, and its reserve is used up; taking it offline'
+        : 'Log directory failed; taking it offline',
     )
     for (const listener of [...this.#listeners]) listener(cause)
   }

@@ -143,14 +143,19 @@ export interface PartitionLog {
    * duplicate.
    */
   readonly hasProducerGap: boolean
-  /**
-   * Why the log must get no new records from producers or from its leader, or null. Markers, deletions and the internal
-   * topics still have room.
-   */
+  /** The state of the log directory. The caller of an append enforces it. */
+  readonly space: SpaceState
+  /** Describes a `space` other than `available` for clients and operators. */
   readonly spaceShortage: string | null
   /** Durable. True if the log was created in place of lost files. Loading sets it if the segments are missing. */
   isReplacement: boolean
 }
+
+/**
+ * `full`: the directory takes no records from clients. Coordinators, transaction markers and the records that the ISR
+ * waits for still have room. `exhausted`: it takes no records at all, and the rest is for deletions and a restart.
+ */
+export type SpaceState = 'available' | 'full' | 'exhausted'
 
 /** The cleaner interface that replication uses to ensure that no replica misses a tombstone or a transaction marker. */
 export interface LogCompaction {
@@ -390,7 +395,9 @@ export interface ProducerStateView {
 export interface LogReplica {
   /** Only a leader deletes by time. A follower deletes the records below the leader's log start offset. */
   isLeader(): boolean
-  /** Called after retention has deleted segments. */
+  /** True on a leader if a follower on a full disk still has records of this log. */
+  hasFullFollower(): boolean
+  /** Called after retention has raised the log start offset. */
   onRetention(): void
   /** The records below this offset precede an unclean election, so they are set aside as if they were committed. */
   uncleanEndOffset(): number

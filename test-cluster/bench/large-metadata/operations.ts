@@ -51,6 +51,7 @@ export class Operations {
       currentMetadataOffset: this.image.offset,
       wantFence,
       wantShutDown: false,
+      fullLogDirs: [],
       offlineLogDirs: [],
       cordonedLogDirs: null,
     })

@@ -22,7 +22,7 @@ export const fullDiskSuite: CompatSuite = {
   },
   checks: [
     {
-      name: 'the error is logged, no acknowledged record is lost, and the node restarts once space is freed',
+      name: 'the node stays up, starts on the full disk, loses no acknowledged record, and resumes when space is freed',
       run: fill,
     },
   ],
@@ -46,16 +46,15 @@ async function fill(): Promise<void> {
       nowMs: () => performance.now(),
     })
     const running = writer.run()
-    // The only log directory has failed. As in Kafka, the node stops and logs the cause.
-    await eventually(() => !cluster.node(1).isRunning || writer.errors.has('KAFKA_STORAGE_ERROR'), {
-      what: 'the full disk is noticed',
+    await eventually(() => writer.errors.has('KAFKA_STORAGE_ERROR') && /is full/.test(cluster.node(1).log()), {
+      what: 'the node rejects records and logs the full disk',
     })
-    if (!/ENOSPC|no space left/i.test(cluster.node(1).log())) throw new Error('the log does not name the full disk')
+    same(cluster.node(1).isRunning, true, 'the node runs')
     await cluster.node(1).signal('SIGKILL')
-    execFileSync('mount', ['-o', 'remount,size=64m', directory])
     cluster.node(1).launch()
     await cluster.node(1).serving()
     const before = writer.acknowledged.length
+    execFileSync('mount', ['-o', 'remount,size=64m', directory])
     await eventually(() => writer.acknowledged.length > before, { what: 'writes resume after space is freed' })
     writer.stop()
     await running

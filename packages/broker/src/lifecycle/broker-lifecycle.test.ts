@@ -73,6 +73,7 @@ function setUp(script: Script, replicaLagMsMax = 30_000) {
       voterLease: { holds: () => true, allowsEarlyFencing: false },
       peers: () => null,
       offlineLogDirs: () => [],
+      fullLogDirs: () => [],
       isNearlyFull: () => false,
       cordonedLogDirs: () => [],
       registered: () => {},

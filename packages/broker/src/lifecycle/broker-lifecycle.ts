@@ -55,6 +55,7 @@ export interface BrokerLifecycleDeps extends BrokerLeaseDeps {
   /** Whether this broker can connect to each other broker. Null if it does not probe. */
   peers(): readonly PeerReport[] | null
   isNearlyFull(): boolean
+  fullLogDirs(): readonly Uuid[]
   /** Called before the first heartbeat with this epoch. */
   registered(brokerEpoch: BrokerEpoch): void
 }
@@ -267,6 +268,7 @@ export class BrokerLifecycle {
       cordonedLogDirs: this.#deps.cordonedLogDirs(),
       peers: this.#deps.peers(),
       isNearlyFull: this.#deps.isNearlyFull(),
+      fullLogDirs: this.#deps.fullLogDirs(),
       vitals: this.#vitals,
       leaseOffset: this.#lease.offset,
     }

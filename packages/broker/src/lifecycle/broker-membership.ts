@@ -52,6 +52,7 @@ export interface LogDirectoryStates {
     readonly directoryId: Uuid
     readonly state: 'online' | 'offline'
     readonly path: string
+    readonly isFull?: boolean
   }[]
   isCordoned(path: string): boolean
   readonly isNearlyFull: boolean
@@ -109,6 +110,7 @@ export class BrokerMembership implements Membership {
         cordonedLogDirs: () => this.#cordonedLogDirs(),
         peers: () => deps.peers(),
         isNearlyFull: () => logs.isNearlyFull,
+        fullLogDirs: () => logs.directories.flatMap(({ isFull, directoryId }) => (isFull === true ? directoryId : [])),
         registered: (brokerEpoch) => {
           incarnation.brokerEpoch = brokerEpoch
           this.#gate?.openWhenRegistered()
@@ -182,8 +184,8 @@ export class BrokerMembership implements Membership {
     return unfenced
   }
 
-  /** A log directory went offline. */
-  directoryFailed(): void {
+  /** A log directory went offline, became full, or has space again. */
+  directoryChanged(): void {
     this.#lifecycle.heartbeatNow()
   }
 

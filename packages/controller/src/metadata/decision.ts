@@ -1,6 +1,6 @@
 /** The input and output types of decisions, the pure functions that handle controller requests. */
 import type { BrokerConfig, Random } from '@kavka/kernel'
-import type { NodeId, UserScramCredentialRecord } from '@kavka/protocol'
+import type { NodeId, UserScramCredentialRecord, Uuid } from '@kavka/protocol'
 import type { TopicImage } from './image.ts'
 import type { Reachability } from './reachability.ts'
 import type { IndexedImage } from './partition-index.ts'
@@ -49,6 +49,8 @@ export interface DecisionContext {
   readonly reachability?: Pick<Reachability, 'holdOn' | 'isHeld'>
   /** Whether the broker's last heartbeat said that all of its disks are nearly full. */
   readonly isNearlyFull?: (brokerId: NodeId) => boolean
+  /** The log directories that the broker's last heartbeat reported as full. */
+  readonly fullLogDirs?: (brokerId: NodeId) => readonly Uuid[]
 }
 
 export type Overrides = ReadonlyMap<string, string>

@@ -14,6 +14,7 @@ import { bootstrapRecords } from '../metadata/bootstrap.ts'
 import { logIdRecord } from '../metadata/log-id.ts'
 import {
   ELECTIONS_PER_PASS_MAX,
+  fullDiskElections,
   maintenanceElections,
   overdueElections,
   preferredElections,
@@ -93,6 +94,11 @@ export function maintenanceElectionDuty(again: () => void): Operation {
     description: 'a successor of a leader that is demoted or in maintenance has become reachable',
   }
   return duty(cause, (context) => passOf(maintenanceElections(context), again))
+}
+
+export function fullDiskElectionDuty(brokerId: NodeId, again: () => void): Operation {
+  const cause = { reason: 'disk-full', description: `a log directory of broker ${brokerId} is full` }
+  return duty(cause, (context) => passOf(fullDiskElections(context, brokerId), again))
 }
 
 export function overdueElectionDuty(again: () => void): Operation {

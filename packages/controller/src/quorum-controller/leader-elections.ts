@@ -9,7 +9,13 @@ import { avoidedLeaders } from '../metadata/partitions/maintenance.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
 import { UncleanRecovery } from '../metadata/unclean-recovery/unclean-recovery.ts'
 import { optionalFeatures } from '../metadata/optional-features.ts'
-import { maintenanceElectionDuty, overdueElectionDuty, preferredElectionDuty, uncleanRecoveryDuty } from './duties.ts'
+import {
+  fullDiskElectionDuty,
+  maintenanceElectionDuty,
+  overdueElectionDuty,
+  preferredElectionDuty,
+  uncleanRecoveryDuty,
+} from './duties.ts'
 import { LeadershipHandback } from './leadership-handback.ts'
 import type { Operation } from './operation.ts'
 
@@ -66,6 +72,14 @@ export class LeaderElections {
     if (image === undefined) return
     this.#handback.becameReachable(brokers, image)
     if (avoidedLeaders(image).length > 0) this.#deps.run(maintenanceElectionDuty(() => this.onReachable([])))
+  }
+
+  /** Each heartbeat repeats this, because a successor can rejoin the ISR or get space at any time. */
+  onFullLogDirs(brokerId: NodeId): void {
+    const image = this.#deps.image()
+    if (image === undefined) return
+    this.#deps.run(fullDiskElectionDuty(brokerId, () => this.onFullLogDirs(brokerId)))
+    this.#handback.becameReachable([brokerId], image)
   }
 
   electPreferred(mayHave: (brokerId: NodeId) => boolean): void {

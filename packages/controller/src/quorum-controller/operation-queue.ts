@@ -38,6 +38,7 @@ export interface OperationQueueDependencies {
   readonly isUnconfirmed: NonNullable<DecisionContext['isUnconfirmed']>
   readonly reachability: NonNullable<DecisionContext['reachability']>
   readonly isNearlyFull: NonNullable<DecisionContext['isNearlyFull']>
+  readonly fullLogDirs: NonNullable<DecisionContext['fullLogDirs']>
   /** Called with the appended records and the speculative images before and after them. */
   readonly onProposed: (
     records: readonly MetadataRecord[],
@@ -167,7 +168,7 @@ export class OperationQueue {
   }
 
   #decideAll(operations: readonly Operation[]): { answers: PendingResponse[]; batches: Batch[] } {
-    const { settings, random, quorum, isUnconfirmed, reachability, isNearlyFull } = this.#deps
+    const { settings, random, quorum, isUnconfirmed, reachability, isNearlyFull, fullLogDirs } = this.#deps
     const nextOffset = quorum.logEndOffset
     const answers: PendingResponse[] = []
     const batches: Batch[] = []
@@ -181,6 +182,7 @@ export class OperationQueue {
         isUnconfirmed,
         reachability,
         isNearlyFull,
+        fullLogDirs,
       })
       const parts = partsOf(outcome)
       const decision = parts === null ? decided([], tooLarge(outcome)) : outcome

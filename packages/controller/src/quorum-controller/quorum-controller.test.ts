@@ -191,7 +191,14 @@ describe('requests', () => {
     node.verdicts.set(9001, 'refused')
     node.controller.sessionLost(1 as NodeId, node.epochOf(1))
     const report = { brokerId: 2, brokerEpoch: node.epochOf(2), currentMetadataOffset: node.loader.image.offset }
-    const body = { ...report, wantFence: false, wantShutDown: false, offlineLogDirs: [], cordonedLogDirs: null }
+    const body = {
+      ...report,
+      wantFence: false,
+      wantShutDown: false,
+      fullLogDirs: [],
+      offlineLogDirs: [],
+      cordonedLogDirs: null,
+    }
     const heartbeat = outcomeOf(
       node.controller.handle(nodeRequest(2 as NodeId, { apiKey: ApiKey.BrokerHeartbeat, apiVersion: 1, body })),
     )

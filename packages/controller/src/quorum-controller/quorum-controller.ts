@@ -85,6 +85,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
       sessions: this.#sessions,
       reachability: this.#reachability,
       onReachable: (brokers) => this.#elections.onReachable(brokers),
+      onFullLogDirs: (brokerId) => this.#elections.onFullLogDirs(brokerId),
       onHeartbeat: (heartbeat) => {
         if (this.#activity.kind === 'active') this.#activity.degradation.heartbeat(heartbeat)
       },
@@ -191,6 +192,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
       isUnconfirmed: (brokerId) => this.#isUnconfirmed(brokerId),
       reachability: this.#reachability,
       isNearlyFull: (brokerId) => this.#sessions.isNearlyFull(brokerId),
+      fullLogDirs: (brokerId) => this.#sessions.fullLogDirs(brokerId),
       onProposed: (records, { after }) => this.#onProposed(records, after),
       onCommitted: ({ cause }, records, before) => {
         const events = metadataEvents(records, before, cause, (election) =>

@@ -79,6 +79,8 @@ export interface RequestServices {
   readonly reachability: Reachability
   /** Called with the brokers that a heartbeat newly reports as reachable. */
   readonly onReachable: (brokers: readonly NodeId[]) => void
+  /** The broker has full log directories, or had some at its previous heartbeat. */
+  readonly onFullLogDirs?: (brokerId: NodeId) => void
   readonly onHeartbeat?: (heartbeat: BrokerHeartbeatRequest) => void
   readonly recovery: UncleanRecovery
   readonly scheduler: Scheduler
@@ -384,14 +386,15 @@ function decideHeartbeatOfSession(
   context: DecisionContext,
   body: BrokerHeartbeatRequest,
   _version: number,
-  { sessions, reachability, onReachable, onHeartbeat, scheduler }: RequestServices,
+  { sessions, reachability, onReachable, onFullLogDirs, onHeartbeat, scheduler }: RequestServices,
 ): Decision<unknown> {
   const { brokerEpoch } = body
   const brokerId = body.brokerId as NodeId
   const broker = context.image.brokers.get(brokerId)
   const isCurrent = broker !== undefined && broker.epoch === brokerEpoch
   if (isCurrent) sessions.heartbeat(brokerId, broker.epoch, body.currentMetadataOffset, scheduler.monotonicMs())
-  if (isCurrent) sessions.reportedDisks(brokerId, body.isNearlyFull)
+  const isOrWasFull = isCurrent && body.fullLogDirs.length + sessions.fullLogDirs(brokerId).length > 0
+  if (isCurrent) sessions.reportedDisks(brokerId, body)
   onHeartbeat?.(body)
   const reached = isCurrent ? reachability.report(brokerId, body.peers ?? null) : []
   // A broker that sends no report does not read the hold either.
@@ -406,6 +409,7 @@ function decideHeartbeatOfSession(
       // The next incarnation may register immediately.
       if (next === 'may-stop') sessions.ended(brokerId, brokerEpoch)
       if (reached.length > 0) onReachable(reached)
+      if (isOrWasFull) onFullLogDirs?.(brokerId)
       return {
         ...decision.respond(offset),
         ...(hold !== null && { leadershipHold: describeHold(hold, brokerId) }),

@@ -108,6 +108,7 @@ export class ControllerNode {
       currentMetadataOffset: this.loader.image.offset,
       wantFence: false,
       wantShutDown: false,
+      fullLogDirs: [],
       offlineLogDirs: [],
       cordonedLogDirs: null,
       ...wants,

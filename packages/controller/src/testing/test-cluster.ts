@@ -97,6 +97,7 @@ export class TestCluster {
       rules: optionalFeatures,
       isUnconfirmed: (id) => this.unconfirmed.has(id),
       isNearlyFull: (id) => this.sessions.isNearlyFull(id),
+      fullLogDirs: (id) => this.sessions.fullLogDirs(id),
     }
   }
 
@@ -170,6 +171,7 @@ export class TestCluster {
       epoch?: number
       offlineLogDirs?: readonly Uuid[]
       isNearlyFull?: boolean
+      fullLogDirs?: readonly Uuid[]
     } = {},
   ): BrokerHeartbeatResponse {
     return this.request(ApiKey.BrokerHeartbeat, 1, {
@@ -181,6 +183,7 @@ export class TestCluster {
       offlineLogDirs: wants.offlineLogDirs ?? [],
       cordonedLogDirs: null,
       isNearlyFull: wants.isNearlyFull ?? false,
+      fullLogDirs: wants.fullLogDirs ?? [],
     })
   }
 

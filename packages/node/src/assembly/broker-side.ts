@@ -179,7 +179,7 @@ export function createBrokerSide(
     deps,
   )
   logs.compareStraysWith(leaderReader(coordinators.channels.channel('repair'), () => loader.publishedImage, scheduler))
-  handleFailedDirectories(logs, membership, deps)
+  watchDirectories(logs, membership, deps)
   const placement = createPlacement(metadata, { channels: coordinators.channels, dynamicConfig, isCurrentBroker }, deps)
   const { features, tiering, backup } = createFeatures(
     settings,
@@ -195,12 +195,13 @@ export function createBrokerSide(
   return { ...coordinators, ...parts, features, tiering, backup, pausedReplicas: pausing.pausedCount, stop }
 }
 
-function handleFailedDirectories(logs: LogManager, membership: BrokerMembership, deps: BrokerSideDependencies): void {
+function watchDirectories(logs: LogManager, membership: BrokerMembership, deps: BrokerSideDependencies): void {
   logs.onDirectoryFailed(({ path }, cause) => {
     deps.logger.fatal({ directory: path, err: cause }, `Log directory ${path} failed and is offline`)
     if (logs.directories.every(({ state }) => state === 'offline')) deps.fail(cause)
-    else membership.directoryFailed()
+    else membership.directoryChanged()
   })
+  logs.space.onChanged(() => membership.directoryChanged())
 }
 
 /** `replica.fetch.backoff.ms` may be 0. */

@@ -33,7 +33,7 @@ import type {
 } from '@kavka/controller'
 import { protobufRecordCodec } from '@kavka/transport'
 import type { NodeAddress } from '@kavka/transport'
-import { CorruptStoreError, noteOwner, readOwner } from '@kavka/storage'
+import { CorruptStoreError, logManagerDefaults, noteOwner, openWithReserve, readOwner } from '@kavka/storage'
 import type { ControllerTransport, NodeTransport, QuorumTransport } from '../world/node-transport.ts'
 import type { World } from '../world/world.ts'
 import { handOver } from './controller-hand-over.ts'
@@ -185,7 +185,9 @@ async function openStore(
   const open = async () => {
     const isNew = !holdsMetadata(settings.layout.metadataDirectory, deps.fs)
     makeDirectoryDurably(deps.fs, directory)
-    return { store: await deps.openStore(directory), isNew }
+    const unitBytes = settings.journal?.fileBytes ?? logManagerDefaults.journal.fileBytes
+    const ports = { ...deps, open: () => deps.openStore(directory) }
+    return { store: await openWithReserve(settings.layout.metadataDirectory, { unitBytes }, ports), isNew }
   }
   const advice = corruptLogAdvice(directory, idOf(settings), deps.voters.set.ids)
   try {

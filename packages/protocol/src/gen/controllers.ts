@@ -847,6 +847,7 @@ export interface BrokerHeartbeatRequest {
   readonly cordonedLogDirs: readonly Uuid[] | null
   readonly peers: readonly BrokerHeartbeatRequestPeerReachability[] | null
   readonly isNearlyFull: boolean
+  readonly fullLogDirs: readonly Uuid[]
   readonly vitals: BrokerHeartbeatRequestBrokerVitals | null
   readonly leaseOffset: number
   readonly unknownTags?: readonly UnknownTag[]
@@ -910,6 +911,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         cordonedLogDirs: null,
         peers: null,
         isNearlyFull: false,
+        fullLogDirs: [],
         vitals: null,
         leaseOffset: -1,
       }
@@ -926,6 +928,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
       let cordonedLogDirs: readonly Uuid[] | null = null
       let peers: readonly BrokerHeartbeatRequestPeerReachability[] | null = null
       let isNearlyFull: boolean = false
+      let fullLogDirs: readonly Uuid[] = []
       let vitals: BrokerHeartbeatRequestBrokerVitals | null = null
       let leaseOffset: number = -1
       let unknownTags: UnknownTag[] | undefined
@@ -946,6 +949,9 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
             break
           case 10030:
             isNearlyFull = r.bool()
+            break
+          case 10031:
+            fullLogDirs = r.uuids(r.compactArrayCount(16))
             break
           case 10050:
             vitals = (r.unsignedVarint() === 0 ? null : readBrokerHeartbeatRequestBrokerVitals(r, v))
@@ -969,6 +975,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           cordonedLogDirs,
           peers,
           isNearlyFull,
+          fullLogDirs,
           vitals,
           leaseOffset,
           unknownTags,
@@ -984,6 +991,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         cordonedLogDirs,
         peers,
         isNearlyFull,
+        fullLogDirs,
         vitals,
         leaseOffset,
       }
@@ -1010,6 +1018,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
       }
       const peers = x.peers ?? null
       const isNearlyFull = x.isNearlyFull ?? false
+      const fullLogDirs = x.fullLogDirs ?? []
       const vitals = x.vitals ?? null
       const leaseOffset = x.leaseOffset ?? -1
       if (v <= 0) {
@@ -1017,6 +1026,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         let tags = unknown.length
         if (peers !== null) tags++
         if (isNearlyFull) tags++
+        if (fullLogDirs.length !== 0) tags++
         if (vitals !== null) tags++
         if (leaseOffset !== -1) tags++
         w.unsignedVarint(tags)
@@ -1035,6 +1045,13 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         if (isNearlyFull) {
           const start = w.beginTag(10030)
           w.bool(isNearlyFull)
+          w.endTag(start)
+        }
+        next = w.unknownTags(unknown, next, 10031)
+        if (fullLogDirs.length !== 0) {
+          const start = w.beginTag(10031)
+          w.unsignedVarint(fullLogDirs.length + 1)
+          w.uuids(fullLogDirs)
           w.endTag(start)
         }
         next = w.unknownTags(unknown, next, 10050)
@@ -1060,6 +1077,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         if (offlineLogDirs.length !== 0) tags++
         if (peers !== null) tags++
         if (isNearlyFull) tags++
+        if (fullLogDirs.length !== 0) tags++
         if (vitals !== null) tags++
         if (leaseOffset !== -1) tags++
         w.unsignedVarint(tags)
@@ -1087,6 +1105,13 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           w.bool(isNearlyFull)
           w.endTag(start)
         }
+        next = w.unknownTags(unknown, next, 10031)
+        if (fullLogDirs.length !== 0) {
+          const start = w.beginTag(10031)
+          w.unsignedVarint(fullLogDirs.length + 1)
+          w.uuids(fullLogDirs)
+          w.endTag(start)
+        }
         next = w.unknownTags(unknown, next, 10050)
         if (vitals !== null) {
           const start = w.beginTag(10050)
@@ -1111,6 +1136,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         if (cordonedLogDirs !== null) tags++
         if (peers !== null) tags++
         if (isNearlyFull) tags++
+        if (fullLogDirs.length !== 0) tags++
         if (vitals !== null) tags++
         if (leaseOffset !== -1) tags++
         w.unsignedVarint(tags)
@@ -1146,6 +1172,13 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         if (isNearlyFull) {
           const start = w.beginTag(10030)
           w.bool(isNearlyFull)
+          w.endTag(start)
+        }
+        next = w.unknownTags(unknown, next, 10031)
+        if (fullLogDirs.length !== 0) {
+          const start = w.beginTag(10031)
+          w.unsignedVarint(fullLogDirs.length + 1)
+          w.uuids(fullLogDirs)
           w.endTag(start)
         }
         next = w.unknownTags(unknown, next, 10050)

@@ -1,5 +1,6 @@
 import { assert } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
+import type { SpaceState } from '@kavka/storage'
 
 /** Position of a follower that has not acknowledged anything in the current leader epoch. */
 export const UNKNOWN_POSITION = -1
@@ -21,6 +22,8 @@ export class FollowerProgress {
   brokerEpoch: number | null = null
   caughtUpMs: number
   connected = false
+  /** The state of the follower's disk at its last acknowledgment. */
+  space: SpaceState = 'available'
   /** Set by progress, and reset by `FollowerStalls`. */
   hasAdvanced = false
   #sampledEnd: number
@@ -37,7 +40,7 @@ export class FollowerProgress {
   acknowledge(durableEnd: number, logStart: number, brokerEpoch: number, leaderEnd: number, nowMs: number): void {
     assert(durableEnd >= 0, 'acknowledged a negative offset', { durableEnd })
     assert(durableEnd <= leaderEnd, 'acknowledged beyond the leader', { follower: this.id, durableEnd, leaderEnd })
-    // A replica that restarts with fewer records, or on a full disk, must not hold back the high watermark.
+    // A replica that restarts with fewer records must not hold back the high watermark.
     if (brokerEpoch !== this.brokerEpoch && durableEnd < this.durableEnd) this.caughtUpMs = Number.NEGATIVE_INFINITY
     if (durableEnd > this.durableEnd) this.hasAdvanced = true
     this.durableEnd = durableEnd

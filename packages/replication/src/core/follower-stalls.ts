@@ -65,7 +65,8 @@ export class FollowerStalls {
     return Array.from(this.#followers, ([brokerId, { stallMs }]) => ({ brokerId, stallMs }))
   }
 
-  #isAwaited({ isr, logEnd }: LeaderState, { id, durableEnd, connected }: FollowerProgress): boolean {
+  #isAwaited({ isr, logEnd }: LeaderState, { id, durableEnd, connected, space }: FollowerProgress): boolean {
+    if (space !== 'available') return false
     return durableEnd < logEnd && (isr.includes(id) || (connected && this.#facts.isDemoted(id)))
   }
 }

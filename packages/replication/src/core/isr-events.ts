@@ -23,8 +23,18 @@ export function isrChangeEvent(partition: string, state: LeaderState, proposal: 
     const message = `Expanding ${change}: replica ${added.join()} caught up to the high watermark ${highWatermark}`
     return { level: 'info', event: 'isr-expand', message, fields: { ...fields, reason: 'caught-up', added } }
   }
-  const outOfSync = previousIsr.filter((id) => !isr.includes(id)).map((id) => laggingReplica(state, id, nowMs))
+  const removed = previousIsr.filter((id) => !isr.includes(id))
+  const outOfSync = removed.map((id) => laggingReplica(state, id, nowMs))
   const consequence = isr.length < minIsr ? `. ${underMinIsr(minIsr)}` : ''
+  if (removed.every((id) => state.shortFollowers.some((follower) => follower.id === id))) {
+    const message = `Shrinking ${change}: the log directory of replica ${removed.join()} is full${consequence}`
+    return {
+      level: 'warn',
+      event: 'isr-shrink',
+      message,
+      fields: { ...fields, reason: 'disk-full', outOfSync, minIsr },
+    }
+  }
   const message =
     `Shrinking ${change}. Out of sync replicas: ${outOfSync.map(describeLag).join('; ')} ` +
     `(replica.lag.time.max.ms=${state.lagMsMax})${consequence}`

@@ -6,7 +6,9 @@
 import { assert } from '@kavka/kernel'
 import { ErrorCode, offset } from '@kavka/protocol'
 import type { LeaderEpoch, NodeId, Offset, PartitionEpoch } from '@kavka/protocol'
+import type { SpaceState } from '@kavka/storage'
 import { FollowerProgress, UNKNOWN_POSITION } from './follower-progress.ts'
+import { accepts, isObstacle } from './full-replicas.ts'
 import {
   committedIsr,
   expandIsr,
@@ -45,6 +47,16 @@ export interface LeaderStateDependencies {
   /** True if, in this broker's metadata, the broker is registered with that epoch, unfenced and not shutting down. */
   readonly isEligible: (id: NodeId, brokerEpoch: number) => boolean
   readonly brokerEpochOf: (id: NodeId) => number
+  /** The state of the leader's own disk. It has space by default. */
+  readonly space?: () => SpaceState
+}
+
+/** The part of a follower's position that the leader keeps. */
+export interface AcknowledgedPosition {
+  readonly durableEndOffset: number
+  readonly logStartOffset: number
+  readonly brokerEpoch: number
+  readonly space?: SpaceState | undefined
 }
 
 /**
@@ -101,6 +113,8 @@ export class LeaderState {
   #logEnd: number
   #durableEnd: number
   #highWatermark: number
+  /** The followers that have reported a shortage of disk space. Usually empty, so that appends skip its rules. */
+  #shortFollowers: readonly FollowerProgress[] = []
 
   constructor(options: LeaderStateOptions, dependencies: LeaderStateDependencies) {
     assert(options.highWatermark <= options.epochStart, 'high watermark beyond the log end', {
@@ -198,6 +212,26 @@ export class LeaderState {
     return lag
   }
 
+  get shortFollowers(): readonly FollowerProgress[] {
+    return this.#shortFollowers
+  }
+
+  /** Returns a follower that the ISR needs but that has no space for these records, or null. */
+  followerWithoutSpace(origin: 'client' | 'broker'): NodeId | null {
+    for (const follower of this.#shortFollowers)
+      if (!accepts(follower.space, origin) && inMaximalIsr(this.#isr, follower.id) && !this.#isObstacle(follower))
+        return follower.id
+    return null
+  }
+
+  /** A follower on a full disk receives records only as far as the ISR needs it. It never copies a backlog. */
+  sendsRecordsTo(id: NodeId): boolean {
+    const follower = this.#shortFollowers.length === 0 ? undefined : this.#followers.get(id)
+    if (follower === undefined || follower.space === 'available') return true
+    if (follower.space === 'exhausted') return false
+    return inMaximalIsr(this.#isr, id) || (follower.durableEnd >= this.#highWatermark && !this.#isObstacle(follower))
+  }
+
   appended(logEnd: Offset, nowMs: number): void {
     assert(logEnd >= this.#logEnd, 'the log of a leader does not shrink', { from: this.#logEnd, to: logEnd })
     for (const follower of this.#followers.values()) follower.leaderAppended(this.#logEnd, logEnd, nowMs)
@@ -216,14 +250,16 @@ export class LeaderState {
   }
 
   /** Call this only for a follower whose position was validated in this leader epoch. */
-  acknowledged(
-    id: NodeId,
-    position: { readonly durableEndOffset: number; readonly logStartOffset: number; readonly brokerEpoch: number },
-    nowMs: number,
-  ): LeaderStep {
+  acknowledged(id: NodeId, position: AcknowledgedPosition, nowMs: number): LeaderStep {
     const follower = this.#followers.get(id)
     if (follower === undefined) return NO_STEP
     follower.acknowledge(position.durableEndOffset, position.logStartOffset, position.brokerEpoch, this.#logEnd, nowMs)
+    const { space = 'available' } = position
+    if (space !== follower.space) {
+      follower.space = space
+      this.#findShortFollowers()
+      return this.checkIsr(nowMs)
+    }
     // Propose first, because a joining replica must hold back the high watermark from the moment it is proposed.
     const proposal = this.#maybeExpand(follower)
     return step(this.#advanceHighWatermark(nowMs), proposal)
@@ -311,6 +347,19 @@ export class LeaderState {
       const inSync = this.#isr.isr.includes(id)
       this.#followers.set(id, new FollowerProgress(id, { inSync, leaderEnd: this.#logEnd, nowMs }))
     }
+    this.#findShortFollowers()
+  }
+
+  #findShortFollowers(): void {
+    this.#shortFollowers = [...this.#followers.values()].filter(({ space }) => space !== 'available')
+  }
+
+  #isObstacle({ id, space }: FollowerProgress): boolean {
+    if (space === 'available') return false
+    const spaceOf = (member: NodeId): SpaceState =>
+      (member === this.#localId ? this.#dependencies.space?.() : this.#followers.get(member)?.space) ?? 'available'
+    const others = this.#isr.isr.filter((member) => member !== id)
+    return isObstacle(space, others.map(spaceOf), this.effectiveMinIsr)
   }
 
   /**
@@ -335,6 +384,7 @@ export class LeaderState {
     // the replica's end offset, and the replica could never join.
     return (
       follower.isCaughtUp(this.#logEnd, nowMs, this.#lagMsMax) &&
+      this.sendsRecordsTo(follower.id) &&
       follower.brokerEpoch !== null &&
       this.#dependencies.isEligible(follower.id, follower.brokerEpoch)
     )
@@ -358,7 +408,7 @@ export class LeaderState {
     if (follower.brokerEpoch === null || follower.durableEnd < this.#highWatermark) return null
     // The follower must also reach the start offset of this epoch. A follower below that offset may hold records that
     // this leader never had (KIP-320 rule 4).
-    if (follower.durableEnd < this.epochStart) return null
+    if (follower.durableEnd < this.epochStart || this.#isObstacle(follower)) return null
     if (!this.#dependencies.isEligible(follower.id, follower.brokerEpoch)) return null
     this.#isr = expandIsr(this.#isr, follower.id)
     return this.#propose('expand')
@@ -376,10 +426,22 @@ export class LeaderState {
   #maybeShrink(nowMs: number): IsrProposal | null {
     if (!this.#mayPropose) return null
     const leaving = this.#isr.isr.filter((id) => this.#isOutOfSync(id, nowMs))
-    if (leaving.length === 0) return null
+    if (leaving.length === 0) return this.#maybeDropFull()
     const stopsWritesAlone = leaving.length === this.#isr.isr.length - 1 && this.effectiveMinIsr > 1
     if (stopsWritesAlone && !leaving.every((id) => this.#isOutOfSync(id, nowMs, ALONE_AFTER_MS_MIN))) return null
     this.#isr = shrinkIsr(this.#isr, leaving)
+    return this.#propose('shrink')
+  }
+
+  /** A follower's report in this leader epoch shows that it holds no lease as a former leader, so it leaves at once. */
+  #maybeDropFull(): IsrProposal | null {
+    const leaving = this.#shortFollowers.filter((one) => this.#isr.isr.includes(one.id) && this.#isObstacle(one))
+    if (leaving.length === 0) return null
+    this.#isr = shrinkIsr(
+      this.#isr,
+      leaving.map(({ id }) => id),
+    )
+    assert(proposedIsr(this.#isr).length >= this.effectiveMinIsr, 'a full disk never takes the ISR under min ISR')
     return this.#propose('shrink')
   }
 

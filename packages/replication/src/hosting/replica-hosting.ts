@@ -71,6 +71,8 @@ export class ReplicaHosting {
   readonly #deletions: TopicDeletions
   /** The replicas of failed disks whose new logs are not created yet, by `moveKey`. */
   readonly #rebuilds = new Set<string>()
+  /** The topics with replicas whose logs are created when a log directory has space again. */
+  readonly #awaitingSpace = new Set<Uuid>()
   #isStopped = false
   /** The most recently published image. */
   #image: MetadataImage | null = null
@@ -87,6 +89,7 @@ export class ReplicaHosting {
     this.#creations = new ReplicaCreations((key) => this.#createLate(key), dependencies)
     this.#deletions = new TopicDeletions((topics) => this.#removeLogs(topics), dependencies)
     dependencies.logs.moves?.onMoved((topicPartition) => this.#moved(topicPartition))
+    dependencies.logs.space?.onChanged(() => this.#spaceChanged())
   }
 
   publish(image: MetadataImage, changes: MetadataChanges, previous: MetadataImage): void {
@@ -179,6 +182,24 @@ export class ReplicaHosting {
     if (partition === null) return
     partition.integrity.movedTo(this.#dependencies.logs.directoryIdOf(topicPartition)!)
     this.#reviewDirectory(partition)
+    this.#reportSpace(partition)
+  }
+
+  #spaceChanged(): void {
+    const image = this.#image
+    if (image === null || this.#isStopped) return
+    void forEachInSlices(this.#dependencies.scheduler, this.#hosted.all(), (partition) => this.#reportSpace(partition))
+    const waiting = [...this.#awaitingSpace]
+    this.#awaitingSpace.clear()
+    for (const topic of waiting.flatMap((id) => image.topics.byId.get(id) ?? [])) this.#applyTopic(topic, topic, image)
+    if (waiting.length > 0) this.#dependencies.onDeferredReplica?.()
+  }
+
+  #reportSpace(partition: Partition): void {
+    const { current } = partition
+    if (this.#isStopped) return
+    if (current.kind === 'follower' && current.state !== null) this.#fetchers.follow(partition, current.state.leaderId)
+    else partition.reviewIsr()
   }
 
   #reviewDirectory(partition: Partition): void {
@@ -232,10 +253,18 @@ export class ReplicaHosting {
   }
 
   /** Only the creation of new logs is rate-limited. Logs that were loaded at startup are used immediately. */
-  #mustWait(topic: TopicImage, { partition }: PartitionRegistration): boolean {
+  #mustWait(topic: TopicImage, registration: PartitionRegistration): boolean {
+    const { partition } = registration
     if (this.#awaitsKeptLog(topic, partition)) return true
     if (this.#dependencies.logs.get({ topic: topic.name, partition }) !== null) return false
-    return !this.#creations.admit({ topicId: topic.id, partition })
+    return this.#awaitsSpace(topic, registration) || !this.#creations.admit({ topicId: topic.id, partition })
+  }
+
+  #awaitsSpace({ id, name }: TopicImage, registration: PartitionRegistration): boolean {
+    const assigned = assignedDirectory(registration, this.#options.nodeId)
+    if (this.#dependencies.logs.space?.hasRoomFor(name, assigned) !== false) return false
+    this.#awaitingSpace.add(id)
+    return true
   }
 
   #awaitsKeptLog(topic: TopicImage, partition: number): boolean {
@@ -257,6 +286,7 @@ export class ReplicaHosting {
     const registration = topic?.partitions[key.partition]
     if (topic === undefined || registration?.replicas.includes(this.#options.nodeId) !== true) return
     if (this.#hosted.findById(key) !== null || this.#awaitsKeptLog(topic, key.partition)) return
+    if (this.#awaitsSpace(topic, registration)) return
     this.#applyPartition(this.#host(topic, registration, image), registration)
     this.#dependencies.onDeferredReplica?.()
   }

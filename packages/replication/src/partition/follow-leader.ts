@@ -44,8 +44,8 @@ export function applyLeaderFrame(
     log.truncateFullyAndStartAt(frame.logStartOffset as Offset, 'compacted-log-reset')
     return 'restarted'
   }
-  // A follower on a full disk still learns which records it may delete.
-  if (log.spaceShortage !== null && ['append', 'observe', 'start-at-batch'].includes(action.kind)) {
+  // These records were sent before the leader knew of the shortage. The follower still learns what it may delete.
+  if (log.space === 'exhausted' && (action.kind === 'append' || action.kind === 'start-at-batch')) {
     observe(frame, state, log, parts)
     return 'back-off'
   }

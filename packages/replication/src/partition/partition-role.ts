@@ -59,6 +59,7 @@ export function leaderStateAt(
       isEligible: (id, brokerEpoch) =>
         isEligible(id, brokerEpoch) && hasOnlineDirectory(id, directoryOf(registration(), id)) && !isSpared(id),
       brokerEpochOf,
+      space: () => log.space,
     },
   )
 }

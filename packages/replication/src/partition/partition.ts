@@ -13,7 +13,13 @@ import type {
 import type { PartitionView } from '../api.ts'
 import { FollowerState } from '../core/follower-state.ts'
 import { inMaximalIsr } from '../core/isr-state.ts'
-import type { IsrProposal, LeaderState, LeaderStep, ProposalAnswer } from '../core/leader-state.ts'
+import type {
+  AcknowledgedPosition,
+  IsrProposal,
+  LeaderState,
+  LeaderStep,
+  ProposalAnswer,
+} from '../core/leader-state.ts'
 import { applyLeaderFrame } from './follow-leader.ts'
 import type { FollowOutcome } from './follow-leader.ts'
 import { uncleanEndOffset } from '../core/followed-log.ts'
@@ -96,6 +102,8 @@ export class Partition extends PartitionStatus implements PartitionView {
     if (known > log.highWatermark) log.updateHighWatermark(known as Offset)
     log.attachReplica({
       isLeader: () => this.leaderState !== null,
+      hasFullFollower: () =>
+        this.leaderState?.shortFollowers.some((one) => one.connected && one.durableEnd > log.logStartOffset) === true,
       onRetention: () => this.waiters.notifyProgress(),
       uncleanEndOffset: () => uncleanEndOffset(log, this.registration.uncleanEpoch),
     })
@@ -163,11 +171,7 @@ export class Partition extends PartitionStatus implements PartitionView {
   }
 
   /** The follower's position must have been validated in this leader epoch. */
-  acknowledged(
-    follower: NodeId,
-    position: { readonly durableEndOffset: number; readonly logStartOffset: number; readonly brokerEpoch: number },
-    nowMs = this.#nowMs(),
-  ): void {
+  acknowledged(follower: NodeId, position: AcknowledgedPosition, nowMs = this.#nowMs()): void {
     const state = this.leaderState
     if (state === null) return
     this.#take(state.acknowledged(follower, position, nowMs))
@@ -326,6 +330,8 @@ export class Partition extends PartitionStatus implements PartitionView {
   #take(step: LeaderStep): void {
     if (step.highWatermark !== null) this.#committed(step.highWatermark)
     if (step.proposal !== null) this.#dependencies.events.proposed(this, step.proposal)
+    // Any step can make the ISR need a follower whose records were withheld.
+    if (this.leaderState !== null && this.leaderState.shortFollowers.length > 0) this.waiters.notifyData()
   }
 
   #committed(highWatermark: Offset): void {

@@ -16,12 +16,12 @@ function partition(onAppend: () => void = () => {}) {
     waiters,
     appendAsLeader,
     highWatermark: 0,
-    leaderState: { isUnderMinIsr: false },
+    leaderState: { isUnderMinIsr: false, followerWithoutSpace: () => null },
     role: 'leader',
     lineage: NO_LINEAGE,
     integrity: { isHandingOver: false },
     current: { kind: 'leader' },
-    log: { spaceShortage: null },
+    log: { space: 'available' },
     records: { startOffset: 0 },
   }
   return { waiters, led: led as unknown as Partition }

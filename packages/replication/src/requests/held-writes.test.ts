@@ -12,12 +12,12 @@ function write(acks: 1 | -1, durableEndOffset = 1) {
     waiters,
     appendAsLeader: () => ({ kind: 'appended', firstOffset: 0, lastOffset: 0, logAppendTimeMs: -1, logStartOffset: 0 }),
     highWatermark: 0,
-    leaderState: { isUnderMinIsr: false },
+    leaderState: { isUnderMinIsr: false, followerWithoutSpace: () => null },
     role: 'leader',
     lineage: NO_LINEAGE,
     integrity: { isHandingOver: false },
     current: { kind: 'leader' },
-    log: { spaceShortage: null, durableEndOffset },
+    log: { space: 'available', durableEndOffset },
     records: { startOffset: 0 },
   }
   const broker = { mayBeFencedEarly: true }

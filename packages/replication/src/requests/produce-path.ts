@@ -4,6 +4,8 @@ import { ErrorCode } from '@kavka/protocol'
 import type { Offset } from '@kavka/protocol'
 import type { PartitionLog } from '@kavka/storage'
 import type { AppendEntry, AppendRequest, AppendResult, CurrentLeader } from '../api.ts'
+import { accepts } from '../core/full-replicas.ts'
+import type { LeaderState } from '../core/leader-state.ts'
 import { Purgatory } from '../core/purgatory.ts'
 import { HeldWrites } from './held-writes.ts'
 import { findLed, hasOtherTopicId } from './partition-lookup.ts'
@@ -122,8 +124,8 @@ export class ProducePath {
         null,
       )
     }
-    const shortage = request.origin === 'client' ? partition.log.spaceShortage : null
-    if (shortage !== null) return refusal(ErrorCode.KAFKA_STORAGE_ERROR, shortage, null)
+    const shortage = spaceRefusal(partition, state, request.origin === 'client' ? 'client' : 'broker')
+    if (shortage !== null) return shortage
     if (request.acks === -1 && state.isUnderMinIsr) {
       return refusal(ErrorCode.NOT_ENOUGH_REPLICAS, messageOf(ErrorCode.NOT_ENOUGH_REPLICAS), null)
     }
@@ -177,6 +179,18 @@ export class ProducePath {
       partition.waiters.committed.add(pending.waitFor(index, endOffset))
     }
   }
+}
+
+/** A coordinator takes KAFKA_STORAGE_ERROR for a write of unknown outcome, and would reload its partition. */
+function spaceRefusal({ log }: Partition, state: LeaderState, origin: 'client' | 'broker'): AppendResult | null {
+  if (!accepts(log.space, origin)) {
+    const errorCode = origin === 'client' ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.NOT_ENOUGH_REPLICAS
+    return refusal(errorCode, log.spaceShortage, null)
+  }
+  const follower = state.followerWithoutSpace(origin)
+  if (follower === null) return null
+  const message = `The log directory of replica ${follower} is full, and min.insync.replicas needs that replica; the records were not written.`
+  return refusal(ErrorCode.NOT_ENOUGH_REPLICAS, message, null)
 }
 
 function refusal(errorCode: number, errorMessage: string | null, currentLeader: CurrentLeader | null): AppendResult {

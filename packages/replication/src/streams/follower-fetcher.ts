@@ -424,17 +424,18 @@ function positionOf(followed: Followed): FollowerPosition | null {
     intent === 'restart'
       ? current.state.announce(log)
       : { fetchOffset: log.logEndOffset, lastFetchedEpoch: log.latestEpoch ?? -1 }
+  const space = hosted.hasLog ? hosted.log.space : 'available'
   const position: FollowerPosition = {
     topicId: followed.topicId,
     partition: followed.partition,
     currentLeaderEpoch: current.state.leaderEpoch,
     fetchOffset: from.fetchOffset,
     lastFetchedEpoch: from.lastFetchedEpoch,
-    // A replica on a full disk acknowledges nothing, so that it stays out of the ISR and is not elected.
-    durableEndOffset: hosted.hasLog && hosted.log.spaceShortage !== null ? 0 : log.durableEndOffset,
+    durableEndOffset: log.durableEndOffset,
     logStartOffset: hosted.hasLog ? hosted.log.durableLogStartOffset : log.logStartOffset,
     highWatermark: log.highWatermark,
     intent,
+    space: space === 'available' ? undefined : space,
   }
   return followed.reportsCleaned
     ? { ...position, cleanedEndOffset: hosted.log.cleaner.cleanedEndOffset ?? 0 }

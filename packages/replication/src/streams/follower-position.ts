@@ -86,7 +86,17 @@ export class ServedPosition implements FollowerPositionListener, PartitionKey {
     if (this.isServing) this.#owner.dataArrived(this)
   }
 
+  /** True if the next read has something for the follower: records, or the news that it is out of range. */
+  get hasMore(): boolean {
+    const { hosted, nextOffset } = this
+    if (hosted === null || !hosted.hasLog) return false
+    const isWithheld = hosted.leaderState?.sendsRecordsTo(this.#owner.followerId) === false
+    return nextOffset < (isWithheld ? hosted.log.logStartOffset : hosted.log.logEndOffset)
+  }
+
   updateArrived(): void {
+    // Retention may have passed a follower whose records are withheld.
+    if (this.announced.space !== undefined) this.dataArrived()
     this.#owner.updateArrived(this, 'progress')
   }
 
@@ -128,15 +138,15 @@ export class ServedPosition implements FollowerPositionListener, PartitionKey {
 
   acknowledge(position: FollowerPosition, nowMs?: number): void {
     if (position.currentLeaderEpoch !== this.leaderEpoch) return
-    const { durableEndOffset, logStartOffset } = position
+    const { durableEndOffset, logStartOffset, space } = position
     if (!this.isServing) {
       // The follower learned of this epoch first and synced its log before this broker became leader. The follower will
       // not repeat this acknowledgment.
-      this.announced = { ...this.announced, durableEndOffset, logStartOffset }
+      this.announced = { ...this.announced, durableEndOffset, logStartOffset, space }
       return
     }
     const { followerId, followerBrokerEpoch: brokerEpoch } = this.#owner
-    this.hosted?.acknowledged(followerId, { durableEndOffset, logStartOffset, brokerEpoch }, nowMs)
+    this.hosted?.acknowledged(followerId, { durableEndOffset, logStartOffset, brokerEpoch, space }, nowMs)
     if (position.cleanedEndOffset !== undefined) this.hosted?.followerCleaned(followerId, position.cleanedEndOffset)
   }
 

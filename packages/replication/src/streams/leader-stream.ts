@@ -214,7 +214,7 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
       }
       bytesLeft -= outcome.sizeBytes
       if (outcome.sizeBytes > 0) entries.push(this.#take(position, outcome))
-      if (hasMore(position)) this.dataArrived(position)
+      if (position.hasMore) this.dataArrived(position)
     }
     return { entries, sizeBytes: this.#options.frameBytesMax - bytesLeft }
   }
@@ -241,7 +241,7 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
 
   /** Returns null if there is nothing to read or a file read has been started. */
   #read(position: ServedPosition, bytesMax: number, isFirst: boolean): LogReadOutcome | null {
-    if (position.isClosed || !position.isServing || !hasMore(position)) return null
+    if (position.isClosed || !position.isServing || !position.hasMore) return null
     const ready = position.readAhead
     if (ready !== null) {
       position.readAhead = null
@@ -306,10 +306,6 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
     this.#progressTimer?.cancel()
     this.#progressTimer = null
   }
-}
-
-function hasMore(position: ServedPosition): boolean {
-  return position.hosted !== null && position.hosted.hasLog && position.nextOffset < position.hosted.log.logEndOffset
 }
 
 /** Validates network input, so that an invalid position cannot trigger an assertion in the core state machines. */

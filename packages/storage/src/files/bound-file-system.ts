@@ -112,6 +112,8 @@ export class BoundFileSystem extends ForwardingFileSystem {
   override removeDirectory: FileSystem['removeDirectory'] = (path) => this.#diskFor(path).removeDirectory(path)
   override syncDirectory: FileSystem['syncDirectory'] = (path) => this.#diskFor(path).syncDirectory(path)
 
+  override space: FileSystem['space'] = (path) => this.#diskFor(path).space(path)
+
   override setModifiedMs: FileSystem['setModifiedMs'] = (path, modifiedMs) =>
     this.#diskFor(path).setModifiedMs(path, modifiedMs)
 

@@ -80,7 +80,12 @@ export function lockDirectory(directory: string, { disk, processes, lockFile }: 
   ]
   if (kernelLock === 'unavailable') words.push(NO_KERNEL_LOCK)
   const own = `${words.join(' ')}\n`
-  disk.writeFile(path, own)
+  try {
+    disk.writeFile(path, own)
+  } catch (error) {
+    unlockFile()
+    throw error
+  }
   // Two nodes that start simultaneously may both find the lock free. The last writer wins.
   if (readWithFiller(disk, path).toString('utf8') !== own) {
     unlockFile()

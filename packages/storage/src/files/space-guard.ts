@@ -1,9 +1,9 @@
 /**
  * A file system that makes room before a write would fail. It counts the written bytes, and asks for room whenever they
- * may have used up the free space. A write that still fails with ENOSPC is repeated as long as room can be made. This
- * is safe because every write has an explicit position.
+ * may have used up the free space. A write that still fails for lack of space is repeated as long as the trash or the
+ * reserve can make room. This is safe because every write has an explicit position.
  */
-import { ForwardingFile, ForwardingFileSystem } from '@kavka/kernel'
+import { ForwardingFile, ForwardingFileSystem, isOutOfSpace } from '@kavka/kernel'
 import type { File, FileSystem } from '@kavka/kernel'
 
 /** The owner of data that can be erased at any time. */
@@ -14,14 +14,19 @@ export interface Reclaimer {
   reclaimFor(path: string): boolean
 }
 
+/** Releases reserved space for a failed write. `attempt` counts from 0. Returns false if none is left. */
+type UseReserve = (path: string, bytes: number, attempt: number) => boolean
+
 export class SpaceGuardFileSystem extends ForwardingFileSystem {
+  readonly #useReserve: UseReserve
   #reclaimer: Reclaimer | null = null
   #uncheckedBytesLeft = 0
   /** The reclaimer's own writes are not guarded. */
   #isReclaiming = false
 
-  constructor(dependencies: { readonly disk: FileSystem }) {
+  constructor(dependencies: { readonly disk: FileSystem; readonly useReserve: UseReserve }) {
     super(dependencies.disk)
+    this.#useReserve = dependencies.useReserve
   }
 
   onShortage(reclaimer: Reclaimer): void {
@@ -31,6 +36,11 @@ export class SpaceGuardFileSystem extends ForwardingFileSystem {
   /** Checks the free space now. Other processes also use the disk, and more data may have become reclaimable. */
   check(): void {
     this.#makeRoom(0)
+  }
+
+  /** Erases something on the disk of `path`. Returns false if nothing is left. */
+  reclaimFor(path: string): boolean {
+    return this.#reclaim((reclaimer) => reclaimer.reclaimFor(path)) === true
   }
 
   override open: FileSystem['open'] = (path, mode) => {
@@ -47,15 +57,17 @@ export class SpaceGuardFileSystem extends ForwardingFileSystem {
   override createDirectory: FileSystem['createDirectory'] = (path) =>
     this.#write(path, 0, () => this.disk.createDirectory(path))
 
+  override rename: FileSystem['rename'] = (from, to, existing) =>
+    this.#write(to, 0, () => this.disk.rename(from, to, existing))
+
   readonly #write: GuardedWrite = (path, bytes, write) => {
     this.#uncheckedBytesLeft -= bytes
     if (this.#uncheckedBytesLeft < 0) this.#makeRoom(bytes)
-    for (;;) {
+    for (let attempt = 0; ;) {
       try {
         return write()
       } catch (error) {
-        const isFull = (error as NodeJS.ErrnoException).code === 'ENOSPC'
-        if (!isFull || this.#reclaim((reclaimer) => reclaimer.reclaimFor(path)) !== true) throw error
+        if (!isOutOfSpace(error) || !(this.reclaimFor(path) || this.#useReserve(path, bytes, attempt++))) throw error
       }
     }
   }

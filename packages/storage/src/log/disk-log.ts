@@ -3,7 +3,7 @@
  * the files, and `log-file-reads.ts` reads them.
  */
 import { assert, expiryTimeMs } from '@kavka/kernel'
-import { ErrorCode, isInternalTopic } from '@kavka/protocol'
+import { ErrorCode } from '@kavka/protocol'
 import type { LeaderEpoch, Offset, TopicPartition, Uuid } from '@kavka/protocol'
 import type { CheckedRecords } from './batches/record-check.ts'
 import { hasReplacementMarker, setReplacementMarker } from '../files/replacement-marker.ts'
@@ -20,6 +20,7 @@ import type {
   LogReplica,
   PartitionLog,
   ProducerStateView,
+  SpaceState,
   TimestampedOffset,
 } from '../partition-log.ts'
 import type { LoadedLog } from './recovery/loaded-log.ts'
@@ -31,6 +32,7 @@ import { emptyRead, isOutOfRange, readStored } from './read/log-file-reads.ts'
 import { abortedBetween } from './read/aborted-lookup.ts'
 import { findMaxTimestamp, findTimestamp } from './read/timestamp-lookup.ts'
 import { deleteOldSegments } from './retention/log-retention.ts'
+import { bytesToSplit, SegmentSplit } from './retention/segment-split.ts'
 import { hasBatch } from './producers/stored-batch.ts'
 import { LogState } from './log-state.ts'
 import type { DiskLogOptions, DiskLogPorts } from './log-state.ts'
@@ -162,9 +164,27 @@ export class DiskLog implements PartitionLog {
     return this.#state.producers.quietestTransactionMs
   }
 
+  get space(): SpaceState {
+    return this.#state.ports.logDirectory.space.state
+  }
+
   get spaceShortage(): string | null {
-    const { spaceShortage } = this.#state.ports.logDirectory
-    return spaceShortage === null || isInternalTopic(this.topicPartition.topic) ? null : spaceShortage
+    return this.#state.ports.logDirectory.space.shortage
+  }
+
+  /** See `LogState`. */
+  get needsSpace(): boolean {
+    return this.#state.needsSpace
+  }
+
+  /** The bytes that `splitAtLogStart` would copy, or null if no split is due. */
+  get splitBytes(): number | null {
+    return this.#state.guarded(() => bytesToSplit(this.#state))
+  }
+
+  /** See `SegmentSplit`. */
+  splitAtLogStart(isStopped: () => boolean): Promise<boolean> {
+    return new SegmentSplit(this.#state, isStopped).run()
   }
 
   get hasProducerGap(): boolean {
@@ -318,8 +338,9 @@ export class DiskLog implements PartitionLog {
   applyRetention(): readonly string[] {
     const log = this.#state
     if (log.unavailable() !== null || !log.access.canApplyRetention) return []
+    const { logStartOffset } = log
     const files = log.guarded(() => deleteOldSegments(log)) ?? []
-    if (files.length > 0) log.replica?.onRetention()
+    if (files.length > 0 || log.logStartOffset > logStartOffset) log.replica?.onRetention()
     return files
   }
 

@@ -193,6 +193,11 @@ export class LogState {
     return Math.min(this.writer.syncedEndOffset, this.logEndOffset)
   }
 
+  /** True if a replica of the partition is on a full disk, so that retention must free all that it can. */
+  get needsSpace(): boolean {
+    return this.ports.logDirectory.space.state !== 'available' || this.replica?.hasFullFollower() === true
+  }
+
   /** Returns why the log is unavailable, or null if it is usable. */
   unavailable(): string | null {
     const { failure, path } = this.ports.logDirectory

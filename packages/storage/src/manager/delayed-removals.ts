@@ -8,11 +8,18 @@ import type { FileSystem, Logger, Scheduler, TimerHandle } from '@kavka/kernel'
 import { parseSegmentFile } from '../files/log-directory-names.ts'
 import { eraseMarkedInBackground } from '../log/deletion/deletion-gate.ts'
 
+interface PendingRemoval {
+  /** One of the paths. They are all in the same log directory. */
+  readonly path: string
+  readonly timer: TimerHandle
+  start(): void
+}
+
 export class DelayedRemovals {
   readonly #fs: FileSystem
   readonly #scheduler: Scheduler
   readonly #logger: Logger
-  readonly #pending = new Set<TimerHandle>()
+  readonly #pending = new Set<PendingRemoval>()
   /** Renamed directories whose rename may not be durable yet. */
   readonly #unsyncedNames = new Set<string>()
   #lastRemoval: Promise<void> = Promise.resolve()
@@ -25,7 +32,7 @@ export class DelayedRemovals {
   }
 
   files(paths: readonly string[], delayMs: number): void {
-    this.#later(delayMs, async () => paths)
+    if (paths.length > 0) this.#later(paths[0]!, delayMs, async () => paths)
   }
 
   /**
@@ -34,7 +41,7 @@ export class DelayedRemovals {
    */
   directory(path: string, delayMs: number): void {
     this.#unsyncedNames.add(path)
-    this.#later(delayMs, async () => {
+    this.#later(path, delayMs, async () => {
       if (this.#unsyncedNames.has(path)) await this.#syncNamesBeside(path)
       return this.#fs.exists(path) ? [...this.#fs.list(path).map((name) => `${path}/${name}`), path] : []
     })
@@ -46,29 +53,35 @@ export class DelayedRemovals {
    */
   leftoversIn(directory: string): void {
     const names = this.#fs.list(directory).filter((name) => parseSegmentFile(name)?.state === '.deleted')
-    if (names.length > 0)
-      this.files(
-        names.map((name) => `${directory}/${name}`),
-        0,
-      )
+    this.files(
+      names.map((name) => `${directory}/${name}`),
+      0,
+    )
+  }
+
+  /** Ends the delay of the removals in a full log directory. */
+  hurry(logDirectory: string): void {
+    for (const removal of this.#pending) if (removal.path.startsWith(`${logDirectory}/`)) removal.start()
   }
 
   /** Cancels pending removals. The next startup removes those files. */
   cancel(): void {
     this.#isCancelled = true
-    for (const timer of this.#pending) timer.cancel()
+    for (const { timer } of this.#pending) timer.cancel()
     this.#pending.clear()
   }
 
   /** `pathsOf` is called when the removal starts. */
-  #later(delayMs: number, pathsOf: () => Promise<readonly string[]>): void {
+  #later(path: string, delayMs: number, pathsOf: () => Promise<readonly string[]>): void {
     // A compaction can finish after `cancel` was called. A timer for its files would keep the process alive.
     if (this.#isCancelled) return
-    const timer = this.#scheduler.after(delayMs, () => {
-      this.#pending.delete(timer)
+    const start = (): void => {
+      removal.timer.cancel()
+      this.#pending.delete(removal)
       this.#lastRemoval = this.#lastRemoval.then(() => this.#remove(pathsOf))
-    })
-    this.#pending.add(timer)
+    }
+    const removal: PendingRemoval = { path, start, timer: this.#scheduler.after(delayMs, start) }
+    this.#pending.add(removal)
   }
 
   /** One sync covers all renames in the parent directory, such as all partitions of a deleted topic. */

@@ -1,5 +1,5 @@
 /** The manager's view of one log directory: its lock, identity, checkpoint files and logs. */
-import { success } from '@kavka/kernel'
+import { isOutOfSpace, success } from '@kavka/kernel'
 import type { FileSystem, Logger, Random, Result, Scheduler } from '@kavka/kernel'
 import { topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import type { Offset, TopicPartition, Uuid } from '@kavka/protocol'
@@ -20,7 +20,7 @@ import { Journal } from '../log/journal/journal.ts'
 import type { TickEnd } from '../log/sync/tick-end.ts'
 import { LogDirectory } from '../log-directory.ts'
 import { forEachConcurrently } from './for-each-concurrently.ts'
-import { releaseReserveIfFull, SpaceReserve } from './space-reserve.ts'
+import type { LogSpaces } from './log-spaces.ts'
 import type { LogCheckpoints } from '../files/log-checkpoints.ts'
 
 /** Kept low, so that checkpoints do not delay record syncs. */
@@ -32,6 +32,7 @@ export interface StorePorts extends LockPorts {
   readonly logger: Logger
   readonly scheduler: Scheduler
   readonly tickEnd: TickEnd
+  readonly spaces: Pick<LogSpaces, 'of'>
 }
 
 interface DirectoryLock {
@@ -65,11 +66,11 @@ class StoreStatus implements LogDirectoryStatus {
   readonly isFull: boolean
   readonly #logs: Iterable<DiskLog>
 
-  constructor({ path, directoryId, state, spaceShortage }: LogDirectory, logs: Iterable<DiskLog>) {
+  constructor({ path, directoryId, state, space }: LogDirectory, logs: Iterable<DiskLog>) {
     this.path = path
     this.directoryId = directoryId
     this.state = state
-    this.isFull = state === 'online' && spaceShortage !== null
+    this.isFull = state === 'online' && space.state !== 'available'
     this.#logs = logs
   }
 
@@ -82,7 +83,6 @@ export class LogDirectoryStore {
   readonly directory: LogDirectory
   readonly logs = new Set<DiskLog>()
   readonly journal: Journal
-  readonly reserve: SpaceReserve
   readonly shutdown: 'clean' | 'unclean'
   /** The previous process ended uncleanly, and the host has not rebooted since. */
   readonly wasKilled: boolean
@@ -113,7 +113,6 @@ export class LogDirectoryStore {
     const { fs, logger } = ports
     this.directory = directory
     this.journal = new Journal(options.journal, { ...ports, logDirectory: directory })
-    this.reserve = new SpaceReserve(directory, { unitBytes: reserveUnitBytes(options) }, ports)
     this.#checkpointQueue = new CheckpointQueue(this.logs, options.unsaved)
     this.#unlock = lock.unlock
     this.wasKilled = lock.wasKilled
@@ -136,9 +135,8 @@ export class LogDirectoryStore {
   /** Locks and identifies an existing directory, or returns an error message. Throws file system errors. */
   static open(path: string, options: LogManagerOptions, ports: StorePorts): Result<LogDirectoryStore, string> {
     const { fs, logger } = ports
-    const isFull = releaseReserveIfFull(fs, path, reserveUnitBytes(options))
     const wasKilled = wasKilledSinceBoot(path, ports)
-    const locked = lockDirectory(path, ports)
+    const locked = lockWithReserve(path, ports)
     if (!locked.ok) return locked
     const identified = identify(path, options, ports)
     if (!identified.ok) {
@@ -149,9 +147,11 @@ export class LogDirectoryStore {
     // or a power failure could restore the old files.
     if (!hasCleanShutdown(fs, path)) fs.syncDirectory(path)
     rollBackInterruptedRenames(fs, path)
-    const directory = new LogDirectory({ path, directoryId: identified.value }, { logger })
+    const directory = new LogDirectory(
+      { path, directoryId: identified.value },
+      { logger, space: ports.spaces.of(path) },
+    )
     const store = new LogDirectoryStore(directory, { unlock: locked.value, wasKilled }, options, ports)
-    if (isFull) store.reserve.rejectRecords()
     return success(store)
   }
 
@@ -394,13 +394,20 @@ export class LogDirectoryStore {
   }
 }
 
+/** The lock does not go through the file system that uses the reserve. */
+function lockWithReserve(path: string, ports: StorePorts): ReturnType<typeof lockDirectory> {
+  for (let attempt = 0; ; attempt++) {
+    try {
+      return lockDirectory(path, ports)
+    } catch (error) {
+      if (!isOutOfSpace(error) || !ports.spaces.of(path).writeFailed(0, attempt)) throw error
+    }
+  }
+}
+
 function uncleanableOf(logs: Iterable<DiskLog>): readonly UncleanableLog[] {
   return [...logs].flatMap(({ topicPartition, sizeBytes, cleaner }) => {
     const problem = cleaner.isCompacted ? cleaner.problem : null
     return problem === null ? [] : [{ topicPartition, sizeBytes, problem }]
   })
-}
-
-function reserveUnitBytes(options: LogManagerOptions): number {
-  return options.reserveUnitBytes ?? options.journal.fileBytes
 }

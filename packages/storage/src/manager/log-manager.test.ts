@@ -281,7 +281,8 @@ describe('several directories', () => {
     for (const operation of ['open', 'write', 'sync', 'rename', 'remove'] as const)
       fixture.fs.inject({ operation, code: 'EROFS', pathIncludes: `${LOG_DIR}/` })
     await fixture.close()
-    const marks = (directory: string): string[] => fixture.fs.list(directory).filter((name) => name.startsWith('.'))
+    const marks = (directory: string): string[] =>
+      fixture.fs.list(directory).filter((name) => /^\.(?!space-reserve)/.test(name))
     expect([marks(LOG_DIR), marks('/other')]).toEqual([['.lock'], ['.kafka_cleanshutdown']])
   })
 

@@ -23,6 +23,7 @@ import type { LogManagerOptions } from './log-manager-options.ts'
 import { LogCleaner } from './log-cleaner.ts'
 import { LogMoves } from './moves/log-moves.ts'
 import { createLogPorts } from './log-ports.ts'
+import { LogSpaces } from './log-spaces.ts'
 import { LogTrash } from './log-trash.ts'
 import { startUpkeep } from './log-upkeep.ts'
 import type { BatchWorkers } from '../log/batch-workers/batch-workers.ts'
@@ -91,6 +92,7 @@ export class LogManager {
   #timers: readonly TimerHandle[] = []
   readonly #failedListeners: DirectoryFailedListener[] = []
   readonly #bins: ReadonlyMap<LogDirectoryStore, TrashBin>
+  readonly space: LogSpaces
   readonly trash: LogTrash
   readonly readCache: ReadCache
   /** The moves between log directories. */
@@ -99,7 +101,7 @@ export class LogManager {
   private constructor(
     { stores, unusable }: OpenedLogDirectories,
     options: LogManagerOptions,
-    deps: LogManagerDeps & { readonly tickEnd: TickEnd },
+    deps: LogManagerDeps & { readonly tickEnd: TickEnd; readonly spaces: LogSpaces },
     room: DescriptorRetryFileSystem,
     guard: SpaceGuardFileSystem,
   ) {
@@ -107,6 +109,7 @@ export class LogManager {
     this.#options = options
     this.#deps = deps
     this.#stores = stores
+    this.space = deps.spaces
     this.#unusable = unusable
     const fs = new StepwiseRenameFileSystem(options, { disk: room })
     this.#fs = fs
@@ -171,10 +174,12 @@ export class LogManager {
    */
   static async open(options: LogManagerOptions, deps: LogManagerDeps): Promise<Result<LogManager, LogStartupError>> {
     const bound = new BoundFileSystem({ disk: deps.fs, clock: deps.scheduler })
-    const guard = new SpaceGuardFileSystem({ disk: bound })
+    const reclaimFor = (path: string): boolean => guard.reclaimFor(path)
+    const spaces: LogSpaces = new LogSpaces(options, { ...deps, fs: bound, reclaimFor })
+    const guard = new SpaceGuardFileSystem({ disk: bound, useReserve: (...write) => spaces.writeFailed(...write) })
     const room = new DescriptorRetryFileSystem({ disk: guard })
     const { fs: disk, processes = systemProcesses, lockFile = withoutFileLock, mountPointOf = () => null } = deps
-    const shared = { ...deps, tickEnd: new TickEnd(deps) }
+    const shared = { ...deps, spaces, tickEnd: new TickEnd(deps) }
     const opened = openLogDirectories(options, { ...shared, fs: room, bound, disk, processes, lockFile, mountPointOf })
     if (!opened.ok) return opened
     const manager = new LogManager(opened.value, options, shared, room, guard)
@@ -183,6 +188,7 @@ export class LogManager {
       manager.#abandon()
       return failure(problem)
     }
+    spaces.start({ ...opened.value, removals: manager.#removals, applyRetention: () => manager.#freeSpace() })
     manager.#startTimers(bound)
     // Most partitions are idle, and their files are reopened on demand.
     manager.#files.closeIdle()
@@ -311,6 +317,10 @@ export class LogManager {
     return (this.#scrubber ??= new Scrubber(this.#stores, this.#logs, this.#fs, deps))
   }
 
+  #freeSpace(): void {
+    this.#retention.begin((log) => log.needsSpace)
+  }
+
   /** Deletes a few expired segments of a log. Returns false if there are none. */
   #deleteOldSegments(log: DiskLog): boolean {
     const paths = log.applyRetention()
@@ -321,6 +331,7 @@ export class LogManager {
   /** Syncs all logs, seals indexes, writes snapshots and checkpoints, and finally writes the clean shutdown marker. */
   async close(brokerEpoch: number): Promise<void> {
     this.#stopTimers()
+    await this.space.stop()
     await Promise.all([this.moves.stop(), this.#cleaner?.stop(), this.#scrubber?.stop(), this.trash.close()])
     await Promise.all(this.#stores.map((store) => store.settled()))
     const unclean = new Set<LogDirectoryStore>()
@@ -375,6 +386,8 @@ export class LogManager {
     const subjects = {
       stores: this.#stores,
       logs: () => this.#allLogs(),
+      reviewSpace: () => this.space.review(),
+      freeSpace: () => this.#freeSpace(),
       verifyDirectory: (path: string) => bound.verify(path),
       applyRetention: () => {
         this.#retention.begin()

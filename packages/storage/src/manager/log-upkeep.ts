@@ -8,12 +8,16 @@ import { boundProducers } from './producer-bound.ts'
 
 /** The interval between checkpoint steps, and for checking the number of producers. */
 const BOUNDS_CHECK_INTERVAL_MS = 1_000
+const FULL_DISK_RETENTION_INTERVAL_MS = 3_000
 
 export interface UpkeepSubjects {
   readonly stores: readonly LogDirectoryStore[]
   /** Each log is open when the iterator returns it. */
   readonly logs: () => Iterable<DiskLog>
   readonly applyRetention: () => void
+  readonly reviewSpace: () => void
+  /** Applies retention to the partitions that have a replica on a full disk. */
+  readonly freeSpace: () => void
   /** Throws if the path no longer leads to the log directory that was opened. */
   readonly verifyDirectory: (path: string) => void
 }
@@ -21,7 +25,7 @@ export interface UpkeepSubjects {
 /** Returns the timers, which the caller must cancel. A failed checkpoint takes its directory offline. */
 export function startUpkeep(
   options: LogManagerOptions,
-  { stores, logs, applyRetention, verifyDirectory }: UpkeepSubjects,
+  { stores, logs, applyRetention, reviewSpace, freeSpace, verifyDirectory }: UpkeepSubjects,
   scheduler: Scheduler,
 ): readonly TimerHandle[] {
   const onLogs = (act: (log: DiskLog) => void) => () => void forEachInSlices(scheduler, logs(), act)
@@ -37,11 +41,9 @@ export function startUpkeep(
   }
   const verifyDirectories = onStores(async (store) => verifyDirectory(store.directory.path))
   const continueCheckpoints = onStores((store) => store.continueCheckpoints())
-  const reviewReserves = onStores(async (store) => store.reserve.review(store.logs.size))
-  // Creating a reserve blocks the event loop for a sync, so it must happen before the node serves requests.
-  reviewReserves()
   return [
     every(scheduler, options.retentionCheckIntervalMs, applyRetention),
+    every(scheduler, FULL_DISK_RETENTION_INTERVAL_MS, freeSpace),
     every(
       scheduler,
       options.flushCheckIntervalMs,
@@ -51,7 +53,7 @@ export function startUpkeep(
       verifyDirectories()
       void checkProducers()
       continueCheckpoints()
-      reviewReserves()
+      reviewSpace()
     }),
     every(
       scheduler,

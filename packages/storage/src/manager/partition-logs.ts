@@ -175,13 +175,15 @@ export class PartitionLogs {
   }
 
   /**
-   * Falls back to a cordoned directory, because a manual assignment may name a broker that has no other.
+   * Falls back to a cordoned directory, because a manual assignment may name a broker that has no other with space.
    */
   #chosen(name: string, online: readonly LogDirectoryStore[], isCatchingUp: boolean): LogDirectoryStore {
     const open = online.filter(({ directory }) => !this.#options.isCordoned(directory.path))
     const preferred = this.#dependencies.moves.takePreferred(name)
     if (preferred !== undefined && open.includes(preferred)) return preferred
-    const stores = open.length > 0 ? open : online
+    const allowed = open.length > 0 ? open : online
+    const roomy = online.filter(({ directory }) => directory.space.state === 'available')
+    const stores = [allowed.filter((store) => roomy.includes(store)), roomy].find(({ length }) => length > 0) ?? allowed
     if (stores.length === 1) return stores[0]!
     const { spaceOf } = this.#dependencies
     const candidates = stores.map((store) => ({

@@ -28,11 +28,13 @@ export class RetentionRounds {
     this.#dependencies = dependencies
   }
 
-  /** Starts a round unless one is running. */
-  begin(): void {
-    if (this.#left.length > 0) return
-    this.#left = [...this.#dependencies.logs()].toReversed()
-    this.#continue()
+  /** Starts a round of the matching logs, or adds them to the end of the running round. */
+  begin(matches: (log: DiskLog) => boolean = () => true): void {
+    const running = new Set(this.#left)
+    const added: DiskLog[] = []
+    for (const log of this.#dependencies.logs()) if (matches(log) && !running.has(log)) added.push(log)
+    this.#left = [...added.toReversed(), ...this.#left]
+    if (running.size === 0) this.#continue()
   }
 
   stop(): void {

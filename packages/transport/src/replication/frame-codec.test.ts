@@ -239,6 +239,17 @@ describe('cleaned offsets', () => {
     expect(decodeFollowerFrame(encodeFollowerFrame(reporting, 0))).toEqual(reporting)
   })
 
+  test.each(['full', 'exhausted'] as const)(
+    'leave room for the space %s, in a field that older leaders ignore',
+    (space) => {
+      const position = { ...followerFrame.positions[0]!, highWatermark: -1 }
+      const [plain, short] = [position, { ...position, space }].map((one) => ({ ...followerFrame, positions: [one] }))
+      const [plainBytes, shortBytes] = [plain!, short!].map((frame) => encodeFollowerFrame(frame, 0))
+      expect(decodeFollowerFrame(shortBytes!)).toEqual(short)
+      expect([...shortBytes!.keys()].filter((at) => shortBytes![at] !== plainBytes![at])).toEqual([13 + 59])
+    },
+  )
+
   test('are left out for a follower of an older release', () => {
     const plain = { partitions: leaderFrame.partitions.map((entry) => ({ ...entry, records: [] })) }
     expect(encodeLeaderFrame(compacted, 0, 0).head).toEqual(encodeLeaderFrame(plain, 0).head)

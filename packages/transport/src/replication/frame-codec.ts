@@ -37,6 +37,8 @@ const DIVERGENCE_BYTES = 12
 const FLAG_DIVERGING = 1
 const INTENT_RESTART = 1
 const INTENT_ACKNOWLEDGE = 2
+/** Values of a position's high watermark field. No leader uses that field otherwise, so earlier releases ignore them. */
+const SPACE_CODES = { full: -2, exhausted: -3 } as const
 const TWO_32 = 2 ** 32
 const NO_RECORDS: readonly Buffer[] = []
 
@@ -190,12 +192,13 @@ function writePosition(bytes: Buffer, at: number, position: FollowerPosition): n
   bytes.writeInt32BE(position.lastFetchedEpoch, at + 32)
   writeInt64(bytes, at + 36, position.durableEndOffset)
   writeInt64(bytes, at + 44, position.logStartOffset)
-  writeInt64(bytes, at + 52, position.highWatermark)
+  writeInt64(bytes, at + 52, position.space === undefined ? position.highWatermark : SPACE_CODES[position.space])
   bytes[at + 60] = position.intent === 'restart' ? INTENT_RESTART : INTENT_ACKNOWLEDGE
   return at + POSITION_BYTES
 }
 
 function readPosition(bytes: Buffer, at: number): FollowerPosition {
+  const highWatermark = readInt64(bytes, at + 52)
   return {
     topicId: uuidAt(bytes, at),
     partition: bytes.readInt32BE(at + 16),
@@ -204,8 +207,9 @@ function readPosition(bytes: Buffer, at: number): FollowerPosition {
     lastFetchedEpoch: bytes.readInt32BE(at + 32),
     durableEndOffset: readInt64(bytes, at + 36),
     logStartOffset: readInt64(bytes, at + 44),
-    highWatermark: readInt64(bytes, at + 52),
+    highWatermark: Math.max(-1, highWatermark),
     intent: intentOf(bytes[at + 60]),
+    space: highWatermark >= -1 ? undefined : highWatermark === SPACE_CODES.full ? 'full' : 'exhausted',
   }
 }
 

@@ -2,7 +2,7 @@
  * The active controller's in-memory state for each broker: last contact, replayed metadata offset and liveness streams.
  * It is not replicated. A new active controller starts a fresh session for every unfenced broker.
  */
-import type { BrokerEpoch, NodeId } from '@kavka/protocol'
+import type { BrokerEpoch, NodeId, Uuid } from '@kavka/protocol'
 import type { BrokerRegistration, MetadataImage } from '../image.ts'
 import { isDemoted } from '../degradation-part.ts'
 
@@ -27,12 +27,18 @@ interface Streams {
   open: number
 }
 
+/** The free space of a broker, as of its last heartbeat. It is not stored, so a new controller waits for a heartbeat. */
+interface DiskReport {
+  readonly isNearlyFull: boolean
+  readonly fullLogDirs: readonly Uuid[]
+}
+
 export class BrokerSessions {
   readonly #sessions = new Map<NodeId, Session>()
   /** For each broker, the streams of the newest registration that has opened a stream. */
   readonly #streams = new Map<NodeId, Streams>()
   readonly #fencedAt = new Map<NodeId, number>()
-  readonly #nearlyFull = new Set<NodeId>()
+  readonly #disks = new Map<NodeId, DiskReport>()
   readonly #sessionTimeoutMs: number
 
   constructor(options: { readonly sessionTimeoutMs: number }) {
@@ -43,7 +49,7 @@ export class BrokerSessions {
   reset(image: MetadataImage, nowMs: number): void {
     this.#sessions.clear()
     this.#fencedAt.clear()
-    this.#nearlyFull.clear()
+    this.#disks.clear()
     for (const broker of image.brokers.values()) {
       if (broker.fenced) this.#fencedAt.set(broker.id, image.offset)
       else this.#open(broker.id, broker.epoch, nowMs)
@@ -80,13 +86,16 @@ export class BrokerSessions {
     session.metadataOffset = Math.max(session.metadataOffset, metadataOffset)
   }
 
-  reportedDisks(brokerId: NodeId, isNearlyFull: boolean): void {
-    if (isNearlyFull) this.#nearlyFull.add(brokerId)
-    else this.#nearlyFull.delete(brokerId)
+  reportedDisks(brokerId: NodeId, { isNearlyFull, fullLogDirs }: DiskReport): void {
+    this.#disks.set(brokerId, { isNearlyFull, fullLogDirs })
   }
 
   isNearlyFull(brokerId: NodeId): boolean {
-    return this.#nearlyFull.has(brokerId)
+    return this.#disks.get(brokerId)?.isNearlyFull === true
+  }
+
+  fullLogDirs(brokerId: NodeId): readonly Uuid[] {
+    return this.#disks.get(brokerId)?.fullLogDirs ?? []
   }
 
   streamOpened(brokerId: NodeId, brokerEpoch: number, nowMs: number): void {

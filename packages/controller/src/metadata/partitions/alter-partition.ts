@@ -86,8 +86,9 @@ export function decideAlterPartition(
     const { registration } = located
     const record = decidePartition({
       ...partitionDecision(context, located),
-      // A demoted leader hands over in a later step, to a member of the committed ISR.
+      // A demoted or full leader hands over in a later step, to a member of the committed ISR.
       isAvoided: (id) => modeOf(context.image, id) === 'maintenance',
+      isFull: undefined,
       isr: proposal.members.map(({ brokerId }) => brokerId),
       leaderRecovery: proposal.leaderRecovery,
     })

@@ -23,6 +23,8 @@ export interface PartitionDecision {
   isActive(replica: NodeId): boolean
   /** Whether the broker is demoted or in maintenance. It then leads only if no other replica can. */
   isAvoided?(replica: NodeId): boolean
+  /** Whether that log directory is full. The replica then leads only if no replica with space can. */
+  readonly isFull?: ((replica: NodeId, directory: Uuid) => boolean) | undefined
   /** Whether these followers or the clients cannot reach the broker. It then leads only if the partition needs it. */
   isHeld?(replica: NodeId, isr: readonly NodeId[]): boolean
   /** The followers whose link to the leader has stalled. They lack its latest `acks=1` records. */
@@ -163,13 +165,22 @@ function elect(decision: PartitionDecision, isr: readonly NodeId[], elr: readonl
   const isSafe = (replica: NodeId): boolean => mayLead(decision, isr, elr, replica)
   const isReachable = (replica: NodeId): boolean =>
     isSafe(replica) && (replica === leader || decision.isHeld?.(replica, isr) !== true)
-  const isWanted = (replica: NodeId): boolean => decision.isAvoided?.(replica) !== true && isReachable(replica)
+  const isWritable = (replica: NodeId): boolean => isReachable(replica) && !isFull(decision, replica)
+  const isWanted = (replica: NodeId): boolean => decision.isAvoided?.(replica) !== true && isWritable(replica)
   if (election === 'preferred' && isWanted(preferred)) return { leader: preferred, unclean: false }
   if (leader !== null && isWanted(leader)) return { leader, unclean: false }
   const wanted =
     replicas.find((id) => isWanted(id) && decision.stalled?.includes(id) !== true) ?? replicas.find(isWanted)
-  const clean = wanted ?? (leader !== null && isSafe(leader) ? leader : replicas.find(isReachable))
+  const leaderFirst = leader === null ? replicas : [leader, ...replicas]
+  const clean = wanted ?? leaderFirst.find(isWritable) ?? leaderFirst.find(isReachable)
   return { leader: clean ?? replicas.find(isSafe) ?? null, unclean: false }
+}
+
+function isFull(
+  { partition, directories = partition.directories, isFull }: PartitionDecision,
+  replica: NodeId,
+): boolean {
+  return isFull?.(replica, directories[partition.replicas.indexOf(replica)]!) === true
 }
 
 /**

@@ -1,12 +1,13 @@
 /** Periodic leader elections run by the active controller. */
 import type { NodeId } from '@kavka/protocol'
 import type { DecisionContext } from '../decision.ts'
+import { directoryOf } from '../directories.ts'
 import type { MetadataImage, PartitionRegistration } from '../image.ts'
 import type { IndexedImage, LocatedPartition } from '../partition-index.ts'
 import { partitionsIn, partitionsOn } from '../partition-index.ts'
 import { isAvoided } from '../degradation-part.ts'
 import type { PartitionChangeRecord } from '../records.ts'
-import { canServe, electionRecords } from './partition-changes.ts'
+import { canServe, electionRecords, isOnFullDisk } from './partition-changes.ts'
 
 /** The maximum number of elections per pass. If more are needed, the next pass follows immediately. */
 export const ELECTIONS_PER_PASS_MAX = 1000
@@ -20,6 +21,7 @@ export function preferredElections(
   const ready = taken(partitionsIn(image, image.index.imbalanced), ({ registration }) => {
     const preferred = registration.replicas[0]!
     if (!awaitsPreferred(image, registration) || !mayHave(preferred)) return false
+    if (isOnFullDisk(context, preferred, directoryOf(registration, preferred))) return false
     return (reachability?.holdOn(image, preferred, registration.isr) ?? null) === null
   })
   return electionRecords(context, ready, 'preferred')
@@ -30,6 +32,15 @@ export function maintenanceElections(context: DecisionContext): PartitionChangeR
   const { image } = context
   const led = avoidedLeaders(image).flatMap((id) =>
     [...partitionsOn(image, id)].filter(({ registration }) => registration.leader === id),
+  )
+  return electionRecords(context, led, 'online').slice(0, ELECTIONS_PER_PASS_MAX)
+}
+
+/** Moves the leaderships in the broker's full log directories to in-sync replicas that have space. */
+export function fullDiskElections(context: DecisionContext, brokerId: NodeId): PartitionChangeRecord[] {
+  const led = [...partitionsOn(context.image, brokerId)].filter(
+    ({ registration }) =>
+      registration.leader === brokerId && isOnFullDisk(context, brokerId, directoryOf(registration, brokerId)),
   )
   return electionRecords(context, led, 'online').slice(0, ELECTIONS_PER_PASS_MAX)
 }

@@ -36,6 +36,13 @@ export function canServe(image: MetadataImage, partition: PartitionRegistration,
   return isActive(image, brokerId) && hasOnlineDirectory(image.brokers.get(brokerId)!, directoryOf(partition, brokerId))
 }
 
+/** A replica that has no directory yet is on a full disk if its broker has no other. */
+export function isOnFullDisk({ image, fullLogDirs }: DecisionContext, brokerId: NodeId, directory: Uuid): boolean {
+  const full = fullLogDirs?.(brokerId) ?? []
+  if (full.length === 0) return false
+  return full.includes(directory) || image.brokers.get(brokerId)?.logDirs.every((id) => full.includes(id)) === true
+}
+
 /** Returns the default input for `decidePartition`. */
 export function partitionDecision(context: DecisionContext, located: LocatedPartition): PartitionDecision {
   return new PartitionDecisions(context).of(located)
@@ -48,6 +55,7 @@ class PartitionDecisions {
   readonly #isConfirmed: (replica: NodeId) => boolean
   readonly #isOnline: (replica: NodeId, directory: Uuid) => boolean
   readonly #isAvoided: (replica: NodeId) => boolean
+  readonly #isFull: (replica: NodeId, directory: Uuid) => boolean
   readonly #isHeld: (replica: NodeId, isr: readonly NodeId[]) => boolean
   readonly #canVerify: (replica: NodeId) => boolean
   readonly #elrEnabled: boolean
@@ -65,6 +73,7 @@ class PartitionDecisions {
       return broker !== undefined && hasOnlineDirectory(broker, directory)
     }
     this.#isAvoided = (replica) => isAvoided(image, replica)
+    this.#isFull = (replica, directory) => isOnFullDisk(context, replica, directory)
     this.#isHeld = (replica, isr) => context.reachability?.isHeld(image, replica, isr) === true
     this.#canVerify = (replica) => verifiesForReassignments(image, replica)
     this.#elrEnabled = elrEnabled(context.image)
@@ -82,6 +91,7 @@ class PartitionDecisions {
       isActive: registration.leader === null ? this.#isConfirmed : this.#isActive,
       isOnline: this.#isOnline,
       isAvoided: this.#isAvoided,
+      isFull: this.#isFull,
       isHeld: this.#isHeld,
       canVerify: this.#canVerify,
       stalled:

@@ -6,10 +6,10 @@ import type { LeaderEpoch, NodeId, PartitionEpoch, Uuid } from '@kavka/protocol'
 import { isBrokerCordoned } from '../cordons.ts'
 import type { ApiError, DecisionContext } from '../decision.ts'
 import { apiError } from '../decision.ts'
-import { directoriesFor } from '../directories.ts'
+import { directoriesFor, UNASSIGNED_DIRECTORY } from '../directories.ts'
 import { hostOf } from '../hosts.ts'
 import type { MetadataImage } from '../image.ts'
-import { isActive } from './partition-changes.ts'
+import { isActive, isOnFullDisk } from './partition-changes.ts'
 import type { PlacementBroker, PlacementRequest } from '@kavka/placement'
 import { placeReplicas, shuffled, withAddedReplicas } from '@kavka/placement'
 import { modeOf } from '../placement-part.ts'
@@ -147,14 +147,20 @@ function problemOfHosts(image: MetadataImage, replicas: readonly number[], exist
   return null
 }
 
-/** The initial state of a partition. The active replicas form the ISR, and the first suitable one leads. */
+/**
+ * The initial state of a partition. The active replicas form the ISR, and the first suitable one leads. A full
+ * broker is left out if possible, because it does not create the log until it has space.
+ */
 export function newPartition(
-  { image, reachability }: DecisionContext,
+  context: DecisionContext,
   topicId: Uuid,
   partition: number,
   replicas: Replicas,
 ): PartitionRecord {
-  const isr = replicas.filter((id) => isActive(image, id))
+  const { image, reachability } = context
+  const active = replicas.filter((id) => isActive(image, id))
+  const writable = active.filter((id) => !isOnFullDisk(context, id, UNASSIGNED_DIRECTORY))
+  const isr = writable.length > 0 ? writable : active
   const reachable = isr.filter((id) => reachability?.isHeld(image, id, isr) !== true)
   const candidates = reachable.length > 0 ? reachable : isr
   return {

@@ -108,6 +108,11 @@ export class CleanedSegment {
     await this.#fs.syncDirectoryInBackground(this.#directory)
   }
 
+  /** Leaves the files to the next startup, for a log whose directory may have been renamed. */
+  close(): void {
+    this.#files.closeAll()
+  }
+
   /** Deletes the files. */
   abandon(): void {
     this.#files.closeAll()

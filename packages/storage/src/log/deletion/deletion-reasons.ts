@@ -26,6 +26,8 @@ export type ErasureReason =
   | 'log-start-offset'
   /** Compaction output replaces the segment, or the output is discarded and the segment stays. */
   | 'compaction'
+  /** The next segment has a durable copy of the bytes (`segment-split.ts`). */
+  | 'split'
   /** Nothing shows that the bytes were ever durable. */
   | 'torn-tail'
   /** The leader has verified that it holds the same records. */

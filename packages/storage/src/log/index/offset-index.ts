@@ -5,6 +5,7 @@
 import { assert } from '@kavka/kernel'
 
 const OFFSET_INDEX_ENTRY_BYTES = 8
+const POSITION_AT = 4
 const ENTRIES_MIN = 16
 /** Offsets in a segment lie within this distance of its base, because indexes store them in 31 bits. */
 export const RELATIVE_OFFSET_MAX = 0x7fff_ffff
@@ -76,17 +77,34 @@ export class OffsetIndex {
     return { position, lastOffsetMax, offsetMin: index === 0 ? this.#baseOffset : this.entry(index - 1).offset + 1 }
   }
 
+  /** The last entry whose batch starts at or before `position`. */
+  lastAtOrBefore(position: number): OffsetPosition | null {
+    const count = this.#countUpTo(position)
+    return count === 0 ? null : this.entry(count - 1)
+  }
+
+  /** The first entry whose batch starts after `position`. */
+  firstAfter(position: number): OffsetPosition | null {
+    const count = this.#countUpTo(position)
+    return count === this.#count ? null : this.entry(count)
+  }
+
   /** Keeps the first `count` entries. */
   truncateToCount(count: number): void {
     this.#count = Math.min(this.#count, count)
   }
 
-  #floor(relative: number): number {
+  #countUpTo(position: number): number {
+    return this.#floor(position, POSITION_AT) + 1
+  }
+
+  /** Returns the index of the last entry whose field is at most `value`, or -1. */
+  #floor(value: number, fieldAt = 0): number {
     let low = 0
     let high = this.#count - 1
     while (low <= high) {
       const middle = (low + high) >>> 1
-      if (this.#bytes.readInt32BE(middle * OFFSET_INDEX_ENTRY_BYTES) <= relative) low = middle + 1
+      if (this.#bytes.readInt32BE(middle * OFFSET_INDEX_ENTRY_BYTES + fieldAt) <= value) low = middle + 1
       else high = middle - 1
     }
     return high

@@ -11,7 +11,7 @@ async function contentAfter(frameSizes: readonly number[], fileBytes: number): P
   const fs = new MemoryFileSystem()
   fs.makeDirectory('/data')
   const files = new JournalFiles('/data', { fileBytes, filesMax: 1 }, fs)
-  files.offer(assertPresent(await files.create(Buffer.alloc(JOURNAL_ID_BYTES, 1)), 'the disk has room'))
+  files.offer(assertPresent(await files.create(Buffer.alloc(JOURNAL_ID_BYTES, 1), () => true), 'the disk has room'))
   fs.corrupt(PATH, JOURNAL_ID_BYTES, Buffer.alloc(fileBytes - JOURNAL_ID_BYTES, STALE))
   for (const size of frameSizes) {
     files.reserve(size)

@@ -170,7 +170,7 @@ export class JournalFiles {
   }
 
   /** Adds a file, which `offer` makes usable. Returns null if disk space or file descriptors are short. */
-  async create(journalId: Buffer): Promise<JournalFile | null> {
+  async create(journalId: Buffer, hasRoom: () => boolean): Promise<JournalFile | null> {
     const { fileBytes, filesMax } = this.#size
     assert(this.count < filesMax, 'the journal stays within its size')
     const path = `${this.#directory}/${journalFileName(this.count)}`
@@ -181,13 +181,15 @@ export class JournalFiles {
       for (let start = 0; start < fileBytes; start += FILL_STEP_BYTES) {
         writeZeros(file, Math.max(start, JOURNAL_ID_BYTES), Math.min(start + FILL_STEP_BYTES, fileBytes))
         await file.sync()
+        // The rest of the file would use up the reserve.
+        if (!hasRoom()) return this.#discard(file)
       }
       await this.#fs.syncDirectoryInBackground(this.#directory)
     } catch (error) {
+      if (isDiskError(error) && ['ENOSPC', 'EDQUOT', 'EMFILE', 'ENFILE'].includes(error.code!))
+        return file && this.#discard(file)
       file?.close()
-      if (!isDiskError(error) || !['ENOSPC', 'EDQUOT', 'EMFILE', 'ENFILE'].includes(error.code!)) throw error
-      if (file !== null) removeAuxiliaryFile(this.#fs, path)
-      return null
+      throw error
     }
     const created = { file, lastFrame: -1, framesEnd: JOURNAL_ID_BYTES, usedEnd: JOURNAL_ID_BYTES }
     this.#all.push(created)
@@ -229,6 +231,12 @@ export class JournalFiles {
     const blockEnd = Math.ceil(end / BLOCK_BYTES) * BLOCK_BYTES
     if (blockEnd - BLOCK_BYTES < start) return frame
     return [...frame, ZEROS.subarray(0, Math.min(blockEnd, this.#size.fileBytes) - end)]
+  }
+
+  #discard(file: File): null {
+    file.close()
+    removeAuxiliaryFile(this.#fs, file.path)
+    return null
   }
 
   #leaveCurrent(): void {

@@ -132,14 +132,15 @@ export class JournalSpace {
   async #grow(): Promise<void> {
     const { files } = this
     const { fs, logDirectory, scheduler } = this.#ports
+    const hasRoom = (): boolean => logDirectory.space.state === 'available'
     const created: JournalFile[] = []
     while (created.length === 0 || files.count < FILES_MIN) {
-      const fits = files.sizeBytes < files.capacityBytes()
+      const fits = hasRoom() && files.sizeBytes < files.capacityBytes()
       if (fits && files.count === 0) {
         await this.#recordInBackground()
         markAsJournaled(fs, logDirectory.path, true)
       }
-      const file = fits && this.isActive ? await files.create(this.journalId) : null
+      const file = fits && this.isActive ? await files.create(this.journalId, hasRoom) : null
       if (file === null) {
         this.#growthDueMs = scheduler.monotonicMs() + GROWTH_RETRY_MS
         break

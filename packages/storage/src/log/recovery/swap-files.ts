@@ -1,4 +1,4 @@
-/** Completes interrupted compaction swaps: `.swap` files replace the segments whose offsets they cover. */
+/** Completes interrupted swaps and splits: `.swap` files replace the segments, or the part of one, that they cover. */
 import type { FileSystem } from '@kavka/kernel'
 import { renameModeFor } from '../../files/auxiliary-files.ts'
 import { parseSegmentFile } from '../../files/log-directory-names.ts'
@@ -31,7 +31,8 @@ export function dropUnfinishedSwaps(directory: string, { fs, gate }: LoadPorts):
  * range of a swap, any index files without a suffix belong to the new segment. They were renamed before the new
  * segment's `.log` file (`segment-swap.ts`).
  */
-export function completeSwaps(directory: string, { fs, files, gate }: LoadPorts): void {
+export function completeSwaps(directory: string, ports: LoadPorts): void {
+  const { fs, files, gate } = ports
   const found = filesIn(directory, fs)
   const swaps = found.filter(({ state }) => state === '.swap')
   for (const { path, offset: from } of swaps.filter(({ suffix }) => suffix === '.log')) {
@@ -40,7 +41,10 @@ export function completeSwaps(directory: string, { fs, files, gate }: LoadPorts)
       ({ state, suffix, offset }) =>
         state === '' && suffix !== '.snapshot' && offset >= from && offset < Math.max(to, from + 1),
     )
-    if (!replaced.some(({ suffix }) => suffix === '.log')) continue
+    if (!replaced.some(({ suffix }) => suffix === '.log')) {
+      completeSplit({ directory, path, offset: from }, found, ports)
+      continue
+    }
     // Delete the files durably, and delete the indexes first, in case this startup is also interrupted.
     for (const isLog of [false, true]) {
       for (const old of replaced.filter(({ suffix }) => (suffix === '.log') === isLog))
@@ -53,6 +57,29 @@ export function completeSwaps(directory: string, { fs, files, gate }: LoadPorts)
     fs.rename(path, target, renameModeFor(target))
   }
   if (swaps.length > 0) fs.syncDirectory(directory)
+}
+
+/** Cuts the piece from the end of the previous segment, if it is still there. Its indexes are then rebuilt. */
+function completeSplit(
+  piece: { readonly directory: string; readonly path: string; readonly offset: number },
+  found: readonly FoundFile[],
+  { fs, files, gate }: LoadPorts,
+): void {
+  const live = found.filter(({ state, suffix }) => state === '' && suffix !== '.snapshot')
+  const previous = live.findLast(({ suffix, offset }) => suffix === '.log' && offset < piece.offset)
+  if (previous === undefined || !fs.exists(previous.path)) return
+  const file = files.file(previous.path)
+  const end = file.sizeBytes()
+  const cut = walkBatches(file, { start: 0, end }, ({ baseOffset }) => (baseOffset >= piece.offset ? 'stop' : null))
+  if (cut.kind === 'end' && cut.position < end && cut.position + fs.sizeBytes(piece.path) === end) {
+    for (const index of live)
+      if (index.offset === previous.offset && index !== previous) gate.deleteFile(index.path, 'split')
+    fs.syncDirectory(piece.directory)
+    gate.truncateFile(file, cut.position, 'split')
+  }
+  // A killed process may have cut the file only in the page cache.
+  file.syncSync()
+  files.forget(previous.path)
 }
 
 function filesIn(directory: string, fs: FileSystem): FoundFile[] {

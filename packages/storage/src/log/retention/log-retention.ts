@@ -3,6 +3,7 @@ import { expiryTimeMs, withRetentionGrace } from '@kavka/kernel'
 import type { LogState } from '../log-state.ts'
 import { ProducerState } from '../producers/producer-state.ts'
 import { replayProducers } from '../recovery/replay-producers.ts'
+import { planExactRetention } from './exact-retention.ts'
 import { warnOfFutureTimestamp } from './future-timestamps.ts'
 import { planRetention } from './retention-plan.ts'
 import type { RetentionLimits, RetentionReason, RetentionSegment } from './retention-plan.ts'
@@ -26,11 +27,13 @@ export function deleteOldSegments(log: LogState): readonly string[] {
     highWatermark: log.highWatermark,
     nowMs: expiryTimeMs(log.ports.scheduler),
     countMax: SEGMENTS_AT_ONCE_MAX,
+    isDiskFull: log.ports.logDirectory.space.state !== 'available',
   })
   const endOffsets = views.slice(0, plan?.count ?? 0).map(({ endOffset }) => endOffset)
   const count = log.pins.deletable(endOffsets, log.ports.scheduler.monotonicMs())
   if (plan === null) {
     warnOfFutureTimestamp(log)
+    if (log.needsSpace && log.replica?.isLeader() !== false) deleteOldRecords(log)
     return []
   }
   if (count === 0) return []
@@ -78,6 +81,17 @@ export function deleteOldSegments(log: LogState): readonly string[] {
   const { gate, fs } = log.ports
   const why = reason === 'start-offset' ? 'log-start-offset' : 'retention'
   return gone.flatMap((segment) => gate.markSegmentDeleted(segment, why, () => fs.syncDirectory(log.directory)))
+}
+
+/** The followers take the new log start offset from their leader. Each full replica then splits its segment. */
+function deleteOldRecords(log: LogState): void {
+  const plan = planExactRetention(log, limitsOf(log), expiryTimeMs(log.ports.scheduler))
+  if (plan === null || !log.advanceLogStart(plan.logStartOffset)) return
+  log.ports.logger.info(
+    { event: 'log-start-advanced', partition: log.name, ...plan },
+    `Incrementing the log start offset of partition ${log.name} to ${plan.logStartOffset} due to ${breachOf(plan.reason, log)}, because a replica's disk is full`,
+  )
+  void log.ports.syncLogStartOffsets()
 }
 
 function limitsOf({ config, replica, ports }: LogState): RetentionLimits {

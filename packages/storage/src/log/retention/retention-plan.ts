@@ -25,6 +25,8 @@ export interface RetentionState {
   readonly nowMs: number
   /** The maximum number of segments to delete or inspect at once. Reading a timestamp can require disk access. */
   readonly countMax: number
+  /** The log's disk is full. */
+  readonly isDiskFull?: boolean
 }
 
 export type RetentionReason = 'time' | 'size' | 'start-offset'
@@ -55,13 +57,17 @@ export function planRetention(
   return plan.count === 0 ? null : plan
 }
 
-/** Without a time limit, as in a linked topic, nothing else erases the deleted records of an idle active segment. */
+/**
+ * The active segment goes too if the disk is full. The same holds without a time limit, as in a linked topic, because
+ * nothing else erases the deleted records of an idle active segment.
+ */
 function countBelowStart(
   segments: readonly RetentionSegment[],
   limits: RetentionLimits,
   state: RetentionState,
 ): number {
-  const includesActive = limits.retentionMs < 0 && limits.cleanupPolicy.includes('delete')
+  const includesActive =
+    state.isDiskFull === true || (limits.retentionMs < 0 && limits.cleanupPolicy.includes('delete'))
   return countWhile(
     segments,
     state,

@@ -72,6 +72,13 @@ export class SegmentList {
     this.#segments.splice(index, replaced.length, segment)
   }
 
+  /** Adds the segment that was split from the end of the first one. */
+  insertSecond(segment: Segment): void {
+    const [first, next] = this.#segments
+    assert(first!.baseOffset < segment.baseOffset && segment.baseOffset < next!.baseOffset, 'segments must ascend')
+    this.#segments.splice(1, 0, segment)
+  }
+
   takeLast(): Segment {
     assert(this.#segments.length > 1, 'the first segment must stay')
     return this.#segments.pop()!

@@ -11,7 +11,7 @@
  */
 import { assert } from '@kavka/kernel'
 
-/** A compaction pass copies whole segments, up to `segmentsEndOffset`. The repair of a segment is also a pass. */
+/** A compaction pass copies whole segments, up to `segmentsEndOffset`. A repair or a split is also a pass. */
 export interface CompactionPass {
   readonly endOffset: number
   readonly segmentsEndOffset: number

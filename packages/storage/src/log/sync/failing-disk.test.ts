@@ -26,9 +26,11 @@ test.each([
   await fixture.settle()
   expect(log.durableEndOffset).toBe(1)
 
-  fixture.fs.inject({ operation, code, pathIncludes: '.log', times: 1 })
+  // A write that lacks space is repeated until the reserve is used up.
+  const repair = fixture.fs.inject({ operation, code, pathIncludes: '.log', times: code === 'ENOSPC' ? Infinity : 1 })
   log.appendAsLeader(batch(), EPOCH, 'client')
   await fixture.settle()
+  repair()
   expect(log.durableEndOffset).toBe(1)
   expect(failures).toHaveLength(2)
   expect(failures).toContain(`${LOG_DIR} offline`)

@@ -4,6 +4,8 @@ import type { LogState } from '../log-state.ts'
 
 /** Whether a checkpoint would move the recovery point, or update the list of segments. */
 export function isCheckpointDue(log: LogState): boolean {
+  // A checkpoint only shortens the next startup, so it must not use the last space of a disk.
+  if (log.ports.logDirectory.space.state !== 'available') return false
   return log.unavailable() === null && (targetOf(log) > log.recovery.checkpointed || log.storedSegments.isStale)
 }
 
@@ -41,11 +43,15 @@ export async function checkpointLog(log: LogState): Promise<void> {
   log.recovery.checkpointCompleted(Math.min(target, log.recoveryPoint))
 }
 
-/** Syncs all data, seals the indexes and takes a snapshot. Returns false if the log directory has failed. */
+/**
+ * Syncs all data, seals the indexes and takes a snapshot. Returns false if the log directory has failed, or has space
+ * only for the first step. The next startup then recovers the log.
+ */
 export async function closeCleanly(log: LogState): Promise<boolean> {
   const { ports, writer } = log
+  const hasSpace = ports.logDirectory.space.state !== 'exhausted'
   log.guarded(() => {
-    if (!writer.write()) return
+    if (!writer.write() || !hasSpace) return
     const written = log.segments.active.writeIndexes()
     for (const path of written) writer.coverPath(path)
     if (written.length > 0) writer.coverDirectory(log.directory)
@@ -55,13 +61,13 @@ export async function closeCleanly(log: LogState): Promise<boolean> {
   })
   try {
     const isSynced = !writer.hasUnsynced || (await writer.sync())
-    if (isSynced) await Promise.all([log.epochs.complete(log.logEndOffset), log.storedSegments.write()])
+    if (isSynced && hasSpace) await Promise.all([log.epochs.complete(log.logEndOffset), log.storedSegments.write()])
   } catch (error) {
     ports.logDirectory.fail(error)
   }
   log.forgetFiles()
   log.tail.clear()
-  if (ports.logDirectory.failure !== null) return false
+  if (ports.logDirectory.failure !== null || !hasSpace) return false
   log.recovery.checkpointCompleted(log.logEndOffset)
   return true
 }

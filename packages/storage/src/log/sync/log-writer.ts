@@ -151,6 +151,7 @@ export class LogWriter implements SyncedLog, JournaledWriter {
     } else {
       this.#staged.push({ segment, position, buffers: [records], sizeBytes: records.length, endOffset: nextOffset })
     }
+    this.#ports.logDirectory.space.staged(records.length)
     if (this.#isWriteScheduled) return
     this.#isWriteScheduled = true
     this.#ports.tickEnd.add(this)
@@ -193,8 +194,7 @@ export class LogWriter implements SyncedLog, JournaledWriter {
     const { logDirectory } = this.#ports
     if (logDirectory.failure !== null) return false
     if (this.#staged.length === 0) return true
-    const staged = this.#staged
-    this.#staged = []
+    const staged = this.#takeStaged()
     try {
       for (const run of staged) this.#writeRun(run)
     } catch (error) {
@@ -254,8 +254,15 @@ export class LogWriter implements SyncedLog, JournaledWriter {
     this.#discardPending()
   }
 
-  #discardPending(): void {
+  #takeStaged(): readonly StagedRun[] {
+    const staged = this.#staged
     this.#staged = []
+    for (const { sizeBytes } of staged) this.#ports.logDirectory.space.unstaged(sizeBytes)
+    return staged
+  }
+
+  #discardPending(): void {
+    this.#takeStaged()
     this.#dirtySegments = []
     this.#dirtyPaths = []
     this.#dirtyDirectories = []

@@ -85,7 +85,7 @@ export class ProcessEnd {
 
   /**
    * Injects a disk error. After a failed sync, the data stays in the page cache without ever being written (ATC'20). A
-   * write to a full disk is partial. Files are synced concurrently, so any of them can fail.
+   * write to a full disk is partial, and fails until the reserve is used up. Files are synced concurrently, so any of them can fail.
    */
   async #ofItsDisk(): Promise<void> {
     const { random } = this.#owned
@@ -102,14 +102,12 @@ export class ProcessEnd {
   async #refused(fault: FileFault, work: () => Promise<void>): Promise<void> {
     const { fixture } = this.#owned
     this.#owned.isDying = true
-    const lift = fixture.fs.inject({ ...fault, times: 1 })
+    let hasFailed = false
+    const appliesWhile = (): boolean => (hasFailed = true)
+    const lift = fixture.fs.inject({ ...fault, appliesWhile, times: fault.code === 'ENOSPC' ? Infinity : 1 })
     await work()
     await fixture.settle()
-    assert(
-      fixture.fs.armedFaults > 0 || !this.#owned.isOnline,
-      'a log directory stays online after its disk has failed',
-      { ...fault },
-    )
+    assert(!hasFailed || !this.#owned.isOnline, 'a log directory stays online after its disk has failed', { ...fault })
     lift()
     fixture.kill()
     this.#isOver()
