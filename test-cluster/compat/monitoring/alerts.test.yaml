@@ -31,7 +31,18 @@ tests:
         values: 0.01x30 0.8x30
       - series: kafka_server_kafkaserver_brokerstate{job="kavka", instance="a:8080"}
         values: 3x60
+      - series: kavka_log_directory_full{job="kavka", instance="a:8080", directory="/data"}
+        values: 0x29 1x30
     alert_rule_test:
+      - {alertname: KafkaLogDirectoryFull, eval_time: 29m, exp_alerts: []}
+      - alertname: KafkaLogDirectoryFull
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {job: kavka, instance: "a:8080", directory: /data, severity: critical}
+            exp_annotations:
+              summary: Log directory /data of a:8080 is full
+              description: Its disk has run out of bytes or inodes, so it accepts no records. Delete a topic or its records, lower its retention, or enlarge the disk.
+              runbook: docs/runbook.md#kafkalogdirectoryfull
       - {alertname: KafkaDiskFillsUp, eval_time: 15m, exp_alerts: []}
       - alertname: KafkaDiskFillsUp
         eval_time: 40m
@@ -39,7 +50,7 @@ tests:
           - exp_labels: {job: kavka, instance: "a:8080", directory: /data, severity: warning}
             exp_annotations:
               summary: Log directory /data of a:8080 has 10% free space
-              description: A full disk takes its replicas offline. Lower retention.ms of the largest topics, enlarge the disk, or reassign partitions.
+              description: A full disk accepts no records. Lower retention.ms of the largest topics, enlarge the disk, or reassign partitions.
               runbook: docs/runbook.md#kafkadiskfillsup
       - {alertname: KafkaLogDirectoryFailed, eval_time: 29m, exp_alerts: []}
       - alertname: KafkaLogDirectoryFailed
@@ -363,7 +374,7 @@ tests:
           - exp_labels: {job: kavka, instance: "a:8080", directory: /data, severity: warning}
             exp_annotations:
               summary: Log directory /data of a:8080 has 10% free space
-              description: A full disk takes its replicas offline. Lower retention.ms of the largest topics, enlarge the disk, or reassign partitions.
+              description: A full disk accepts no records. Lower retention.ms of the largest topics, enlarge the disk, or reassign partitions.
               runbook: docs/runbook.md#kafkadiskfillsup
 
   - name: the verdicts decide where they exist

@@ -145,6 +145,16 @@ groups:
           runbook: docs/runbook.md#kafkalogdirectoryfailed
 
       # The processes of a host (kavka.processes) share its disks, so each disk raises one alert.
+      - alert: KafkaLogDirectoryFull
+        expr: max without (process) (label_replace(kavka_log_directory_full, "directory", "$1", "directory", "(.*)/broker_[0-9]+")) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Log directory {{ $labels.directory }} of {{ $labels.instance }} is full"
+          description: Its disk has run out of bytes or inodes, so it accepts no records. Delete a topic or its records, lower its retention, or enlarge the disk.
+          runbook: docs/runbook.md#kafkalogdirectoryfull
+
       - alert: KafkaDiskFillsUp
         expr: min without (process) (label_replace(kavka_log_directory_usable_bytes / kavka_log_directory_total_bytes, "directory", "$1", "directory", "(.*)/broker_[0-9]+")) < 0.15
         for: 10m
@@ -152,7 +162,7 @@ groups:
           severity: warning
         annotations:
           summary: "Log directory {{ $labels.directory }} of {{ $labels.instance }} has {{ $value | humanizePercentage }} free space"
-          description: A full disk takes its replicas offline. Lower retention.ms of the largest topics, enlarge the disk, or reassign partitions.
+          description: A full disk accepts no records. Lower retention.ms of the largest topics, enlarge the disk, or reassign partitions.
           runbook: docs/runbook.md#kafkadiskfillsup
 
       - alert: KafkaCertificateExpires

@@ -9,6 +9,12 @@ export function registerLogDirectoryMetrics(metrics: Metrics, logs: LogManager):
     collect: () => [[logs.directories.filter(({ path }) => logs.isCordoned(path)).length]],
   })
   metrics.gauge({
+    name: 'kavka_log_directory_full',
+    help: '1 while a log directory rejects records because its disk has run out of bytes or inodes.',
+    labels: ['directory'],
+    collect: () => logs.directories.map(({ path, isFull }) => [Number(isFull), path]),
+  })
+  metrics.gauge({
     name: 'kavka_log_directory_moves',
     help: 'Replicas that are moving, or are queued to move, to another log directory.',
     collect: () => [[logs.moves.futures.length]],
