@@ -3,6 +3,30 @@ import type { Mutant } from './mutant.ts'
 
 export const storageMutants: readonly Mutant[] = [
   {
+    name: 'the journal is deleted although a damaged segment could not take its records',
+    file: 'packages/storage/src/manager/journal-replay.ts',
+    find: ' || replay.unplaced.size > 0',
+    replace: '',
+    test: 'test-cluster/simulation/files/file-sweep.long.test.ts',
+    title: 'in a cluster of 1 a crashed node',
+  },
+  {
+    name: 'an older replay checkpoint hides a journal file',
+    file: 'packages/storage/src/log/journal/journal-reader.ts',
+    find: 'if (holdsFrames(content))',
+    replace: 'if (holdsFrames(content.subarray(0, 0)))',
+    test: 'test-cluster/simulation/files/file-sweep.long.test.ts',
+    title: 'in a cluster of 1 a crashed node',
+  },
+  {
+    name: 'a log with a foreign topic ID is replaced with an empty log, and no loss is reported',
+    file: 'packages/storage/src/manager/log-directory-store.ts',
+    find: 'highWatermark > 0 && !isInPlace',
+    replace: 'highWatermark > 0 && !found.has(name)',
+    test: 'test-cluster/simulation/files/file-sweep.long.test.ts',
+    title: 'in a cluster of 1 a stopped node',
+  },
+  {
     name: 'a crash during a segment split leaves the records in two segments',
     file: 'packages/storage/src/log/recovery/swap-files.ts',
     find: "    gate.truncateFile(file, cut.position, 'split')\n",
