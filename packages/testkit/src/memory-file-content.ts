@@ -71,6 +71,12 @@ export class MemoryFileContent {
     for (const change of this.#takeUpTo(mark)) this.#durable.apply(change)
   }
 
+  /** Makes the changes up to the last truncation durable. */
+  syncTruncations(): void {
+    const last = this.#unsynced.findLastIndex(({ kind }) => kind === 'truncate')
+    for (const change of this.#unsynced.splice(0, last + 1)) this.#durable.apply(change)
+  }
+
   /**
    * Discards the writes up to the mark: they stay visible in the page cache but never become durable. Truncations are
    * metadata and remain pending in the file system journal.

@@ -176,6 +176,16 @@ describe('a limited disk', () => {
     fs.createDirectory('/d')
   })
 
+  test.each(['removal', 'truncation'])('does not undo a %s in a crash once its space is reused', (how) => {
+    const fs = new MemoryFileSystem({ capacityBytes: BLOCK })
+    replaceFileDurably(fs, '/a', 'old')
+    if (how === 'removal') fs.removeFile('/a')
+    else fs.open('/a', 'read-write').truncateSync(0)
+    fs.otherProgram.takeAll('bytes')
+    fs.crash()
+    expect(fs.exists('/a') ? fs.sizeBytes('/a') : 0).toBe(0)
+  })
+
   test.each(['closed', 'abandoned'])('frees a removed file only when it is %s', (how) => {
     const fs = new MemoryFileSystem({ capacityBytes: BLOCK, inodeCount: 1 })
     const file = fs.open('/a', 'create')

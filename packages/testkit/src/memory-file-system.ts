@@ -46,7 +46,13 @@ export class MemoryFileSystem implements FileSystem {
   constructor(options: MemoryFileSystemOptions = {}, dependencies: { readonly scheduler?: Scheduler } = {}) {
     this.#options = options
     this.#scheduler = dependencies.scheduler ?? null
-    this.#space = new MemorySpace(options, () => new Set([...this.#names.nodes(), ...this.#openFiles.values()]))
+    this.#space = new MemorySpace(options, {
+      nodes: () => new Set([...this.#names.nodes(), ...this.#openFiles.values()]),
+      commit: () => {
+        this.#names.writeBack()
+        for (const content of this.#names.contents()) content.syncTruncations()
+      },
+    })
   }
 
   get otherProgram(): OtherProgram {

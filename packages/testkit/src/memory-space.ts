@@ -23,6 +23,13 @@ export interface OtherProgram {
   returnAll(): void
 }
 
+export interface SpaceHolders {
+  /** Yields everything that holds space, each once. */
+  nodes(): Iterable<MemoryNode>
+  /** Makes all removals and truncations durable. */
+  commit(): void
+}
+
 interface Amount {
   blocks: number
   inodes: number
@@ -30,16 +37,17 @@ interface Amount {
 
 export class MemorySpace implements OtherProgram {
   readonly #total: Amount
-  readonly #nodes: () => Iterable<MemoryNode>
+  readonly #holders: SpaceHolders
   #taken: Amount = { blocks: 0, inodes: 0 }
   /** An upper bound, unless `#isExact`. Counting after each removal would cost more than the removal. */
   #used: Amount = { blocks: 0, inodes: 0 }
   #isExact = true
+  /** Freed since the last commit. A crash can bring these files back. */
+  #uncommitted: Amount = { blocks: 0, inodes: 0 }
 
-  /** `nodes` yields everything that holds space, each once. */
-  constructor({ capacityBytes = 2 ** 40, inodeCount = 2 ** 26 }: SpaceLimits, nodes: () => Iterable<MemoryNode>) {
+  constructor({ capacityBytes = 2 ** 40, inodeCount = 2 ** 26 }: SpaceLimits, holders: SpaceHolders) {
     this.#total = { blocks: Math.floor(capacityBytes / BLOCK_BYTES), inodes: inodeCount }
-    this.#nodes = nodes
+    this.#holders = holders
   }
 
   describe() {
@@ -54,8 +62,7 @@ export class MemorySpace implements OtherProgram {
 
   takeAll(resource: 'bytes' | 'inodes'): void {
     const unit = resource === 'bytes' ? 'blocks' : 'inodes'
-    this.#count()
-    this.#taken[unit] += this.#free(unit)
+    this.#taken[unit] += this.#available(unit, Infinity)
   }
 
   returnAll(): void {
@@ -90,7 +97,13 @@ export class MemorySpace implements OtherProgram {
   }
 
   #available(unit: keyof Amount, wanted: number): number {
-    if (this.#free(unit) < wanted) this.#count()
+    if (this.#free(unit) - this.#uncommitted[unit] >= wanted) return wanted
+    this.#count()
+    // Like ext4, the disk commits its journal before it reuses space, so a crash cannot leave it more than full.
+    if (this.#uncommitted[unit] > 0 && this.#free(unit) - this.#uncommitted[unit] < wanted) {
+      this.#holders.commit()
+      this.#uncommitted = { blocks: 0, inodes: 0 }
+    }
     return Math.min(wanted, this.#free(unit))
   }
 
@@ -100,11 +113,14 @@ export class MemorySpace implements OtherProgram {
 
   #count(): void {
     if (this.#isExact) return
+    const before = this.#used
     this.#used = { blocks: 0, inodes: 0 }
-    for (const node of this.#nodes()) {
+    for (const node of this.#holders.nodes()) {
       this.#used.inodes++
       this.#used.blocks += node instanceof MemoryDirectory ? 1 : blocksOf(node.sizeBytes)
     }
+    for (const unit of ['blocks', 'inodes'] as const)
+      if (before[unit] !== Infinity) this.#uncommitted[unit] += before[unit] - this.#used[unit]
     this.#isExact = true
   }
 }
