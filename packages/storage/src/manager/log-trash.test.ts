@@ -227,6 +227,18 @@ test.each(['writes', 'another process'])(
   },
 )
 
+test('a trashed log without records gives back its inodes when the disk has no others', async () => {
+  const fixture = new LogFixture()
+  await fixture.log()
+  fixture.manager.trash.put(new Set([TOPIC_ID]))
+  fixture.manager.trash.space.allowEviction([TOPIC_ID])
+  fixture.manager.trash.space.evict(100)
+  expect(namesEndingIn(fixture, '-trash')).toHaveLength(1)
+  fixture.fs.otherProgram.takeAll('inodes')
+  await fixture.scheduler.advance(1_500)
+  expect([...namesEndingIn(fixture, 'trash'), ...namesEndingIn(fixture, '-delete')]).toEqual([])
+})
+
 test('a purge erases the stray logs of its topic only', async () => {
   const fixture = new LogFixture()
   const { config } = await fixture.log()

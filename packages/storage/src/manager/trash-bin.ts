@@ -192,18 +192,23 @@ export class TrashBin {
 
   /** The size of the erased logs whose files still exist. */
   erasingBytes(): number {
-    for (const path of this.#erasing.keys()) if (!this.#deps.fs.exists(path)) this.#erasing.delete(path)
+    this.#forgetErased()
     return [...this.#erasing.values()].reduce((sum, bytes) => sum + bytes, 0)
   }
 
   /** Removes the files of erased logs now. Returns false if there are none. */
   finishErasing(): boolean {
     const { fs } = this.#deps
-    if (this.erasingBytes() === 0) return false
+    this.#forgetErased()
+    if (this.#erasing.size === 0) return false
     fs.syncDirectory(this.path)
     for (const path of this.#erasing.keys()) eraseMarked(fs, path)
     this.#erasing.clear()
     return true
+  }
+
+  #forgetErased(): void {
+    for (const path of this.#erasing.keys()) if (!this.#deps.fs.exists(path)) this.#erasing.delete(path)
   }
 
   #eraseDirectory(path: string, reason: ReplicaDeletionReason, sizeBytes: number): void {

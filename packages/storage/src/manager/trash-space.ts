@@ -93,7 +93,9 @@ export class TrashSpace implements Reclaimer {
   }
 
   #evictOne(bin: TrashBin, isUrgent: boolean): boolean {
-    const topicId = this.#order.find((id) => bin.sizeOf(id) > 0 && !this.#deps.isBusy(id))
+    // A log without records still holds inodes, and a few blocks.
+    const holdsSpace = (id: Uuid): boolean => (isUrgent ? bin.logsOf(id).length : bin.sizeOf(id)) > 0
+    const topicId = this.#order.find((id) => holdsSpace(id) && !this.#deps.isBusy(id))
     if (topicId === undefined) return false
     const eviction = { topicId, topic: bin.logsOf(topicId)[0]!.topic, sizeBytes: bin.sizeOf(topicId) }
     bin.erase(topicId, () => true, 'trash-eviction', isUrgent)
