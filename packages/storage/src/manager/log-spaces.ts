@@ -42,7 +42,13 @@ export class LogSpaces {
       new DirectorySpace(
         path,
         { unitBytes },
-        { ...ports, reclaim: () => ports.reclaimFor(`${path}/`), changed: () => this.#notify() },
+        {
+          ...ports,
+          reclaim: () => ports.reclaimFor(`${path}/`),
+          changed: () => this.#notify(),
+          syncFailed: (error) =>
+            this.#users?.stores.find(({ directory }) => directory.path === path)?.directory.fail(error),
+        },
       )
     this.#spaces = new Map(options.logDirs.map((path) => [path, spaceOf(path)]))
   }

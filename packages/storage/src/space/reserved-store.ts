@@ -2,9 +2,9 @@
  * Keeps the metadata store writable on a full disk, so that the operator can still delete a topic or change its
  * retention. The store has its own reserve, which records and offset commits cannot use up.
  */
-import { isOutOfSpace } from '@kavka/kernel'
+import { isDiskError, isOutOfSpace } from '@kavka/kernel'
 import type { KeyValueStore, KeyValueWrite, Logger } from '@kavka/kernel'
-import { affordable, ignoreDiskError, SpaceReserve } from './space-reserve.ts'
+import { affordable, SpaceReserve } from './space-reserve.ts'
 import type { ReservePorts, Room } from './space-reserve.ts'
 
 /** LevelDB turns up to one unit of its log into a table, and may then merge that table with another. */
@@ -129,7 +129,8 @@ class ReservedStore implements KeyValueStore {
         disk.usableBytes >= REFILL_FACTOR * size.bytes && (disk.freeInodes ?? 0) >= REFILL_FACTOR * size.inodes
       if (hasRoom) reserve.fill(size)
     } catch (error) {
-      ignoreDiskError(error)
+      // The store's own writes report a failed disk.
+      if (!isDiskError(error)) throw error
     }
   }
 }

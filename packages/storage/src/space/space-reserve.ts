@@ -21,6 +21,8 @@ export interface Room {
 export interface ReservePorts {
   readonly fs: FileSystem
   readonly random: Random
+  /** Receives the disk error of a background sync, unless it is a lack of space. */
+  syncFailed?(error: unknown): void
 }
 
 /** Limits a reserve on a small disk. A file system that does not count its inodes needs none. */
@@ -81,7 +83,7 @@ export class SpaceReserve {
         names.push(name)
       }
       if (held.bytes < size.bytes) this.#extend(size.bytes - held.bytes)
-      fs.syncDirectoryInBackground(this.#directory).catch(ignoreDiskError)
+      fs.syncDirectoryInBackground(this.#directory).catch(this.#syncFailed)
       return true
     } catch (error) {
       if (isOutOfSpace(error)) return false
@@ -116,7 +118,12 @@ export class SpaceReserve {
     file
       .sync()
       .finally(() => file.close())
-      .catch(ignoreDiskError)
+      .catch(this.#syncFailed)
+  }
+
+  readonly #syncFailed = (error: unknown): void => {
+    if (!isDiskError(error)) throw error
+    if (!isOutOfSpace(error)) this.#ports.syncFailed?.(error)
   }
 
   #release({ bytes, inodes }: Room): boolean {
@@ -135,9 +142,4 @@ export class SpaceReserve {
       if (fs.exists(path)) removeAuxiliaryFile(fs, path)
     return heldBytes > 0 || names.length > 0
   }
-}
-
-/** The writes of records and metadata report a failed disk. */
-export function ignoreDiskError(error: unknown): void {
-  if (!isDiskError(error)) throw error
 }
