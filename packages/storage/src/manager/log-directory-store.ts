@@ -8,7 +8,9 @@ import type { PartitionValue } from '../files/checkpoint-text.ts'
 import { hasCleanShutdown, readBrokerEpoch, UNCLEAN_BROKER_EPOCH } from '../files/clean-shutdown.ts'
 import { lockDirectory, wasKilledSinceBoot } from '../files/directory-lock.ts'
 import type { LockPorts } from '../files/directory-lock.ts'
+import { META_PROPERTIES_FILE } from '../files/meta-properties.ts'
 import { LOG_START_OFFSET_FILE, PartitionCheckpointFile } from '../files/partition-checkpoint-file.ts'
+import { hasRebootMarker, setRebootMarker } from '../files/reboot-marker.ts'
 import { rollBackInterruptedRenames } from '../files/stepwise-rename.ts'
 import { CheckpointQueue } from './checkpoint-queue.ts'
 import { CompactionCheckpoints } from './compaction-checkpoints.ts'
@@ -135,7 +137,9 @@ export class LogDirectoryStore {
   /** Locks and identifies an existing directory, or returns an error message. Throws file system errors. */
   static open(path: string, options: LogManagerOptions, ports: StorePorts): Result<LogDirectoryStore, string> {
     const { fs, logger } = ports
-    const wasKilled = wasKilledSinceBoot(path, ports)
+    const wasKilled = wasKilledSinceBoot(path, ports) && !hasRebootMarker(fs, path)
+    if (!wasKilled && !hasCleanShutdown(fs, path) && fs.exists(`${path}/${META_PROPERTIES_FILE}`))
+      setRebootMarker(fs, path, true)
     const locked = lockWithReserve(path, ports)
     if (!locked.ok) return locked
     const identified = identify(path, options, ports)

@@ -14,6 +14,7 @@ import { withoutFileLock } from '../files/directory-lock.ts'
 import type { LockFile, Processes } from '../files/directory-lock.ts'
 import type { MountPointOf } from '../files/known-log-dirs.ts'
 import { OpenFiles } from '../files/open-files.ts'
+import { setRebootMarker } from '../files/reboot-marker.ts'
 import { SpaceGuardFileSystem } from '../files/space-guard.ts'
 import { StepwiseRenameFileSystem } from '../files/stepwise-rename.ts'
 import { systemProcesses } from '../files/system-processes.ts'
@@ -371,6 +372,7 @@ export class LogManager {
         if (problem !== null) return { kind: 'corrupt', message: problem }
         for (const topicId of bin.topicIds) bin.forgetMoved(topicId)
         removeCleanShutdown(this.#fs, store.directory.path)
+        setRebootMarker(this.#fs, store.directory.path, false)
       } catch (error) {
         store.directory.fail(error)
       }

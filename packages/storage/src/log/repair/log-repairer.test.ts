@@ -194,6 +194,19 @@ test('zeros after a power failure are a torn write, but the intact batches after
   expect(setAsideFiles(fixture).map((file) => file.length)).toEqual([3 * length])
 })
 
+test('zeros after a power failure are still a torn write if the first recovery is killed', async () => {
+  const { fixture, batches } = await written(4, 'synced')
+  const { length } = batches[0]!
+  fixture.crash()
+  fixture.fs.corrupt(SEGMENT, length, Buffer.alloc(length))
+  fixture.fs.inject({ operation: 'truncate', code: 'EIO', pathIncludes: '.log', times: 1 })
+  fixture.fs.inject({ operation: 'remove', code: 'EIO', pathIncludes: '.lock', times: 1 })
+  expect((await fixture.tryOpen()).ok).toBe(false)
+  fixture.kill()
+  const log = await fixture.log()
+  expect([log.corruption, log.logEndOffset]).toEqual([null, 2])
+})
+
 test('a flipped byte after a power failure is corruption, even if the batch ends in zeros', async () => {
   const batch = (): Buffer => buildBatch([{ key: null, value: Buffer.alloc(600), timestamp: 1 }])
   for (const at of [5, 19, 30, 65]) {
