@@ -37,7 +37,7 @@ export const replicationMutants: readonly Mutant[] = [
   {
     name: 'the ISR expands to a follower below the leader epoch start offset',
     file: 'packages/replication/src/core/leader-state.ts',
-    find: '    if (follower.durableEnd < this.epochStart) return null\n',
+    find: 'follower.durableEnd < this.epochStart || ',
     replace: '',
     test: 'packages/replication/src/core/leader-state.test.ts',
     title: 'joining the ISR requires reaching the high watermark and the start of the leader epoch',
@@ -53,8 +53,8 @@ export const replicationMutants: readonly Mutant[] = [
   {
     name: 'a follower acknowledges before sync',
     file: 'packages/replication/src/streams/follower-fetcher.ts',
-    find: '? 0 : log.durableEndOffset,',
-    replace: '? 0 : log.logEndOffset,',
+    find: 'durableEndOffset: log.durableEndOffset,',
+    replace: 'durableEndOffset: log.logEndOffset,',
     test: 'packages/replication/src/durable-commit.test.ts',
     title: 'a follower does not acknowledge a record that arrived during its sync',
   },

@@ -6,10 +6,9 @@ import { forEachInSlices } from '@kavka/kernel'
 import type { Logger, Scheduler } from '@kavka/kernel'
 import { changedLineages, directoryOf, formerTopicIds, lineageOf, moveKey } from '@kavka/controller'
 import type { MetadataChanges, MetadataImage, PartitionRegistration, TopicImage } from '@kavka/controller'
-import { ErrorCode, errorName, ZERO_UUID } from '@kavka/protocol'
+import { ErrorCode, errorName } from '@kavka/protocol'
 import type { NodeId, TopicPartition, Uuid } from '@kavka/protocol'
-import { isCorruptTopicId } from '@kavka/storage'
-import type { LogConfig, ReplicaDeletionReason } from '@kavka/storage'
+import type { LogConfig } from '@kavka/storage'
 import type { BrokerDirectory } from './broker-directory.ts'
 import type { DirectoryAssignments } from '../controller-requests/directory-assignments.ts'
 import type { LogReports } from '../controller-requests/log-reports.ts'
@@ -23,6 +22,7 @@ import type { LogStore } from '../log-store.ts'
 import { Partition } from '../partition/partition.ts'
 import type { PartitionDependencies } from '../partition/partition-dependencies.ts'
 import type { PartitionKey } from '../ports.ts'
+import { LogRemovals } from './log-removals.ts'
 import { missingDirectories } from './missing-directories.ts'
 import type { ReassignmentChecks } from './reassignment-checks.ts'
 import { ReplicaCreations } from './replica-creations.ts'
@@ -69,6 +69,7 @@ export class ReplicaHosting {
   readonly #elections: LegacyElections
   readonly #creations: ReplicaCreations
   readonly #deletions: TopicDeletions
+  readonly #removals: LogRemovals
   /** The replicas of failed disks whose new logs are not created yet, by `moveKey`. */
   readonly #rebuilds = new Set<string>()
   /** The topics with replicas whose logs are created when a log directory has space again. */
@@ -87,7 +88,8 @@ export class ReplicaHosting {
     this.#assignments = dependencies.assignments
     this.#elections = dependencies.elections
     this.#creations = new ReplicaCreations((key) => this.#createLate(key), dependencies)
-    this.#deletions = new TopicDeletions((topics) => this.#removeLogs(topics), dependencies)
+    this.#removals = new LogRemovals(dependencies)
+    this.#deletions = new TopicDeletions((topics) => this.#removals.removeTopics(topics, this.#image!), dependencies)
     dependencies.logs.moves?.onMoved((topicPartition) => this.#moved(topicPartition))
     dependencies.logs.space?.onChanged(() => this.#spaceChanged())
   }
@@ -130,14 +132,7 @@ export class ReplicaHosting {
 
   /** Marks logs that do not belong to an assigned replica as stray. */
   markStrayLogs(): void {
-    for (const log of this.#dependencies.logs.logs()) {
-      if (this.#hosted.find(log.topicPartition)?.topicId === log.topicId) continue
-      this.#dependencies.logger.warn(
-        { partition: log.directory },
-        'Marking a log as stray because its partition is not assigned to this broker',
-      )
-      this.#dependencies.logs.markStray(log.topicPartition)
-    }
+    this.#removals.markUnassignedStray((log) => this.#hosted.find(log.topicPartition)?.topicId === log.topicId)
   }
 
   /** Takes a partition offline after its log has failed. */
@@ -228,7 +223,7 @@ export class ReplicaHosting {
       } else if (known !== null) {
         this.#drop(known)
         if (isReassigned(this.#changeOf(known, registration)))
-          this.#deleteLog(known.topicPartition, known.topicId, 'reassignment')
+          this.#removals.delete(known.topicPartition, known.topicId, 'reassignment')
         else if (known.hasLog) this.#dependencies.logs.markStray(known.topicPartition)
       }
     }
@@ -270,7 +265,8 @@ export class ReplicaHosting {
   #awaitsKeptLog(topic: TopicImage, partition: number): boolean {
     const mustWait = this.#dependencies.keeper?.mustWait(this.#image!, topic, partition, {
       image: () => (this.#isStopped ? null : this.#image),
-      makeWay: (one, index) => this.#markPredecessorStray({ topic: one.name, partition: index }, one, this.#image!),
+      makeWay: (one, index) =>
+        this.#removals.markPredecessorStray({ topic: one.name, partition: index }, one, this.#image!),
       host: (topics) => {
         for (const one of topics) this.#applyTopic(one, one, this.#image!)
         this.#dependencies.onDeferredReplica?.()
@@ -320,7 +316,7 @@ export class ReplicaHosting {
     )
     this.#hosted.add(partition)
     const { logs, logConfigOf, logger } = this.#dependencies
-    this.#markPredecessorStray(topicPartition, topic, image)
+    this.#removals.markPredecessorStray(topicPartition, topic, image)
     const assigned = assignedDirectory(registration, localId)
     const config = logConfigOf(topic.name, image)
     const isNew = logs.get(topicPartition) === null
@@ -361,47 +357,10 @@ export class ReplicaHosting {
     })
   }
 
-  /** Marks the old log as stray if the topic was deleted and recreated while this broker was down. */
-  #markPredecessorStray(topicPartition: TopicPartition, topic: TopicImage, image: MetadataImage): void {
-    const { logs, logger } = this.#dependencies
-    const log = logs.get(topicPartition)
-    if (log === null || log.topicId === topic.id || image.topics.byId.has(log.topicId)) return
-    if (log.topicId === ZERO_UUID || isCorruptTopicId(log.topicId, topic.id)) return
-    logger.warn(
-      { partition: log.directory, topicId: log.topicId },
-      'Marking a log as stray because it belongs to a deleted topic with the same name',
-    )
-    logs.markStray(topicPartition)
-  }
-
   #dropTopic({ id, name }: TopicImage): DeletedTopic {
     const partitions = this.#hosted.ofTopic(id)
     for (const partition of partitions) this.#drop(partition)
     return { id, name, partitions: partitions.map(({ topicPartition }) => topicPartition) }
-  }
-
-  /** Uses the latest metadata, because a queued topic may have been purged. */
-  #removeLogs(topics: readonly DeletedTopic[]): void {
-    const { keeper } = this.#dependencies
-    const kept = new Set<Uuid>()
-    for (const { id, partitions, isPartial = false, isUnconfirmed = false } of topics) {
-      if (keeper?.isKept(id, this.#image!) !== true)
-        for (const one of partitions) this.#removeLog(one, id, isUnconfirmed)
-      else if (isPartial) keeper.put(new Set([id]), new Set(partitions.map(({ partition }) => partition)))
-      else kept.add(id)
-    }
-    keeper?.put(kept)
-  }
-
-  #removeLog(topicPartition: TopicPartition, topicId: Uuid, isUnconfirmed: boolean): void {
-    const { logs, logger } = this.#dependencies
-    const log = logs.get(topicPartition)
-    if (!isUnconfirmed || log?.topicId !== topicId) return this.#deleteLog(topicPartition, topicId, 'purge')
-    logger.warn(
-      { partition: log.directory, topicId },
-      'Marking a log as stray because the metadata snapshot lacks its topic',
-    )
-    logs.markStray(topicPartition)
   }
 
   /** Removes a replica from this broker. Its log stays in place. */
@@ -415,12 +374,6 @@ export class ReplicaHosting {
     const change = partition.takeOffline(ErrorCode.NOT_LEADER_OR_FOLLOWER)
     this.#streams.partitionChanged(partition)
     this.#listeners.tell(partition, change)
-  }
-
-  /** A replica that never opened its log must not delete the log of another topic with the same name. */
-  #deleteLog(topicPartition: TopicPartition, topicId: Uuid, reason: ReplicaDeletionReason): void {
-    const { logs } = this.#dependencies
-    if (logs.get(topicPartition)?.topicId === topicId) logs.delete(topicPartition, reason)
   }
 
   #reconfigure(image: MetadataImage, changes: MetadataChanges, topics: Set<string>): void {
