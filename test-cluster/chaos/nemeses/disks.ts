@@ -26,11 +26,10 @@ export const fullDisk: Nemesis = {
     victim.disk!.fill()
     return Promise.resolve({
       description,
-      mayEnd: [victim.nodeId],
       holds: [victim.nodeId],
-      heal: async () => {
+      heal: () => {
         victim.disk!.drain()
-        await restart(victim)
+        return Promise.resolve()
       },
     })
   },
