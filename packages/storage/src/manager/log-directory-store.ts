@@ -22,7 +22,7 @@ import { Journal } from '../log/journal/journal.ts'
 import type { TickEnd } from '../log/sync/tick-end.ts'
 import { LogDirectory } from '../log-directory.ts'
 import { forEachConcurrently } from './for-each-concurrently.ts'
-import type { LogSpaces } from './log-spaces.ts'
+import type { DirectorySpace } from '../space/directory-space.ts'
 import type { LogCheckpoints } from '../files/log-checkpoints.ts'
 
 /** Kept low, so that checkpoints do not delay record syncs. */
@@ -34,7 +34,7 @@ export interface StorePorts extends LockPorts {
   readonly logger: Logger
   readonly scheduler: Scheduler
   readonly tickEnd: TickEnd
-  readonly spaces: Pick<LogSpaces, 'of'>
+  readonly spaces: { of(directory: string): DirectorySpace }
 }
 
 interface DirectoryLock {

@@ -110,8 +110,8 @@ export class DirectorySpace {
     // The appends of one tick must fit, if another program takes all space while they are staged.
     const burstBytes = Math.floor((2 * this.#stagedBytesMax) / this.#unitBytes) * this.#unitBytes
     const stepBytes = Math.max(size.bytes, this.#reserve.held.bytes + this.#unitBytes)
-    const wanted = { ...size, bytes: Math.min(stepBytes, size.bytes + Math.min(burstBytes, bytes.margin >> 1)) }
-    const isOverQuota = !this.#reserve.fill(wanted)
+    const wantedBytes = Math.min(stepBytes, size.bytes + Math.min(burstBytes, bytes.margin >> 1))
+    const isOverQuota = !this.#reserve.growTo({ bytes: wantedBytes, inodes: size.inodes })
     if (isOverQuota === this.#isOverQuota) return
     this.#isOverQuota = isOverQuota
     this.#update()

@@ -127,7 +127,7 @@ class ReservedStore implements KeyValueStore {
       const size = affordable(this.#space.size, disk)
       const hasRoom =
         disk.usableBytes >= REFILL_FACTOR * size.bytes && (disk.freeInodes ?? 0) >= REFILL_FACTOR * size.inodes
-      if (hasRoom) reserve.fill(size)
+      if (hasRoom) reserve.growTo(size)
     } catch (error) {
       // The store's own writes report a failed disk.
       if (!isDiskError(error)) throw error

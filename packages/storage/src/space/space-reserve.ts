@@ -70,7 +70,7 @@ export class SpaceReserve {
    * Grows the reserve to `size`. Returns false if the space does not suffice. It syncs in the background, because the
    * disk can fill up between a power failure and the next start. The content does not matter, so nothing awaits that.
    */
-  fill(size: Room): boolean {
+  growTo(size: Room): boolean {
     const { fs } = this.#ports
     const { held } = this
     if (held.bytes >= size.bytes && held.inodes >= size.inodes) return true

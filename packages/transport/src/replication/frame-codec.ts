@@ -37,7 +37,7 @@ const DIVERGENCE_BYTES = 12
 const FLAG_DIVERGING = 1
 const INTENT_RESTART = 1
 const INTENT_ACKNOWLEDGE = 2
-/** Values of a position's high watermark field. No leader uses that field otherwise, so earlier releases ignore them. */
+/** Values of a position's high watermark field. The leaders of earlier releases ignore that field. */
 const SPACE_CODES = { full: -2, exhausted: -3 } as const
 const TWO_32 = 2 ** 32
 const NO_RECORDS: readonly Buffer[] = []

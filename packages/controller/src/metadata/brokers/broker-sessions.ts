@@ -27,7 +27,7 @@ interface Streams {
   open: number
 }
 
-/** The free space of a broker, as of its last heartbeat. It is not stored, so a new controller waits for a heartbeat. */
+/** The free space of a broker, as of its last heartbeat. A new controller knows none until then. */
 interface DiskReport {
   readonly isNearlyFull: boolean
   readonly fullLogDirs: readonly Uuid[]

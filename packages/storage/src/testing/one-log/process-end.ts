@@ -85,7 +85,8 @@ export class ProcessEnd {
 
   /**
    * Injects a disk error. After a failed sync, the data stays in the page cache without ever being written (ATC'20). A
-   * write to a full disk is partial, and fails until the reserve is used up. Files are synced concurrently, so any of them can fail.
+   * write to a full disk is partial, and fails until the reserve is used up. Files are synced concurrently, so any of
+   * them can fail.
    */
   async #ofItsDisk(): Promise<void> {
     const { random } = this.#owned
