@@ -193,9 +193,12 @@ export class MemoryFileSystem implements FileSystem {
 
   writeFile(path: string, content: string | Uint8Array): void {
     const file = this.open(path, this.exists(path) ? 'read-write' : 'create')
-    file.truncateSync(0)
-    file.writevSync([typeof content === 'string' ? Buffer.from(content) : content], 0)
-    file.close()
+    try {
+      file.truncateSync(0)
+      file.writevSync([typeof content === 'string' ? Buffer.from(content) : content], 0)
+    } finally {
+      file.close()
+    }
   }
 
   exists(path: string): boolean {

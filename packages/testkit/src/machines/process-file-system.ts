@@ -57,9 +57,12 @@ export class ProcessFileSystem implements FileSystem {
   writeFile(path: string, content: string | Uint8Array): void {
     this.#change('open', path)
     const file = this.#wrap(this.#disk.open(path, this.#disk.exists(path) ? 'read-write' : 'create'))
-    file.truncateSync(0)
-    file.writevSync([typeof content === 'string' ? Buffer.from(content) : content], 0)
-    file.close()
+    try {
+      file.truncateSync(0)
+      file.writevSync([typeof content === 'string' ? Buffer.from(content) : content], 0)
+    } finally {
+      file.close()
+    }
   }
 
   exists(path: string): boolean {
