@@ -46,6 +46,7 @@ const themes = {
     ...(['start-without-disk', 'delete-and-restore', 'trim', 'node-away', 'node-back', 'crash-all'] as const),
   ],
   growth: ['extend-voter-list', 'delete-and-restore', 'crash-all'],
+  'full-disk': ['exhaust-disks', 'exhaust-disks', 'exhaust-disks', 'trim', 'crash-all'],
   'small-disk': ['fill-disk', 'fill-disk', 'delete-and-restore', 'purge', 'crash-all'],
 } as const
 
@@ -73,10 +74,18 @@ export interface OperatorLoad {
 
 export const SMALL_DISK_BYTES = 3_000_000
 
+/** Filling a larger disk would take most of the run time. The journal shrinks with it, or it would not fit. */
+export const LIMITED_DISK = { capacityBytes: 16 * 2 ** 20, inodeCount: 1_000, journalFileBytes: 2 ** 19 }
+
+const DISK_LIMITS: Partial<Record<Theme, Partial<SwarmOptions['disk']>>> = {
+  'small-disk': { capacityBytes: SMALL_DISK_BYTES },
+  'full-disk': LIMITED_DISK,
+}
+
 const THEMES: readonly Theme[] = [
   ...(['trash', 'trash', 'trash', 'trash', 'placement', 'placement', 'hardware', 'corruption'] as const),
   ...(['corruption', 'corruption', 'elections', 'elections', 'metadata', 'metadata', 'metadata'] as const),
-  ...(['mounts', 'mounts', 'growth', 'small-disk'] as const),
+  ...(['mounts', 'mounts', 'growth', 'small-disk', 'full-disk', 'full-disk'] as const),
 ]
 
 const NODE_COUNTS: Readonly<Record<Theme, readonly number[]>> = {
@@ -89,6 +98,7 @@ const NODE_COUNTS: Readonly<Record<Theme, readonly number[]>> = {
   mounts: [1, 3, 3],
   growth: [1],
   'small-disk': [1, 1, 3],
+  'full-disk': [1, 3, 3],
 }
 
 const REPLICATION_FACTORS: Partial<Record<Theme, readonly number[]>> = {
@@ -136,7 +146,7 @@ export function withOperator(chosen: SwarmOptions, random: Random): SwarmOptions
     tempo: INTENSE,
     passing: null,
     network: { ...chosen.network, delayMsMax: Math.min(chosen.network.delayMsMax, 20), dropProbability: 0 },
-    disk: theme === 'small-disk' ? { ...chosen.disk, capacityBytes: SMALL_DISK_BYTES } : chosen.disk,
+    disk: { ...chosen.disk, ...DISK_LIMITS[theme] },
   }
 }
 
@@ -149,12 +159,12 @@ function chooseOperator(random: Random): OperatorLoad {
   const varied = Object.entries(VARIED).flatMap(([key, values]) =>
     random.below(4) === 0 ? [[key, pick(...values)] as const] : [],
   )
-  const keepsDisks = theme === 'trash' || theme === 'mounts' || theme === 'growth' || theme === 'small-disk'
+  const keepsDisks = theme === 'trash' || theme === 'mounts' || theme === 'growth' || theme in DISK_LIMITS
   return {
     theme,
     steps: themes[theme],
     stepCount:
-      theme === 'growth' || theme === 'small-disk'
+      theme === 'growth' || theme in DISK_LIMITS
         ? 3
         : theme === 'metadata' || theme === 'hardware'
           ? 6
@@ -168,9 +178,9 @@ function chooseOperator(random: Random): OperatorLoad {
         ? ['/data', '/data2']
         : ['/data'],
     metadataDirectory: keepsDisks ? null : '/metadata',
-    segmentBytes: theme === 'small-disk' ? null : pick(null, null, 2_000, 8_000),
+    segmentBytes: theme in DISK_LIMITS ? null : pick(null, null, 2_000, 8_000),
     properties:
-      theme === 'mounts'
+      theme === 'mounts' || theme === 'full-disk'
         ? {}
         : {
             ...Object.fromEntries(varied),

@@ -20,6 +20,7 @@ import { changeReplication, decommission, drain, moveBetweenDisks, moveReplica, 
 import { Reader } from './reader.ts'
 import { Scene, TOPIC_NAMES } from './scene.ts'
 import type { Step } from './scene.ts'
+import { exhaustDisks } from './space-steps.ts'
 import {
   create,
   deleteAndRestore,
@@ -45,6 +46,7 @@ const steps: Readonly<Record<OperatorStep, Step>> = {
   purge,
   trim,
   'fill-disk': fillDisk,
+  'exhaust-disks': exhaustDisks,
   'node-away': nodeAway,
   'node-back': nodeBack,
   'late-metadata': lateMetadata,
@@ -75,7 +77,7 @@ const steps: Readonly<Record<OperatorStep, Step>> = {
 }
 
 /** The other invariants rely on observers inside the nodes, and on a metadata log that is never replaced. */
-const JUDGED = /^([BD]\d|L1 Cluster|L6)/
+const JUDGED = /^([BDF]\d|L1 Cluster|L6)/
 const RUN_MS_MAX = 1_800_000
 
 export class OperatorRun {

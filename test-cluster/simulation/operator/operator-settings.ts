@@ -15,7 +15,7 @@ export function operatorSettingsOf(
   id: NodeId,
   { key, ids }: QuorumSetting,
   load: Omit<OperatorLoad, 'theme' | 'steps' | 'stepCount' | 'quorum' | 'replicationFactor'>,
-  { swarm: { tiering }, clientPort, clusterId }: Cluster,
+  { swarm: { tiering, disk }, clientPort, clusterId }: Cluster,
 ): NodeSettings {
   const isStatic = key === 'controller.quorum.voters'
   const isController = isStatic ? ids.includes(id) : id <= load.voterCount
@@ -39,5 +39,11 @@ export function operatorSettingsOf(
   }
   const settings = settingsOf(id, new Map(Object.entries(properties)))
   const { config } = settings
-  return { ...settings, clusterId, config: { ...config, logSegmentBytes: load.segmentBytes ?? config.logSegmentBytes } }
+  const journal = disk.inodeCount === undefined ? {} : { journal: { fileBytes: disk.journalFileBytes } }
+  return {
+    ...settings,
+    ...journal,
+    clusterId,
+    config: { ...config, logSegmentBytes: load.segmentBytes ?? config.logSegmentBytes },
+  }
 }
