@@ -45,6 +45,10 @@ export class LogSpaces {
         {
           ...ports,
           reclaim: () => ports.reclaimFor(`${path}/`),
+          isShortElsewhere: (disk) =>
+            this.#users?.stores.some(
+              ({ directory }) => directory.state === 'online' && directory.space.shortDisk === disk,
+            ) === true,
           changed: () => this.#notify(),
           syncFailed: (error) =>
             this.#users?.stores.find(({ directory }) => directory.path === path)?.directory.fail(error),

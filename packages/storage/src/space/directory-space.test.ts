@@ -109,3 +109,20 @@ test('the reserve grows to hold the appends of the busiest tick', async () => {
   await fixture.writeAll('x'.repeat(100_000))
   expect(fixture.manager.directories).toMatchObject([{ state: 'online', isFull: true }])
 })
+
+test('log directories on one disk are full together, although only one of them has used its reserve', async () => {
+  const fixture = await start({ manager: { logDirs: [LOG_DIR, '/other'] } })
+  const areFull = (): boolean[] => fixture.manager.directories.map(({ isFull }) => isFull)
+  const freeBytes = 3 * RESERVE_BYTES
+  fixture.fs.writeFile('/later-freed', Buffer.alloc(freeBytes))
+  fixture.fs.otherProgram.takeAll('bytes')
+  fixture.manager.space.of(LOG_DIR).makeRoom({ bytes: RESERVE_BYTES, inodes: 0 })
+  fixture.fs.otherProgram.takeAll('bytes')
+  await fixture.scheduler.advance(2_000)
+  fixture.fs.removeFile('/later-freed')
+  await fixture.scheduler.advance(2_000)
+  expect(areFull()).toEqual([true, true])
+  fixture.fs.otherProgram.returnAll()
+  await fixture.scheduler.advance(3_000)
+  expect(areFull()).toEqual([false, false])
+})

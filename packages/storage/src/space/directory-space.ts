@@ -20,6 +20,8 @@ export interface DirectorySpacePorts extends ReservePorts {
   readonly logger: Logger
   /** Erases a part of the trash. Returns false if nothing is left. */
   reclaim(): boolean
+  /** Whether another log directory has this `shortDisk`. */
+  isShortElsewhere(disk: string): boolean
   changed(): void
 }
 
@@ -29,6 +31,9 @@ export class DirectorySpace {
   readonly #ports: DirectorySpacePorts
   readonly #reserve: SpaceReserve
   #state: SpaceState = 'available'
+  /** The state without regard to other directories. Never worse than `#state`. */
+  #ownState: SpaceState = 'available'
+  #disk = ''
   #logCount = 0
   /** Appended, but not yet written. The disk does not count these bytes yet. Never negative. */
   #stagedBytes = 0
@@ -48,6 +53,14 @@ export class DirectorySpace {
 
   get state(): SpaceState {
     return this.#state
+  }
+
+  /**
+   * Identifies the disk if this directory lacks space on it, and is null otherwise. The other directories on that disk
+   * are then full too, because their records take the same space, and deleting them must free it as quickly.
+   */
+  get shortDisk(): string | null {
+    return this.#ownState === 'available' || this.#isOverQuota ? null : this.#disk
   }
 
   /** Why the directory takes no records from clients, or null. */
@@ -106,7 +119,7 @@ export class DirectorySpace {
     this.#logCount = logCount
     this.#update()
     const { bytes, inodes, size } = this.#supplies(false)
-    if (spaceStateOf([bytes, inodes], this.#state) !== 'available') return
+    if (spaceStateOf([bytes, inodes], this.#ownState) !== 'available') return
     // The appends of one tick must fit, if another program takes all space while they are staged.
     const burstBytes = Math.floor((2 * this.#stagedBytesMax) / this.#unitBytes) * this.#unitBytes
     const stepBytes = Math.max(size.bytes, this.#reserve.held.bytes + this.#unitBytes)
@@ -119,13 +132,15 @@ export class DirectorySpace {
 
   #update(): void {
     const before = this.#state
+    const ownBefore = this.#ownState
     let supplies = this.#supplies()
-    const stateNow = (): SpaceState => spaceStateOf([supplies.bytes, supplies.inodes], before)
+    const stateNow = (): SpaceState => spaceStateOf([supplies.bytes, supplies.inodes], ownBefore)
     while (stateNow() !== 'available' && !this.#isOverQuota && this.#ports.reclaim()) supplies = this.#supplies()
     const { bytes, inodes } = supplies
-    const state = stateNow()
+    this.#ownState = stateNow()
+    const state = this.#ownState === 'available' && this.#ports.isShortElsewhere(this.#disk) ? 'full' : this.#ownState
     this.#state = state
-    this.#lacksInodes = !this.#isOverQuota && spaceStateOf([inodes], before) !== 'available'
+    this.#lacksInodes = !this.#isOverQuota && spaceStateOf([inodes], ownBefore) !== 'available'
     // Files take more space than the records in them.
     this.#unmeasuredBytes = Math.min(UNMEASURED_BYTES_MAX, surplusOf(bytes, state) / 2)
     if (state === before) return
@@ -136,6 +151,8 @@ export class DirectorySpace {
   #supplies(isOverQuota = this.#isOverQuota): { bytes: Supply; inodes: Supply; size: Room; freeBytes: number } {
     const disk = this.#ports.fs.space(this.#path)
     const { totalBytes, usableBytes, totalInodes = 0, freeInodes = 0 } = disk
+    // Directories with quotas of their own report different sizes.
+    this.#disk = `${disk.device}/${totalBytes}`
     const units = 1 + Math.floor(this.#logCount / LOGS_PER_UNIT)
     const size = affordable({ bytes: units * this.#unitBytes, inodes: RESERVE_INODES }, disk)
     const { held } = this.#reserve
