@@ -110,7 +110,7 @@ export const replicationMutants: readonly Mutant[] = [
   {
     name: 'the log of a deleted topic blocks the recreated topic',
     file: 'packages/replication/src/hosting/replica-hosting.ts',
-    find: '    this.#markPredecessorStray(topicPartition, topic, image)\n',
+    find: '    this.#removals.markPredecessorStray(topicPartition, topic, image)\n',
     replace: '',
     test: 'packages/replication/src/replica-changes.test.ts',
     title: 'metadata a topic recreated while the broker was down does not reuse the old log',
@@ -125,9 +125,9 @@ export const replicationMutants: readonly Mutant[] = [
   },
   {
     name: 'a log that older metadata does not know is erased',
-    file: 'packages/replication/src/hosting/replica-hosting.ts',
-    find: 'this.#dependencies.logs.markStray(log.topicPartition)',
-    replace: "this.#dependencies.logs.delete(log.topicPartition, 'purge')",
+    file: 'packages/replication/src/hosting/log-removals.ts',
+    find: 'logs.markStray(log.topicPartition)',
+    replace: "logs.delete(log.topicPartition, 'purge')",
     test: 'packages/replication/src/replica-changes.test.ts',
     title: 'metadata unassigned logs are marked as stray',
   },
