@@ -66,8 +66,8 @@ export class DirectorySpace {
   /** Why the directory takes no records from clients, or null. */
   get shortage(): string | null {
     if (this.#state === 'available') return null
-    const what = this.#lacksInodes ? 'is full (its disk has run out of inodes)' : 'is full'
-    return `Log directory ${this.#path} ${what}, and accepts no records until space is freed`
+    const cause = this.#lacksInodes ? ' (its disk has run out of inodes)' : ''
+    return `Log directory ${this.#path} is full, and accepts no records until space is freed${cause}`
   }
 
   staged(bytes: number): void {
