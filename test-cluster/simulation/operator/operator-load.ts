@@ -181,7 +181,12 @@ function chooseOperator(random: Random): OperatorLoad {
     segmentBytes: theme in DISK_LIMITS ? null : pick(null, null, 2_000, 8_000),
     properties:
       theme === 'mounts' || theme === 'full-disk'
-        ? {}
+        ? // Min ISR decides whether a full follower may leave the ISR.
+          {
+            ...(theme === 'full-disk' &&
+              replicationFactor > 1 &&
+              random.below(2) === 0 && { 'min.insync.replicas': '2' }),
+          }
         : {
             ...Object.fromEntries(varied),
             ...(replicationFactor > 1 && random.below(3) > 0 && replicationFactor + random.below(2) > 2
