@@ -29,10 +29,18 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'a crash during a segment split leaves the records in two segments',
     file: 'packages/storage/src/log/recovery/swap-files.ts',
-    find: "    gate.truncateFile(file, cut.position, 'split')\n",
+    find: "    gate.truncateFile(files.file(previous.path), position, 'split')\n",
     replace: '',
     test: 'packages/storage/src/log/retention/full-disk-retention.test.ts',
     title: 'at any step of a split loses no record',
+  },
+  {
+    name: 'the deletion of a split segment forgets its producers',
+    file: 'packages/storage/src/log/retention/log-retention.ts',
+    find: 'if (log.mayBeTiered || lacksSnapshot)',
+    replace: 'if (log.mayBeTiered)',
+    test: 'packages/storage/src/log/retention/full-disk-retention.test.ts',
+    title: 'are still known after the deletion of a piece',
   },
   {
     name: 'a segment split forgets the aborted transactions',

@@ -1,5 +1,6 @@
 /** Completes interrupted swaps and splits: `.swap` files replace the segments, or the part of one, that they cover. */
-import type { FileSystem } from '@kavka/kernel'
+import type { File, FileSystem } from '@kavka/kernel'
+import { BATCH_HEADER_BYTES } from '@kavka/protocol'
 import { renameModeFor } from '../../files/auxiliary-files.ts'
 import { parseSegmentFile } from '../../files/log-directory-names.ts'
 import type { SegmentFile } from '../../files/log-directory-names.ts'
@@ -68,18 +69,24 @@ function completeSplit(
   const live = found.filter(({ state, suffix }) => state === '' && suffix !== '.snapshot')
   const previous = live.findLast(({ suffix, offset }) => suffix === '.log' && offset < piece.offset)
   if (previous === undefined || !fs.exists(previous.path)) return
-  const file = files.file(previous.path)
-  const end = file.sizeBytes()
-  const cut = walkBatches(file, { start: 0, end }, ({ baseOffset }) => (baseOffset >= piece.offset ? 'stop' : null))
-  if (cut.kind === 'end' && cut.position < end && cut.position + fs.sizeBytes(piece.path) === end) {
+  // The piece's size gives the position. A walk from the start would end at any corruption in the deleted records.
+  const position = fs.sizeBytes(previous.path) - fs.sizeBytes(piece.path)
+  const header = headerAt(files.file(piece.path), 0)
+  files.forget(piece.path)
+  if (position > 0 && header !== null && headerAt(files.file(previous.path), position)?.equals(header) === true) {
     for (const index of live)
       if (index.offset === previous.offset && index !== previous) gate.deleteFile(index.path, 'split')
     fs.syncDirectory(piece.directory)
-    gate.truncateFile(file, cut.position, 'split')
+    gate.truncateFile(files.file(previous.path), position, 'split')
   }
   // A killed process may have cut the file only in the page cache.
-  file.syncSync()
+  files.file(previous.path).syncSync()
   files.forget(previous.path)
+}
+
+function headerAt(file: File, position: number): Buffer | null {
+  const header = Buffer.alloc(BATCH_HEADER_BYTES)
+  return file.readSync(header, 0, header.length, position) === header.length ? header : null
 }
 
 function filesIn(directory: string, fs: FileSystem): FoundFile[] {

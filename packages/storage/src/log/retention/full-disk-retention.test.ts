@@ -1,6 +1,7 @@
 import { seededRandom } from '@kavka/kernel'
 import { batchesIn, buildBatch, buildEndTransactionMarker } from '@kavka/protocol'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
+import { offsetFileName } from '../../files/log-directory-names.ts'
 import type { LogConfig } from '../../log-config.ts'
 import { LogFixture } from '../../testing/log-fixture.ts'
 import { BatchView } from '../batches/batch-view.ts'
@@ -130,3 +131,72 @@ test.each(['kill', 'crash'] as const)(
   },
   60_000,
 )
+
+describe('the producers of records that a split has deleted', () => {
+  const batchOf = (producerId: number, baseSequence: number, transactional: boolean): Buffer =>
+    buildBatch([{ timestamp: 1_700_000_500_000, key: null, value: Buffer.alloc(VALUE_BYTES) }], {
+      producerId,
+      producerEpoch: 0,
+      baseSequence,
+      transactional,
+    })
+
+  /** Producer 1 is idempotent, and producer 2 has an open transaction. Both have written only deleted records. */
+  async function splitLog(): Promise<{ fixture: LogFixture; log: DiskLog }> {
+    const fixture = new LogFixture({ manager: { reserveUnitBytes: 512 * 1024 }, capacityBytes: 2 ** 25 })
+    const log = await fixture.log()
+    log.appendAsLeader(batchOf(1, 0, false), EPOCH, 'client')
+    log.appendAsLeader(batchOf(2, 0, true), EPOCH, 'client')
+    for (let offset = 2; offset < BATCHES; offset++) log.appendAsLeader(batchOf(3, offset - 2, false), EPOCH, 'client')
+    await fixture.settle()
+    log.updateHighWatermark(log.logEndOffset)
+    log.advanceLogStartOffset(100 as Offset)
+    fixture.fs.otherProgram.takeAll('bytes')
+    await fixture.scheduler.advance(2_500)
+    expect([log.firstSegmentOffset, log.segmentCount > 3]).toEqual([100, true])
+    return { fixture, log }
+  }
+
+  test.each<[string, (fixture: LogFixture, log: DiskLog) => void]>([
+    ['a power failure', (fixture) => fixture.crash()],
+    ['a truncation', (_, log) => log.truncateTo(190 as Offset)],
+    [
+      'the deletion of a piece and a power failure',
+      (fixture, log) => {
+        log.advanceLogStartOffset(170 as Offset)
+        fixture.applyRetention()
+        expect(log.firstSegmentOffset).toBeGreaterThan(100)
+        fixture.crash()
+      },
+    ],
+  ])('are still known after %s', async (_, disturb) => {
+    const split = await splitLog()
+    disturb(split.fixture, split.log)
+    const log = await split.fixture.log()
+    const { logEndOffset } = log
+    log.appendAsLeader(batchOf(1, 0, false), EPOCH, 'client')
+    expect(log.logEndOffset).toBe(logEndOffset)
+    expect(log.activeProducers.find(({ producerId }) => producerId === 2)?.currentTransactionStartOffset).toBe(1)
+  })
+})
+
+test('an interrupted split keeps the later segments although a deleted record is corrupt', async () => {
+  const { fixture, log } = await filledLog()
+  log.advanceLogStartOffset(160 as Offset)
+  await Promise.all([log.syncLogStartOffset(), fixture.settle()])
+  fixture.fs.otherProgram.takeAll('bytes')
+  const path = `${log.directory}/${offsetFileName(0, '.log')}`
+  const swaps = (): string[] => fixture.fs.list(log.directory).filter((name) => name.endsWith('.log.swap'))
+  const appliesWhile = (): boolean => swaps().length > 0
+  const heal = fixture.fs.inject({ operation: 'truncate', code: 'EIO', pathIncludes: path, appliesWhile })
+  await fixture.scheduler.advance(2_500)
+  fixture.kill()
+  heal()
+  const pieceBytes = fixture.fs.sizeBytes(`${log.directory}/${swaps()[0]}`)
+  const sizeBytes = fixture.fs.sizeBytes(path)
+  const file = fixture.fs.open(path, 'read-write')
+  file.writevSync([Buffer.alloc(512, 0xff)], 0)
+  file.close()
+  const recovered = await fixture.log()
+  expect([recovered.logEndOffset, fixture.fs.sizeBytes(path)]).toEqual([BATCHES, sizeBytes - pieceBytes])
+})

@@ -51,10 +51,12 @@ export function deleteOldSegments(log: LogState): readonly string[] {
     // offset.
     log.ports.fs.syncDirectory(log.directory)
   }
-  if (log.mayBeTiered) storeProducersAt(log, log.segments.all[count]!.baseOffset)
+  const newStart = log.segments.all[count]!.baseOffset
+  // A split leaves segments without a snapshot. So does compaction, but a replay at each deletion would cost too much.
+  const lacksSnapshot = !log.snapshots.has(newStart) && newStart >= log.replacedEndOffset
+  if (log.mayBeTiered || lacksSnapshot) storeProducersAt(log, newStart)
   const gone = log.segments.takeFirst(count)
   log.integrity.clearRemovedCorruption()
-  const newStart = log.segments.first.baseOffset
   const bytes = gone.reduce((sum, segment) => sum + segment.sizeBytes, 0)
   const facts = {
     event: 'segments-deleted',

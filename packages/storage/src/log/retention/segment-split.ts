@@ -8,13 +8,16 @@
 import { isOutOfSpace } from '@kavka/kernel'
 import { verifyBatchCrc } from '@kavka/protocol'
 import { rollSegment } from '../append/segment-roll.ts'
+import { batchChecker } from '../batches/batch-checker.ts'
 import { walkBatches } from '../batches/walk-batches.ts'
 import { CleanedSegment } from '../cleaner/cleaned-segment.ts'
 import type { LogState } from '../log-state.ts'
+import { ProducerState } from '../producers/producer-state.ts'
 import { abortedIn } from '../recovery/aborted-rebuild.ts'
 import { locateCut } from '../recovery/locate-cut.ts'
 import type { LogCut } from '../recovery/locate-cut.ts'
 import { resumeSegment } from '../recovery/segment-recovery.ts'
+import { producerInputOf } from '../recovery/verified-tail.ts'
 import type { Segment } from '../segment/segment.ts'
 import { syncFileNow } from '../sync/background-sync.ts'
 
@@ -89,7 +92,38 @@ export class SegmentSplit {
       if (!(await this.#copy(cut, modifiedMs))) return false
       this.#install(cut)
     }
+    await this.#storeProducers()
     return true
+  }
+
+  /**
+   * The snapshot at the first piece becomes the only state of the producers whose records are deleted. Retention would
+   * store it too, but it would read the whole segment in one event-loop tick.
+   */
+  async #storeProducers(): Promise<void> {
+    const { name, segments, snapshots, ports } = this.#log
+    const { baseOffset, sizeBytes: end, logPath, indexes } = this.#segment
+    const endOffset = segments.all[1]!.baseOffset
+    const producers = new ProducerState(name)
+    if (!snapshots.peek(producers, endOffset)) producers.load([], baseOffset)
+    const fromOffset = producers.endOffset
+    const check = batchChecker(baseOffset)
+    for (let position = indexes.offsets.positionFor(fromOffset); position < end;) {
+      const sliceEnd = position + SLICE_BYTES
+      const walked = walkBatches(ports.files.file(logPath), { start: position, end }, (view, at) => {
+        if (at >= sliceEnd) return 'stop'
+        const problem = check(view)
+        if (problem !== null) return { bad: problem }
+        if (view.producerId < 0 || view.baseOffset < fromOffset) return null
+        const { batch, marker } = producerInputOf(view)
+        producers.apply(batch, marker)
+        return null
+      })
+      position = walked.position
+      await new Promise<void>((resolve) => ports.scheduler.soon(resolve))
+      if (walked.kind === 'bad' || !this.#isCurrent) return
+    }
+    snapshots.store([...producers.entries], endOffset)
   }
 
   #affordable(atLogStart: LogCut): LogCut | null {
