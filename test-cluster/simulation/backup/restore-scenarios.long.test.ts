@@ -1,6 +1,6 @@
 /** Scripted scenarios of restores from a bucket, on the virtual clock. */
 import { ApiKey, buildBatch, ConfigResourceType, ErrorCode } from '@kavka/protocol'
-import type { InitProducerIdResponse } from '@kavka/protocol'
+import type { InitProducerIdResponse, NodeId } from '@kavka/protocol'
 import { range, TIERED } from '../tiering/tiered-cluster.ts'
 import { EXPIRE_AT_ONCE, withBackedUpCluster } from './backed-up-cluster.ts'
 import type { BackedUpCluster } from './backed-up-cluster.ts'
@@ -327,4 +327,22 @@ test('the followers of a restored tiered topic do not wait for an upload of trim
     await cluster.untilRestored()
     expect(cluster.world.nowMs - startMs).toBeLessThan(20_000)
     expect(await cluster.consume('copy')).toEqual([1])
+  }))
+
+test('a restore waits for space on a full disk, and leaves the reserve to the node', () =>
+  withBackedUpCluster({ segmentBytes: 2 ** 30, operator: { dataDirectories: ['/data'] } }, async (cluster) => {
+    await cluster.createTopic('orders', {}, [1])
+    await cluster.produce('orders', 60, { valueBytes: 500_000 })
+    await cluster.createPoint()
+    await cluster.configure(null, { 'remote.log.manager.fetch.max.bytes.per.second': '2000000' })
+    await cluster.beginRestore(AS_COPY)
+    const copy = () => cluster.cluster.node(1 as NodeId)?.replicas?.partition({ topic: 'copy', partition: 0 })?.log
+    await cluster.until(() => (copy()?.logEndOffset ?? 0) > 0)
+    const { otherProgram } = cluster.cluster.machine(1 as NodeId).disk
+    otherProgram.takeAll('bytes')
+    await cluster.sleep(30_000)
+    expect(copy()?.space).toBe('full')
+    otherProgram.returnAll()
+    await cluster.untilRestored()
+    expect(await cluster.consume('copy')).toEqual(range(0, 60))
   }))
