@@ -33,6 +33,35 @@ test('written data is readable after a reopen', async () => {
   await second.close()
 })
 
+test("another store's table of the same size is named before the store opens", async () => {
+  const [own, foreign] = [temporaryDirectory(), temporaryDirectory()]
+  for (const [value, directory] of [own, foreign].entries()) {
+    const store = await LevelStore.open(directory)
+    await store.write([{ kind: 'put', key: 'key', value: Uint8Array.of(value + 7) }])
+    await store.close()
+    // Opening turns the log into a table.
+    await (await LevelStore.open(directory)).close()
+  }
+  const table = nodeFileSystem.list(own).find((name) => name.endsWith('.ldb'))!
+  expect(nodeFileSystem.sizeBytes(join(foreign, table))).toBe(nodeFileSystem.sizeBytes(join(own, table)))
+  nodeFileSystem.writeFile(join(own, table), nodeFileSystem.readFile(join(foreign, table)))
+  await expect(LevelStore.open(own)).rejects.toThrow(`${table} does not match its checksum in table-checksums`)
+})
+
+test('a new store is not judged by the table checksums of its predecessor', async () => {
+  const directory = temporaryDirectory()
+  for (const value of [1, 2]) {
+    for (const name of nodeFileSystem.list(directory)) if (name !== 'table-checksums') rmSync(join(directory, name))
+    const store = await LevelStore.open(directory)
+    await store.write([{ kind: 'put', key: 'key', value: Uint8Array.of(value) }])
+    await store.close()
+    await (await LevelStore.open(directory)).close()
+    const reopened = await LevelStore.open(directory)
+    expect([...(await reopened.get('key'))!]).toEqual([value])
+    await reopened.close()
+  }
+})
+
 test('a store cannot be opened twice', async () => {
   const directory = temporaryDirectory()
   const store = await LevelStore.open(directory)

@@ -11,6 +11,7 @@ import { Level } from 'level'
 import { DurableNames } from './files/durable-names.ts'
 import { PositionRecorder } from './level-check/position-recorder.ts'
 import { storeCorruption } from './level-check/store-corruption.ts'
+import { recordTables, replacedTable } from './level-check/table-checksums.ts'
 import { isInTables, logNameOf, readPosition, shortfall } from './level-check/write-position.ts'
 
 /** The files of a store are corrupt or incomplete. The message is meant for the operator. */
@@ -90,6 +91,8 @@ export class LevelStore implements KeyValueStore {
     // A new store numbers its logs from the beginning, so the position of its predecessor must be gone first.
     if (!existsSync(join(directory, 'CURRENT'))) await new PositionRecorder(directory, outside).sync()
     else if (owner !== undefined) await reportOlderCopy(directory, outside[0]!, owner.logger)
+    // A new or restored store reuses the table numbers of its predecessor.
+    await recordTables(directory)
     await restrictIfNew(directory)
     const level = new Level<string, Uint8Array>(directory, { keyEncoding: 'utf8', valueEncoding: 'view' })
     try {
@@ -104,6 +107,7 @@ export class LevelStore implements KeyValueStore {
     const store = new LevelStore(level, directory, recorder, options)
     await store.#notePosition()
     await recorder.sync()
+    await recordTables(directory)
     if (owner !== undefined) store.#watchLog(owner.scheduler)
     return store
   }
@@ -127,6 +131,7 @@ export class LevelStore implements KeyValueStore {
     await this.#checkLog()
     await this.#recorder.sync()
     await this.#level.close()
+    if (this.#loss === null && this.#recorder.isInPlace) await recordTables(this.#directory)
   }
 
   #enqueue(task: () => Promise<void>): Promise<void> {
@@ -224,6 +229,8 @@ async function verify(directory: string): Promise<void> {
     throw new CorruptStoreError(
       `${directory} is corrupt: ${corruption.file} has ${corruption.reason} at byte ${corruption.at}`,
     )
+  const replaced = await replacedTable(directory)
+  if (replaced !== null) throw new CorruptStoreError(`${directory} is corrupt: ${replaced}`)
   const problem = position && (await shortfall(directory, position))
   if (problem !== null)
     throw new CorruptStoreError(`${directory} lacks metadata that was written according to ${positionFile}: ${problem}`)

@@ -66,13 +66,19 @@ export async function isInTables(directory: string, logNumber: number): Promise<
   return logNumber < ((await readManifest(directory))?.logNumberMin ?? 0)
 }
 
+export async function liveTableNames(directory: string): Promise<string[]> {
+  const numbers = (await readManifest(directory))?.tableNumbers ?? []
+  return numbers.map((number) => `${String(number).padStart(6, '0')}.ldb`)
+}
+
 async function readManifest(
   directory: string,
-): Promise<{ readonly manifestName: string; readonly logNumberMin: number } | null> {
+): Promise<{ readonly manifestName: string; readonly logNumberMin: number; readonly tableNumbers: number[] } | null> {
   const manifestName = (await contentOf(directory, 'CURRENT'))?.toString().trim()
   if (manifestName === undefined) return null
   const manifest = await contentOf(directory, manifestName)
-  return { manifestName, logNumberMin: (manifest && liveFilesOf(manifest)?.logNumberMin) ?? 0 }
+  const live = manifest && liveFilesOf(manifest)
+  return { manifestName, logNumberMin: live?.logNumberMin ?? 0, tableNumbers: [...(live?.tables.keys() ?? [])] }
 }
 
 async function contentOf(directory: string, name: string): Promise<Buffer | null> {
