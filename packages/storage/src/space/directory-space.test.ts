@@ -33,6 +33,18 @@ test('a directory is full, and then exhausted, before the appends of a single ti
   expect(fixture.logOf(0).logEndOffset).toBe(log.logEndOffset)
 })
 
+test('a full directory takes checkpoints only while half of its margin is free', async () => {
+  const fixture = await start()
+  const [log, other] = [fixture.logOf(0), fixture.logOf(1)]
+  appendWhile(log, 'available', 10_000)
+  await fixture.scheduler.advance(70_000)
+  expect([log.space, log.recordedPoint]).toEqual(['full', log.logEndOffset])
+  fixture.fs.otherProgram.takeAll('bytes')
+  await fixture.write(other, 'later')
+  await fixture.scheduler.advance(70_000)
+  expect(other.recordedPoint).toBe(other.logEndOffset - 1)
+})
+
 describe.each(['bytes', 'inodes'] as const)('when another program takes all %s', (resource) => {
   test('the writes in progress succeed, and the directory recovers when the space returns', async () => {
     const fixture = await start({ config: { segmentBytes: 8_192 } })

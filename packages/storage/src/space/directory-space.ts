@@ -43,6 +43,7 @@ export class DirectorySpace {
   /** A write has failed although the disk reports free space. Only a refill of the reserve ends this. */
   #isOverQuota = false
   #lacksInodes = false
+  #hasSpareRoom = true
 
   constructor(path: string, options: { readonly unitBytes: number }, ports: DirectorySpacePorts) {
     this.#path = path
@@ -61,6 +62,11 @@ export class DirectorySpace {
    */
   get shortDisk(): string | null {
     return this.#ownState === 'available' || this.#isOverQuota ? null : this.#disk
+  }
+
+  /** Whether half of the margin is left, so that optional writes take nothing that the others need. */
+  get hasSpareRoom(): boolean {
+    return this.#hasSpareRoom
   }
 
   /** Why the directory takes no records from clients, or null. */
@@ -141,6 +147,7 @@ export class DirectorySpace {
     const state = this.#ownState === 'available' && this.#ports.isShortElsewhere(this.#disk) ? 'full' : this.#ownState
     this.#state = state
     this.#lacksInodes = !this.#isOverQuota && spaceStateOf([inodes], ownBefore) !== 'available'
+    this.#hasSpareRoom = [bytes, inodes].every(({ room, reserve, margin }) => room >= reserve + margin / 2)
     // Files take more space than the records in them.
     this.#unmeasuredBytes = Math.min(UNMEASURED_BYTES_MAX, surplusOf(bytes, state) / 2)
     if (state === before) return

@@ -4,8 +4,8 @@ import type { LogState } from '../log-state.ts'
 
 /** Whether a checkpoint would move the recovery point, or update the list of segments. */
 export function isCheckpointDue(log: LogState): boolean {
-  // A checkpoint only shortens the next startup, so it must not use the last space of a disk.
-  if (log.ports.logDirectory.space.state !== 'available') return false
+  // A checkpoint shortens the next startup and lets compaction continue, but it must not use the last space of a disk.
+  if (!log.ports.logDirectory.space.hasSpareRoom) return false
   return log.unavailable() === null && (targetOf(log) > log.recovery.checkpointed || log.storedSegments.isStale)
 }
 
