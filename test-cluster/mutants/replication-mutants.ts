@@ -61,9 +61,9 @@ export const replicationMutants: readonly Mutant[] = [
   {
     name: 'the partition leader counts unsynced records',
     file: 'packages/replication/src/partition/partition.ts',
-    find: '    return outcome\n  }\n\n  appendCopied(',
+    find: '    return outcome\n  }\n\n  get spaceShortage(',
     replace:
-      '    this.#take(state.madeDurable(this.log.logEndOffset, this.#nowMs()))\n    return outcome\n  }\n\n  appendCopied(',
+      '    this.#take(state.madeDurable(this.log.logEndOffset, this.#nowMs()))\n    return outcome\n  }\n\n  get spaceShortage(',
     test: 'packages/replication/src/durable-commit.test.ts',
     title: 'a record is not committed before the leader has synced it',
   },

@@ -37,8 +37,9 @@ test('a full follower leaves the ISR without delaying writes, receives nothing, 
 })
 
 test('full followers that min ISR needs stay in the ISR, and take records from coordinators only', async () => {
-  const { cluster, pass, write, fill, isr } = await cluster3()
+  const { cluster, leader, pass, write, fill, isr } = await cluster3()
   await fill(2, 3)
+  expect(leader.partition(orders)!.spaceShortage).toMatch(/log directory of replica [23] is full/)
   for (const acks of [-1, 1] as const)
     expect(await write({ acks })).toMatchObject({
       errorCode: ErrorCode.NOT_ENOUGH_REPLICAS,

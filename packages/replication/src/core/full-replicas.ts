@@ -15,3 +15,7 @@ export function isObstacle(space: SpaceState, otherMembers: readonly SpaceState[
 export function accepts(space: SpaceState, origin: 'client' | 'broker'): boolean {
   return space === 'available' || (space === 'full' && origin === 'broker')
 }
+
+export function describeFullFollower(id: number): string {
+  return `The log directory of replica ${id} is full, and min.insync.replicas needs that replica`
+}

@@ -12,6 +12,7 @@ import type {
 } from '@kavka/storage'
 import type { PartitionView } from '../api.ts'
 import { FollowerState } from '../core/follower-state.ts'
+import { describeFullFollower } from '../core/full-replicas.ts'
 import { inMaximalIsr } from '../core/isr-state.ts'
 import type {
   AcknowledgedPosition,
@@ -153,6 +154,11 @@ export class Partition extends PartitionStatus implements PartitionView {
     if (outcome.kind !== 'appended') return outcome
     this.#appended(state)
     return outcome
+  }
+
+  get spaceShortage(): string | null {
+    const follower = this.leaderState?.followerWithoutSpace('client') ?? null
+    return this.log.spaceShortage ?? (follower === null ? null : describeFullFollower(follower))
   }
 
   appendCopied(batches: Buffer): FollowerAppendOutcome {

@@ -4,7 +4,7 @@ import { ErrorCode } from '@kavka/protocol'
 import type { Offset } from '@kavka/protocol'
 import type { PartitionLog } from '@kavka/storage'
 import type { AppendEntry, AppendRequest, AppendResult, CurrentLeader } from '../api.ts'
-import { accepts } from '../core/full-replicas.ts'
+import { accepts, describeFullFollower } from '../core/full-replicas.ts'
 import type { LeaderState } from '../core/leader-state.ts'
 import { Purgatory } from '../core/purgatory.ts'
 import { HeldWrites } from './held-writes.ts'
@@ -189,7 +189,7 @@ function spaceRefusal({ log }: Partition, state: LeaderState, origin: 'client' |
   }
   const follower = state.followerWithoutSpace(origin)
   if (follower === null) return null
-  const message = `The log directory of replica ${follower} is full, and min.insync.replicas needs that replica; the records were not written.`
+  const message = `${describeFullFollower(follower)}; the records were not written.`
   return refusal(ErrorCode.NOT_ENOUGH_REPLICAS, message, null)
 }
 

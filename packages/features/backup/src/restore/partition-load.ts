@@ -150,7 +150,8 @@ export class PartitionLoad {
   async #append(batches: Buffer): Work {
     if (!this.#isLeading) return problem('the partition has another leader')
     if (batches.length === 0) return DONE
-    const { logEndOffset, spaceShortage } = this.#view.log
+    const { logEndOffset } = this.#view.log
+    const { spaceShortage } = this.#view
     if (spaceShortage !== null) return problem(spaceShortage)
     for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at))
       setBaseOffsetAndLeaderEpoch(batches, at, batchBaseOffset(batches, at), this.#leaderEpoch)

@@ -153,7 +153,7 @@ export class LedPartition {
   }
 
   append(batches: Buffer): ReturnType<PartitionView['appendCopied']> {
-    const { spaceShortage: message } = this.view.log
+    const { spaceShortage: message } = this.view
     if (message !== null) return { kind: 'refused', errorCode: ErrorCode.KAFKA_STORAGE_ERROR, message }
     const offset = this.position
     const outcome = this.view.appendCopied(batches)
