@@ -14,6 +14,8 @@ export type Restart = (typeof RESTARTS)[number]
 /** The time in which a cluster must reach each promised state. It is below the default retention check interval. */
 const PATIENCE_MS = 60_000
 const RETRY_MS = 500
+/** A node measures its disks every second. */
+const NOTICE_MS = 1_500
 /** Its partitions show which brokers accept records. */
 const PROBE_TOPIC = 'probe'
 /** Needs a new block, wherever the segment ends. */
@@ -88,6 +90,14 @@ export class Shortage {
     const { hosts } = this.#deps.scene
     await Promise.all(this.#filled.map((id) => hosts.stop(id, how)))
     hosts.startAll()
+  }
+
+  /** A restart removes the journal, which can end the shortage. The other program then takes that space too. */
+  async refill(): Promise<void> {
+    const { scene } = this.#deps
+    const recovered = this.#filled.filter((id) => !this.fullIds.includes(id))
+    for (const id of recovered) scene.cluster.machine(id).disk.otherProgram.takeAll(this.#resource)
+    if (recovered.length > 0) await scene.sleep(NOTICE_MS)
   }
 
   async remedy(remedy: Remedy): Promise<void> {

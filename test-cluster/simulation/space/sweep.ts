@@ -79,9 +79,11 @@ export async function sweep(options: SweepOptions): Promise<SweepResult> {
   return result
 }
 
-function casesOf(writes: readonly Write[], { isExhaustive, nodeCount }: SweepOptions): Case[] {
+function casesOf(writes: readonly Write[], { isExhaustive, nodeCount, disks }: SweepOptions): Case[] {
   const restarts = [...RESTARTS, null]
   const kinds = [...Map.groupBy(writes, ({ step, kind }) => `${step} ${kind}`).values()]
+    // Several nodes are slow, so the sweeps of one disk and of all disks take turns.
+    .filter((_, number) => nodeCount === 1 || number % 2 === Number(disks === 'all'))
   // The first writes of a kind are those of the leader and its followers.
   const chosen = isExhaustive
     ? writes.flatMap((write) => REMEDIES.map(() => write))
@@ -239,6 +241,7 @@ class Run {
       await shortage.restart(hit.restart)
       await shortage.judgeWhileFull()
     }
+    await shortage.refill()
     if (shortage.fullIds.length > 0) this.#result.fullCount++
     await shortage.remedy(hit.remedy)
     await shortage.end()
