@@ -3,15 +3,21 @@ import { MemoryFileSystem } from '@kavka/testkit'
 import { Position } from '../../tiering/tiered-cluster.ts'
 import { SYNC_MS, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
 
+/** Too little for a copy, but the log directory is not full yet. */
+const NEARLY_FULL_BYTES = 40 * 2 ** 20
+
 function reportFreeBytes(usableBytes: number, disk = MemoryFileSystem.prototype) {
   return jest.spyOn(disk, 'space').mockReturnValue({ totalBytes: 2 ** 30, usableBytes })
 }
 
 afterEach(() => jest.restoreAllMocks())
 
-test("a copy on a nearly full disk appends nothing, but reports its lag and follows the source's deletions", () =>
+test.each([
+  ['nearly full', NEARLY_FULL_BYTES],
+  ['full', 100_000],
+])("a copy on a %s disk appends nothing, but reports its lag and follows the source's deletions", (_, freeBytes) =>
   withLinkedOrders(5, async (source, target) => {
-    const full = reportFreeBytes(100_000)
+    const full = reportFreeBytes(freeBytes, target.cluster.machine(target.leaderOf('orders')).disk)
     await target.sleep(SYNC_MS)
     await source.produce('orders', 2)
     await source.trim('orders', 3)
@@ -22,14 +28,15 @@ test("a copy on a nearly full disk appends nothing, but reports its lag and foll
     expect(progress!.problem).toContain('is nearly full')
     full.mockRestore()
     await target.untilEqual(source, 'orders')
-  }))
+  }),
+)
 
 test("a copy waits while a follower's disk is nearly full", () =>
   withTwoClusters({ target: { nodeCount: 2 } }, async (source, target) => {
     await source.fill('orders', 1, { 'segment.bytes': `${2 ** 22}` })
     await target.follow(source, 'orders', { replicationFactor: 2 })
     const follower = target.cluster.nodeIds.find((id) => id !== target.leaderOf('orders'))!
-    const full = reportFreeBytes(100_000, target.cluster.machine(follower).disk)
+    const full = reportFreeBytes(NEARLY_FULL_BYTES, target.cluster.machine(follower).disk)
     await target.sleep(SYNC_MS)
     await source.produce('orders', 2, { valueBytes: 600_000 })
     await target.sleep(SYNC_MS)
