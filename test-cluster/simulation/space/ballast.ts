@@ -86,7 +86,7 @@ export class Ballast {
     if (result!.error !== null) throw result!.error
   }
 
-  /** Files that are left in the trash would make the next shortage a mild one. Describes such a file, or returns null. */
+  /** Files in the trash would make the next shortage a mild one. Describes such a file, or returns null. */
   async purge(): Promise<string | null> {
     const { commands, hosts, image } = this.#scene
     if (image.topics.byName.has(this.topic)) await commands.kavka(`topic delete ${this.topic} --purge --yes`)
