@@ -230,6 +230,17 @@ test('expires a record on time even if Metadata gets no response', async () => {
   expect(performance.now() - sentMs).toBeLessThan(1_400)
 })
 
+test('names the error of a batch while it is retried and when it expires', async () => {
+  injectedErrors = Array.from({ length: 1_000 }, () => ErrorCode.KAFKA_STORAGE_ERROR)
+  const warn = jest.fn()
+  producer = new Producer(
+    { 'bootstrap.servers': broker.address, 'linger.ms': 0, 'delivery.timeout.ms': 1_000, 'retry.backoff.ms': 1 },
+    { warn },
+  )
+  await expect(producer.send({ topic: 't', value: null })).rejects.toThrow(/Last error: .*KAFKA_STORAGE_ERROR/)
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('KAFKA_STORAGE_ERROR')]])
+})
+
 test('copies the key, value and headers, so the caller can reuse its buffer', async () => {
   const stored: string[] = []
   broker.handlers = {

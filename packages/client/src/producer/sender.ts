@@ -160,10 +160,11 @@ export class Sender {
     const { deliveryTimeoutMs } = this.#config
     for (const batch of queue.takeExpired(({ createdMs }) => createdMs <= nowMs - deliveryTimeoutMs)) {
       const { topic, partition } = queue.partition
+      const cause = batch.lastFailure === undefined ? '' : `. Last error: ${batch.lastFailure.message}`
       batch.fail(
         retriesEndedError(this.#client, batch) ??
           new ClientError(
-            `Expiring ${batch.entries.length} record(s) for ${topic}-${partition}:${Math.round(nowMs - batch.createdMs)} ms has passed since batch creation`,
+            `Expiring ${batch.entries.length} record(s) for ${topic}-${partition}:${Math.round(nowMs - batch.createdMs)} ms has passed since batch creation${cause}`,
           ),
       )
     }
@@ -257,6 +258,8 @@ export class Sender {
 
   #sendAgain(queue: PartitionQueue, batch: RecordBatch, failure: Error): void {
     noteFailure(batch, failure)
+    const elapsedMs = this.#client.scheduler.monotonicMs() - batch.createdMs
+    this.#client.noteRetry({ reason: failure, attempts: batch.failures, elapsedMs })
     queue.putBack(batch, [batch], retryTimeMs(this.#client, batch))
   }
 

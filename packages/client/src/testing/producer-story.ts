@@ -66,6 +66,7 @@ function clientOf(leader: ScriptedLeader, scheduler: VirtualScheduler, random: R
     config: { requestTimeoutMs: 1_000, retryBackoffMs: 5, retryBackoffMaxMs: 50 },
     cluster: { trustedLeader: () => 1, topic: () => ({ topicId: TOPIC_ID }) },
     invalidateMetadata: () => {},
+    noteRetry: () => {},
     refresh: () => pause(1),
     pause,
     toAnyBroker: async () => {
