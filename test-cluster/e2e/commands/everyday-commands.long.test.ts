@@ -161,6 +161,8 @@ test('produce and consume handle binary data, unusual line endings, repeated hea
       out: '',
       err: 'kavka: orders has no partition 7\n',
     })
+    await run(['config', 'set', 'topic', 'orders', 'cleanup.policy=compact'])
+    expect((await run(['topic', 'trim', 'orders', '--before', 'end', '-y'])).err).toContain('cleanup.policy=compact,')
   } finally {
     closeSync(full)
     await cluster.dispose()

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { activeController, fencedBrokers, addressText } from '@kavka/client'
 import type { ActiveController, KafkaClient } from '@kavka/client'
-import { placementStatusIfKnown } from '@kavka/operations'
+import { brokerReport, placementStatusIfKnown } from '@kavka/operations'
 import { ErrorCode } from '@kavka/protocol'
 import { section, table } from '../../output/table.ts'
 import { watchableCommand, wholeNumber } from '../../session/client-options.ts'
@@ -102,9 +102,13 @@ function roleOf(id: number, controller: ActiveController): string | null {
 
 async function describe(client: KafkaClient, broker: Broker) {
   const results = broker.state === 'running' ? await logDirsOf(client, broker.id) : null
+  // Only Kavka has this report.
+  const health = results && (await brokerReport(client, broker.id, 'health', 'quick').catch(() => null))
+  const full = health?.brokers.find(({ id }) => id === broker.id)?.self?.fullDirectories ?? []
   const logDirs = results?.map(({ logDir, errorCode, replicas, usableBytes, totalBytes }) => ({
     path: logDir,
     state: errorCode === ErrorCode.NONE ? 'online' : 'offline',
+    full: full.includes(logDir),
     replicas: replicas.length,
     sizeBytes: replicas.reduce((sum, { partitionSize }) => sum + partitionSize, 0),
     usableBytes: usableBytes < 0 ? null : usableBytes,
@@ -119,7 +123,7 @@ function textOf({ id, logDirs, outOfSync, ...facts }: Awaited<ReturnType<typeof 
     return `${summary}\nThe log directories are unknown: the broker did not respond, or denied Describe on the cluster.\n`
   const rows = logDirs.map((one) => [
     one.path,
-    one.state,
+    one.full ? `${one.state},full` : one.state,
     one.replicas,
     ...[one.sizeBytes, one.usableBytes, one.totalBytes].map(formatSize),
   ])

@@ -1,8 +1,8 @@
 import type { Command } from 'commander'
-import { BrokerError, ClientError, deleteRecords } from '@kavka/client'
+import { BrokerError, ClientError, deleteRecords, describeConfigs } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { describeLinks } from '@kavka/operations'
-import { ErrorCode } from '@kavka/protocol'
+import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
 import { confirm } from '../../output/confirm.ts'
 import type { ConfirmOptions } from '../../output/confirm.ts'
 import { table } from '../../output/table.ts'
@@ -35,8 +35,10 @@ export function addTrimTopicCommand(topic: Command): void {
           client,
           partitions.map((one, index) => ({ ...one, beforeOffset: offsets[index]! })),
         )
-        if (results.some(({ error }) => error instanceof BrokerError && error.code === ErrorCode.POLICY_VIOLATION))
+        if (results.some(({ error }) => error instanceof BrokerError && error.code === ErrorCode.POLICY_VIOLATION)) {
           await refuseLinkedTopic(client, name)
+          await refuseCompactedTopic(client, name)
+        }
         const rows = results.map(({ item, value, error }) => {
           if (error !== null) throw asUsageError(error, `${name}, partition ${item.partition}`)
           return { partition: item.partition, start: value }
@@ -60,5 +62,13 @@ async function refuseLinkedTopic(client: KafkaClient, topic: string): Promise<vo
   if (link !== undefined)
     throw new ClientError(
       `Topic ${topic} is read-only, because cluster link ${link.name} copies it. Delete the records in the source`,
+    )
+}
+
+async function refuseCompactedTopic(client: KafkaClient, topic: string): Promise<void> {
+  const configs = await describeConfigs(client, { type: ConfigResourceType.TOPIC, name: topic }).catch(() => [])
+  if (configs.some(({ name, value }) => name === 'cleanup.policy' && value === 'compact'))
+    throw new ClientError(
+      `Topic ${topic} has cleanup.policy=compact, which keeps the latest record of each key. To delete these records too, first set cleanup.policy=compact,delete`,
     )
 }
