@@ -48,6 +48,8 @@ export interface BrokerSelfReport {
   readonly offlineDirectories: readonly string[]
   /** The log directories that accept no records for lack of space. Absent before 0.6.0. */
   readonly fullDirectories?: readonly string[] | undefined
+  /** Whether a full directory also rejects offset commits and transaction markers. Absent before 0.7.0. */
+  readonly isExhausted?: boolean | undefined
   /** The partitions that this broker leads with a corrupt log, and the first unreadable offset. */
   readonly corruptLogs: readonly (TopicPartition & { readonly offset: number })[]
   /** The reasons why this broker cannot replicate from others. */

@@ -196,7 +196,7 @@ export interface PartitionView {
   readonly isAtMinIsr: boolean
   /** True on a leader whose high watermark covers everything that earlier leaders have committed. */
   readonly knowsCommitted: boolean
-  /** On a leader: why it refuses records for lack of disk space, here or on its followers. Null while it accepts them. */
+  /** On a leader: why it rejects records for lack of its own or a follower's disk space, or null. */
   readonly spaceShortage: string | null
   /** On a leader: appends batches that already have their offsets and this leader's epoch. */
   appendCopied(batches: Buffer): FollowerAppendOutcome

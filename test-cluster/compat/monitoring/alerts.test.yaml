@@ -41,7 +41,7 @@ tests:
           - exp_labels: {job: kavka, instance: "a:8080", directory: /data, severity: critical}
             exp_annotations:
               summary: Log directory /data of a:8080 is full
-              description: Its disk has run out of bytes or inodes, so it accepts no records. Delete a topic or its records, lower its retention, or enlarge the disk.
+              description: Its disk has run out of bytes or inodes, so it accepts no records. Remove other programs' files from the disk, delete a topic or its records, lower its retention, or enlarge the disk.
               runbook: docs/runbook.md#kafkalogdirectoryfull
       - {alertname: KafkaDiskFillsUp, eval_time: 15m, exp_alerts: []}
       - alertname: KafkaDiskFillsUp

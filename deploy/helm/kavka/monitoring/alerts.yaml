@@ -152,7 +152,7 @@ groups:
           severity: critical
         annotations:
           summary: "Log directory {{ $labels.directory }} of {{ $labels.instance }} is full"
-          description: Its disk has run out of bytes or inodes, so it accepts no records. Delete a topic or its records, lower its retention, or enlarge the disk.
+          description: Its disk has run out of bytes or inodes, so it accepts no records. Remove other programs' files from the disk, delete a topic or its records, lower its retention, or enlarge the disk.
           runbook: docs/runbook.md#kafkalogdirectoryfull
 
       - alert: KafkaDiskFillsUp

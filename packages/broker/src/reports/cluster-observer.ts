@@ -51,6 +51,7 @@ export interface ClusterObserverDependencies extends Pick<
   minIsr(topic: string): number
   offlineDirectories(): readonly string[]
   fullDirectories(): readonly string[]
+  isExhausted(): boolean
   replicationProblems(): readonly string[]
   readonly features: readonly FeatureReports[]
 }
@@ -116,6 +117,7 @@ export class ClusterObserver {
       hasCaughtUp: this.#hasCaughtUp,
       offlineDirectories: this.#deps.offlineDirectories(),
       fullDirectories: this.#deps.fullDirectories(),
+      isExhausted: this.#deps.isExhausted(),
       corruptLogs,
       replicationProblems: this.#deps.replicationProblems(),
       placementStall: placement.localStatus.progress?.stall?.message ?? null,

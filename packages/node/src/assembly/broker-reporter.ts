@@ -45,6 +45,7 @@ export function createReporter(nodeId: NodeId, broker: BrokerSide, deps: Reporte
     offlineDirectories: () =>
       broker.logs.directories.filter(({ state }) => state === 'offline').map(({ path }) => path),
     fullDirectories: () => broker.logs.directories.filter(({ isFull }) => isFull).map(({ path }) => path),
+    isExhausted: () => broker.logs.directories.some(({ isExhausted }) => isExhausted),
     lostQuorum: () => deps.metadata.lostQuorum(),
     controller: broker.gateway,
     probes: broker.channels.channel('probes'),

@@ -49,6 +49,8 @@ export interface LogDirectoryStatus {
   readonly state: 'online' | 'offline'
   /** True while the directory accepts no records for lack of space. */
   readonly isFull: boolean
+  /** True while it also rejects offset commits and transaction markers. Implies `isFull`. */
+  readonly isExhausted: boolean
   /** Compacted logs that cannot be cleaned, and keep growing. */
   readonly uncleanable: readonly UncleanableLog[]
 }
@@ -66,6 +68,7 @@ class StoreStatus implements LogDirectoryStatus {
   readonly directoryId: Uuid
   readonly state: 'online' | 'offline'
   readonly isFull: boolean
+  readonly isExhausted: boolean
   readonly #logs: Iterable<DiskLog>
 
   constructor({ path, directoryId, state, space }: LogDirectory, logs: Iterable<DiskLog>) {
@@ -73,6 +76,7 @@ class StoreStatus implements LogDirectoryStatus {
     this.directoryId = directoryId
     this.state = state
     this.isFull = state === 'online' && space.state !== 'available'
+    this.isExhausted = this.isFull && space.state === 'exhausted'
     this.#logs = logs
   }
 

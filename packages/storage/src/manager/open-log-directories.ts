@@ -50,7 +50,14 @@ export function openLogDirectories(
       stores.push(opened.value)
     } else if (opened.error.kind === 'failed' && options.logDirs.length > unusable.length + 1) {
       ports.logger.error({ directory: path }, opened.error.message)
-      unusable.push({ path, directoryId: ZERO_UUID, state: 'offline', isFull: false, uncleanable: [] })
+      unusable.push({
+        path,
+        directoryId: ZERO_UUID,
+        state: 'offline',
+        isFull: false,
+        isExhausted: false,
+        uncleanable: [],
+      })
     } else {
       for (const store of stores) store.unlock()
       return opened

@@ -221,7 +221,7 @@ export class PartitionLogs {
   }
 
   markHeldStray(held: HeldLog): void {
-    this.#markStray(held, 'Marking a log as stray because the same partition has a longer log in this log directory')
+    this.#markStray(held, 'Marking a log as stray because this log directory has a copy of it that is at least as long')
   }
 
   async #openLog(store: LogDirectoryStore, { name, path, topicPartition }: FoundLog): Promise<string | null> {

@@ -153,6 +153,11 @@ export class DirectorySpace {
     if (state === before) return
     this.#ports.changed()
     if (before === 'available' || state === 'available') this.#report(supplies.freeBytes)
+    if (state === 'exhausted')
+      this.#ports.logger.error(
+        { event: 'log-directory-exhausted', directory: this.#path },
+        `Log directory ${this.#path} also rejects offset commits and transaction markers until space is freed`,
+      )
   }
 
   #supplies(isOverQuota = this.#isOverQuota): { bytes: Supply; inodes: Supply; size: Room; freeBytes: number } {
@@ -184,7 +189,7 @@ export class DirectorySpace {
       )
     logger.error(
       { event: 'log-directory-full', directory, freeBytes },
-      `${this.shortage}. Delete a topic or its records, lower its retention, or enlarge the disk`,
+      `${this.shortage}. Remove other programs' files from the disk, delete a topic or its records, lower its retention, or enlarge the disk`,
     )
   }
 }

@@ -45,6 +45,14 @@ test('a store that has failed for lack of space is reopened, and the writes keep
   expect([opened.length, (await store.get('a'))?.length]).toEqual([2, 2])
 })
 
+test('a start without any space says what to free', async () => {
+  const { fs } = await start()
+  const ports = { fs, random: seededRandom(1), logger: silentLogger, open: () => Promise.reject(LEVEL_ERROR) }
+  await expect(openWithReserve('/metadata', { unitBytes: UNIT_BYTES }, ports)).rejects.toThrow(
+    /metadata log in \/metadata has no free bytes.*Stop any program/,
+  )
+})
+
 test('other errors are not retried', async () => {
   const { opened, put } = await start()
   opened[0]!.failNext('write', new Error('IO error: Input/output error'))

@@ -28,7 +28,15 @@ export async function openWithReserve(
 ): Promise<KeyValueStore> {
   const size = { bytes: RESERVE_UNITS * unitBytes, inodes: RESERVE_INODES }
   const reserve = new SpaceReserve(directory, 'metadata-reserve', ports)
-  return new ReservedStore(await openStore(reserve, ports), { directory, size, reserve }, ports)
+  const store = await openStore(reserve, ports).catch((error: unknown) => {
+    if (!isFull(error)) throw error
+    throw new Error(
+      `The disk of the metadata log in ${directory} has no free bytes or inodes, and the node's reserve is used up. ` +
+        "Stop any program that is filling the disk, remove a few megabytes of other programs' files, and start the node again",
+      { cause: error },
+    )
+  })
+  return new ReservedStore(store, { directory, size, reserve }, ports)
 }
 
 async function openStore(reserve: SpaceReserve, ports: ReservedStorePorts): Promise<KeyValueStore> {

@@ -267,6 +267,13 @@ test.each<[string, Situation, status: string, verdicts: string[], text: string]>
     ['log-directories-full disk-full 3', 'under-replicated disk-full 3'],
     'Broker 3 reports /b as full',
   ],
+  [
+    'a full disk that also rejects offset commits',
+    { brokers: { 3: reporting({ fullDirectories: ['/b'], isExhausted: true }) } },
+    'degraded',
+    ['log-directories-full disk-full 3'],
+    'On broker 3, this also applies to consumer groups and transactions',
+  ],
   ['a corrupt follower', { partition: { isr: [1, 2], lost: [3] } }, 'degraded', ['under-replicated corruption 3'], ''],
   [
     'a controller with a new disk',

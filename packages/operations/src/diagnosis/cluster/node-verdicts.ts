@@ -163,10 +163,17 @@ function fullDirectories({ brokers: all }: ClusterEvidence, brokers: Brokers): V
   const nodes = all.filter(({ self }) => self?.fullDirectories?.length).map(({ id }) => id)
   if (nodes.length === 0) return []
   const { fix, evidence } = explain('disk-full', nodes, brokers)
-  const cause = `A log directory of ${numbered('broker', nodes)} is full and accepts no records.`
-  return [
-    verdict({ kind: 'log-directories-full', reason: 'disk-full', severity: 'warning', cause, fix, evidence, nodes }),
-  ]
+  const exhausted = all.filter(({ self }) => self?.isExhausted).map(({ id }) => id)
+  const cause = [
+    `A log directory of ${numbered('broker', nodes)} is full and accepts no records.`,
+    'Writes fail on partitions that have fewer than min.insync.replicas replicas with space.',
+    ...(exhausted.length === 0
+      ? []
+      : [`On ${numbered('broker', exhausted)}, this also applies to consumer groups and transactions.`]),
+  ].join(' ')
+  const isEverywhere = all.every(({ id, self }) => self === null || nodes.includes(id))
+  const severity = isEverywhere ? 'critical' : 'warning'
+  return [verdict({ kind: 'log-directories-full', reason: 'disk-full', severity, cause, fix, evidence, nodes })]
 }
 
 function absentVoters({ controller }: ClusterEvidence, brokers: Brokers): Verdict[] {
