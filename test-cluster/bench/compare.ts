@@ -13,12 +13,14 @@ import { Comparison } from './compare/comparison.ts'
 import { probeLimitedDisk } from './compare/disk/limited-disk.ts'
 import { thisMachine } from './compare/machine.ts'
 import { allMeasurements } from './compare/measurements/all-measurements.ts'
+import { tune } from './compare/paired/tune.ts'
 import { commitProblem, commitsOf, publishingProblem, wasHostBusy } from './compare/published.ts'
 import { comparisonSvg } from './compare/report/picture.ts'
 import { publish } from './compare/report/publish.ts'
 import { comparisonMarkdown } from './compare/report/table.ts'
 import { ResultsFile, resultKey } from './compare/results-file.ts'
 import type { ResultLine } from './compare/results-file.ts'
+import { runToEnd } from './compare/run-to-end.ts'
 import { schedule } from './compare/schedule.ts'
 
 const root = fileURLToPath(new URL('../../', import.meta.url))
@@ -34,6 +36,7 @@ async function main(): Promise<void> {
       console.log(`${name.padEnd(36)} ${profile.padEnd(7)} ${group}: ${Object.values(rows)[0]!.title}`)
     return
   }
+  if (options.action === 'tune') return tune(options)
   const results = new ResultsFile(options.directory)
   if (options.action === 'publish')
     refuseIf(commitProblem([...(options.resume ? commitsOf(results.read()) : []), commit()]))
@@ -85,21 +88,6 @@ async function measure(options: CompareOptions, results: ResultsFile): Promise<v
       { record: (line) => results.append(line), log: (line) => console.error(line) },
     ),
   )
-}
-
-/** Aborts on a signal or an uncaught exception, so that no cluster or disk outlives this process. */
-async function runToEnd(comparison: Comparison): Promise<void> {
-  let exiting: Promise<void> | undefined
-  const exit = (code: number): void => {
-    exiting ??= comparison.abort().finally(() => process.exit(code))
-  }
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => exit(130))
-  process.once('uncaughtException', (error) => {
-    console.error(error)
-    exit(1)
-  })
-  await comparison.run()
-  await exiting
 }
 
 function refuseIf(problem: string | null): void {

@@ -36,8 +36,9 @@ test('--only accepts names and prefixes and keeps the table order', () => {
   expect(() => names('--only', 'consume,nothing')).toThrow('unknown measurement nothing')
 })
 
-test('--tune compares two builds briefly, and other options override it', () => {
-  expect(parse('--tune')).toMatchObject({ sides: ['kavka-released', 'kavka'], rounds: 2, sizes: { warmUpStepsMax: 1 } })
+test('--tune pairs two builds, and other options override it', () => {
+  expect(parse('--tune')).toMatchObject({ action: 'tune', rounds: 5, sizes: { warmUpStepsMax: 4 } })
+  expect(() => parse('--tune', '--only', 'restart')).toThrow('--tune cannot run restart')
   expect(parse('--tune', '--only', 'consume', '--seconds', '3')).toMatchObject({
     measurements: [{ name: 'consume' }],
     sizes: { seconds: 3 },

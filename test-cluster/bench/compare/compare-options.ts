@@ -9,7 +9,7 @@ import { PUBLISHED_ROUNDS_MIN } from './published.ts'
 
 /** The parsed command line. */
 export interface CompareOptions extends LaunchOptions {
-  readonly action: 'measure' | 'publish' | 'report' | 'list' | 'help'
+  readonly action: 'measure' | 'tune' | 'publish' | 'report' | 'list' | 'help'
   readonly measurements: readonly Measurement[]
   readonly sides: readonly Side[]
   readonly rounds: number
@@ -29,18 +29,18 @@ export const defaultSizes: Sizes = {
 }
 
 const PROFILES = ['quick', 'published', 'full'] as const
-/** Two builds of Kavka in about two minutes. */
+/** Five rounds of 4 s bring the error of a pair below 4%. The warm-up gives V8 about a minute. */
 const TUNING = {
   only: 'produce-keyed,produce-single,produce-16K',
-  sides: 'kavka-released,kavka',
-  rounds: 2,
-  sizes: { warmMegabytes: 100, warmUpStepsMax: 1, seconds: 2 },
+  rounds: 5,
+  sizes: { warmMegabytes: 100, warmUpStepsMax: 4 },
 }
 
 export const usage = `npm run bench -- compare [OPTIONS]: Apache Kafka, the latest release and this checkout, alternately under the same load.
   --publish             write the results into the README and docs/reference/performance.md. It needs a clean commit,
                         a quiet host and at least ${PUBLISHED_ROUNDS_MIN} rounds
-  --tune                compare this checkout with the baseline in about two minutes, without Kafka
+  --tune                load this checkout and the baseline at the same time, and print their ratios. It first
+                        measures its own error with the baseline on both sides; --resume reuses that result
   --quick               leave out the limited disk and the production load (--profile quick)
   --profile NAME        quick, published (default), or full, which adds startup, failover, transactions and scaling
   --only NAME,NAME      these measurements only; a trailing * is a wildcard
@@ -97,15 +97,18 @@ export function parseCompareOptions(
   const profile = profileOf(values.profile ?? (values.quick ? 'quick' : 'published'))
   const only = values.only ?? preset?.only
   const measurements = only === undefined ? ofProfile(all, profile) : chosen(all, only)
+  const unpaired = values.tune ? measurements.find(({ phase }) => phase !== 'warm') : undefined
+  if (unpaired !== undefined) throw new Error(`--tune cannot run ${unpaired.name}, which is not a steady load`)
+  if (values.tune && values.sides !== undefined) throw new Error('--tune cannot be combined with --sides')
   const baseline = values.baseline === undefined ? undefined : resolve(values.baseline)
   // A wrong path must fail now, not after the other sides were measured.
   if (baseline !== undefined) baselineCommand(baseline)
   return {
-    action: (['help', 'list', 'report', 'publish'] as const).find((action) => values[action]) ?? 'measure',
+    action: (['help', 'list', 'report', 'publish', 'tune'] as const).find((action) => values[action]) ?? 'measure',
     measurements: baseline === undefined ? measurements : measurements.map(withBaseline),
     baseline,
     cpuProfiles: values['cpu-prof'] === undefined ? undefined : resolve(values['cpu-prof']),
-    sides: (values.sides ?? preset?.sides)?.split(',').map(sideOf) ?? allSides,
+    sides: values.sides?.split(',').map(sideOf) ?? allSides,
     rounds,
     directory: values.out,
     resume: values.resume,

@@ -24,6 +24,8 @@ export interface ComparisonDependencies {
   /** Receives each result as soon as it is available. */
   readonly record: (line: ResultLine) => void
   readonly log: (line: string) => void
+  /** Set if another process measures the other side of a pair. */
+  readonly waitForOtherSide?: Bench['waitForOtherSide']
 }
 
 /** The amount of each node's log to include in a failure. */
@@ -164,9 +166,11 @@ export class Comparison {
 
   async #measure(pass: Pass, measurement: Measurement, { bench, stage }: Live): Promise<void> {
     await settleDisk(dirname(bench.cluster.dataDirectory(bench.cluster.nodeIds[0]!)))
+    const { waitForOtherSide } = this.#dependencies
+    await waitForOtherSide?.()
     const startedMs = performance.now()
     const otherCores = watchOtherLoad()
-    const figures = await withinTime(measurement, bench)
+    const figures = await withinTime(measurement, { ...bench, waitForOtherSide })
     const seconds = (performance.now() - startedMs) / 1000
     const { round, side } = pass
     this.#dependencies.record({

@@ -106,6 +106,8 @@ export interface Bench {
   readonly topics: string[]
   /** The topic that consumers read. An empty string until the cluster is warm. */
   readonly warmTopic: string
+  /** In a pair, resolves when the other side is also ready for its next load. */
+  readonly waitForOtherSide?: (() => Promise<void>) | undefined
 }
 
 export const bothSides: readonly Side[] = ['kafka', 'kavka']

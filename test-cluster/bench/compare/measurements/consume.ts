@@ -50,9 +50,10 @@ export const consumeCold: Measurement = {
 }
 
 export async function consumeStep(
-  { cluster, warmTopic: topic }: Bench,
+  { cluster, warmTopic: topic, waitForOtherSide }: Bench,
   step: { readonly secondsMax: number; readonly repeats: boolean },
 ): Promise<Figures> {
+  await waitForOtherSide?.()
   const { result, usage } = await withServerUsage(cluster, () =>
     consumeLoad({ bootstrap: cluster.bootstrap, topic, ...step }),
   )

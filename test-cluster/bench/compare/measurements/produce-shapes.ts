@@ -33,12 +33,13 @@ export interface ProducedStep extends ProduceFigures {
 
 /** Without `recordsPerSecond`, it produces as fast as possible. */
 export async function produceStep(
-  { cluster }: Bench,
+  { cluster, waitForOtherSide }: Bench,
   topic: string,
   shape: ProduceShape,
   step: { readonly seconds: number; readonly recordsPerSecond?: number },
 ): Promise<ProducedStep> {
   const load = { ...shape, ...step, bootstrap: cluster.bootstrap, topic, recordBytes: RECORD_BYTES, acks: -1 } as const
+  await waitForOtherSide?.()
   const { result, usage } = await withServerUsage(cluster, () => produceLoad(load))
   return {
     ...result,
