@@ -65,6 +65,8 @@ export interface LeaderStream {
    * must not be modified.
    */
   send(frame: LeaderFrame): boolean
+  /** The stream refers to at most this many of the last bytes that it was given. */
+  readonly unsentBytes: number
   close(reason: string): void
 }
 

@@ -43,7 +43,7 @@ export function settingsOf(id: NodeId, properties: ReadonlyMap<string, string>):
   const { config, explicit } = loaded.value
   const layout = layoutOf(config, `node-${id}`)
   if (!layout.ok) throw new Error(JSON.stringify(layout.error))
-  return { config, explicit, layout: layout.value, clusterId: CLUSTER_ID }
+  return { config, explicit, layout: layout.value, clusterId: CLUSTER_ID, overwritesReleasedMemory: true }
 }
 
 const livelyShareGroups = {

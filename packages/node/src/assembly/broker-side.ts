@@ -98,6 +98,7 @@ export async function openLogs(
       producerIdExpirationCheckIntervalMs: config.producerIdExpirationCheckIntervalMs,
       producersMax: Math.floor((deps.process.heapBytesMax * PRODUCERS_SHARE) / PRODUCER_BYTES),
       tailCacheBytesMax: config.kavkaTailCacheBytes,
+      overwritesReleasedMemory: settings.overwritesReleasedMemory ?? false,
       readCache: { ...logManagerDefaults.readCache, bytesMax: config.kavkaReadCacheBytes },
       journal: {
         ...logManagerDefaults.journal,

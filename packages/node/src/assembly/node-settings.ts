@@ -15,6 +15,7 @@ export interface NodeSettings {
   /** Options without a configuration key, for simulations. */
   readonly quorum?: Pick<Partial<RaftOptions>, 'logRetainedBytes'>
   readonly journal?: Partial<Omit<LogManagerOptions['journal'], 'isEnabled'>>
+  readonly overwritesReleasedMemory?: LogManagerOptions['overwritesReleasedMemory']
 }
 
 /** The sources of `/metrics` and `/readyz`. */

@@ -106,7 +106,7 @@ export class TestNodes {
     secretWatch.learn(secretsIn(explicit))
     const layout = layoutOf(config, ADDRESS)
     if (!layout.ok) throw new Error(JSON.stringify(layout.error))
-    return { config, explicit, layout: layout.value, clusterId: this.clusterId }
+    return { config, explicit, layout: layout.value, clusterId: this.clusterId, overwritesReleasedMemory: true }
   }
 
   #properties(nodeId: number): ReadonlyMap<string, string> {

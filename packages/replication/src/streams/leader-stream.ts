@@ -24,6 +24,7 @@ import type {
 } from '../ports.ts'
 import type { ReplicationThrottles } from './replication-throttle.ts'
 import type { ReplicationCounters } from '../replication-counters.ts'
+import { UnsentMemory } from './unsent-memory.ts'
 
 export interface LeaderStreamServerOptions {
   readonly followerId: NodeId
@@ -65,6 +66,8 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
   readonly #withUpdates = new FifoQueue<ServedPosition>()
   readonly #flush: OncePerTick
   readonly #window: SendWindow
+  /** A closed stream releases nothing, because its socket may still be flushing. */
+  readonly #unsent = new UnsentMemory()
   /** True if an update is urgent or has waited for `PROGRESS_DELAY_MS`. */
   #updatesAreDue = false
   #progressTimer: TimerHandle | null = null
@@ -83,6 +86,7 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
     if (this.#state === 'closed') return
     if (frame.creditFrames < 0 || this.#window.credits + frame.creditFrames > CREDIT_FRAMES_MAX)
       return this.close('invalid flow control credit')
+    this.#unsent.release(this.#dependencies.stream.unsentBytes)
     const nowMs = this.#dependencies.scheduler.monotonicMs()
     if (frame.creditFrames > 0) this.#window.credited(frame.creditFrames, nowMs)
     for (const key of frame.removed) this.#remove(key)
@@ -222,6 +226,7 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
   #take(position: ServedPosition, outcome: LogReadOutcome & { readonly kind: 'read' }): LeaderPartitionFrame {
     const entry = position.entry(position.nextOffset, outcome.records)
     position.nextOffset = outcome.nextOffset
+    this.#unsent.add(outcome.sizeBytes, outcome.memory)
     this.#dependencies.counters.bytesOut += outcome.sizeBytes
     this.#dependencies.throttle.take(position.hosted!, this.followerId, outcome.sizeBytes)
     return entry

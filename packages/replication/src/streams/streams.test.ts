@@ -82,7 +82,11 @@ async function serving(partitionCount = 1) {
   const connect = (change: Partial<FollowerHello> = {}) =>
     streams.accept(
       { clusterId: 'c', followerId: two, followerBrokerEpoch: 7, leaderId: one, ...change },
-      { send: (frame) => sent.push(frame) > 0 && !isFull, close: (reason) => closed.push(reason) },
+      {
+        send: (frame) => sent.push(frame) > 0 && !isFull,
+        unsentBytes: Infinity,
+        close: (reason) => closed.push(reason),
+      },
     )
   const take = (): LeaderFrame[] => {
     scheduler.advanceSync(1)

@@ -56,6 +56,8 @@ export interface LogManagerOptions {
   readonly producersMax: number
   /** The size of the tail cache, shared by all logs. */
   readonly tailCacheBytesMax: number
+  /** For tests: a reader that uses the records of a read after releasing its memory then fails. */
+  readonly overwritesReleasedMemory: boolean
   readonly readCache: ReadCacheOptions
   /** The memory for the indexes of sealed segments, shared by all logs. */
   readonly indexBytesMax: number
@@ -100,6 +102,7 @@ export const logManagerDefaults = {
   producerIdExpirationCheckIntervalMs: 600_000,
   producersMax: 500_000,
   tailCacheBytesMax: 64 * MEBIBYTE,
+  overwritesReleasedMemory: false,
   readCache: { bytesMax: 64 * MEBIBYTE, readBytesMin: 64 * 1024 },
   indexBytesMax: 64 * MEBIBYTE,
   unsaved: { noticedBytes: 64 * MEBIBYTE, bytesMax: 512 * MEBIBYTE, logBytesMin: 16 * MEBIBYTE },

@@ -40,17 +40,22 @@ export interface SharedPorts {
 
 /** Returns the ports for each log directory. */
 export function createLogPorts(
-  options: Pick<LogManagerOptions, 'tailCacheBytesMax' | 'indexBytesMax'>,
+  options: Pick<LogManagerOptions, 'tailCacheBytesMax' | 'overwritesReleasedMemory' | 'indexBytesMax'>,
   stores: readonly LogDirectoryStore[],
   base: SharedPorts,
 ): ReadonlyMap<LogDirectoryStore, DiskLogPorts> {
   const { fs, scheduler } = base
   const indexMemory = new IndexMemory({ bytesMax: options.indexBytesMax })
   const segmentPorts = { ...base, clock: scheduler, indexMemory }
+  const overwritesReleased = options.overwritesReleasedMemory
   const shared = {
     ...base,
-    tailCache: new TailCache({ bytesMax: options.tailCacheBytesMax }),
-    readMemory: new ReadMemory({ pieceBytes: READ_PIECE_BYTES, idlePiecesMax: IDLE_READ_PIECES_MAX }),
+    tailCache: new TailCache({ bytesMax: options.tailCacheBytesMax, overwritesReleased }),
+    readMemory: new ReadMemory({
+      pieceBytes: READ_PIECE_BYTES,
+      idlePiecesMax: IDLE_READ_PIECES_MAX,
+      overwritesReleased,
+    }),
     nameSyncs: new NameSyncs({ fs }),
     readAhead: new ReadAhead(base),
     segment: (segmentOptions: SegmentOptions) => new Segment(segmentOptions, segmentPorts),

@@ -87,10 +87,10 @@ export class CallSocket {
 
   /** True when no more should be sent until `drained`. */
   get isFull(): boolean {
-    return this.#unsentBytes >= this.#options.unsentBytesMax
+    return this.unsentBytes >= this.#options.unsentBytesMax
   }
 
-  get #unsentBytes(): number {
+  get unsentBytes(): number {
     return (this.#socket?.writableLength ?? 0) + this.#stream.sender.heldBytes
   }
 
@@ -203,7 +203,7 @@ export class CallSocket {
     this.#noteAnswersRead()
     if (this.#stream.answeredBytes - this.#answersReadBytes > ANSWERS_UNREAD_BYTES_MAX)
       return this.fail('the peer does not read its ping acknowledgments')
-    if (!this.#wasFull || this.#unsentBytes > this.#options.unsentBytesMax / 2) return
+    if (!this.#wasFull || this.unsentBytes > this.#options.unsentBytesMax / 2) return
     this.#wasFull = false
     this.#deps.events.drained()
   }

@@ -43,6 +43,11 @@ export class GrpcLeaderStream implements LeaderStream {
     return !call.isFull
   }
 
+  get unsentBytes(): number {
+    const { call } = this.#deps
+    return call.isOpen ? call.unsentBytes : Infinity
+  }
+
   close(reason: string): void {
     const { call } = this.#deps
     if (!call.isOpen) return

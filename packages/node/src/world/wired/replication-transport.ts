@@ -102,6 +102,7 @@ export class WiredReplicationTransport implements ReplicationTransport {
         scheduler.after(fullMs, () => connection.isOpen && mine()?.drained())
         return false
       },
+      unsentBytes: 0,
       close: () => connection.close(leaderId),
     }
   }

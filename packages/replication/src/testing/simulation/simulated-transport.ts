@@ -131,6 +131,8 @@ class SimulatedStream implements FollowerStream {
     if (!this.#isOpen) return
     this.#leaderEvents = accept(hello, {
       send: (frame) => this.#sendToFollower(frame),
+      // The follower receives the leader's own buffers.
+      unsentBytes: Infinity,
       close: () => {
         this.#leaderTold = true
         this.#end(0)

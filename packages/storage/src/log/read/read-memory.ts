@@ -1,5 +1,5 @@
 /**
- * A buffer pool for file reads. A fresh allocation costs more than the read itself, because the kernel must zero the
+ * A buffer pool for reads. A fresh allocation costs more than the read itself, because the kernel must zero the
  * pages and the garbage collector must track them. A buffer that is never released is garbage collected, which is
  * slower but safe. Idle buffers are held weakly: a node that reuses its buffers rarely runs a full collection, and a
  * node that has become idle gets the memory back.
@@ -11,6 +11,8 @@ export interface ReadMemoryOptions {
   readonly pieceBytes: number
   /** The maximum number of idle buffers. */
   readonly idlePiecesMax: number
+  /** For tests: a reader that uses released memory then fails. */
+  readonly overwritesReleased?: boolean
 }
 
 /** The memory of one read. Release it once, after its last use. */
@@ -20,6 +22,7 @@ export interface LentMemory {
 
 /** Much smaller reads do not use a pooled buffer. */
 const SHARE_OF_PIECE_MIN = 1 / 16
+const RELEASED_BYTE = 0xdd
 
 export class ReadMemory {
   readonly #options: ReadMemoryOptions
@@ -34,12 +37,16 @@ export class ReadMemory {
   }
 
   lend(sizeBytes: number): LentPiece {
-    const { pieceBytes } = this.#options
+    const { pieceBytes, overwritesReleased = false } = this.#options
     if (sizeBytes > pieceBytes || sizeBytes < pieceBytes * SHARE_OF_PIECE_MIN) {
-      return new LentPiece(Buffer.allocUnsafeSlow(sizeBytes), null)
+      const own = Buffer.allocUnsafeSlow(sizeBytes)
+      return new LentPiece(own, overwritesReleased ? () => void own.fill(RELEASED_BYTE) : null)
     }
     const piece = this.#takeIdle() ?? Buffer.allocUnsafeSlow(pieceBytes)
-    return new LentPiece(piece.subarray(0, sizeBytes), () => this.#takeBack(piece))
+    return new LentPiece(piece.subarray(0, sizeBytes), () => {
+      if (overwritesReleased) piece.fill(RELEASED_BYTE, 0, sizeBytes)
+      this.#takeBack(piece)
+    })
   }
 
   #takeIdle(): Buffer | null {

@@ -1,6 +1,9 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
+import { offset as offsetOf } from '@kavka/protocol'
 import { TailCache } from './tail-cache.ts'
+import type { LogTail } from './tail-cache.ts'
+import { readFromTail } from './tail-read.ts'
 
 const KIBIBYTE = 1024
 /** Returns a batch inside a larger buffer, as if received from a socket. */
@@ -27,11 +30,11 @@ test('small batches retain little more than their own size', () => {
   expect(records.every((each, offset) => each.length === 16 * KIBIBYTE && each.every((byte) => byte === offset))).toBe(
     true,
   )
-  expect(pinnedBytes(records)).toBeLessThan(1.1 * 200 * 16 * KIBIBYTE)
+  expect(pinnedBytes(records)).toBe(4 * KIBIBYTE * KIBIBYTE)
 })
 
-test('a large batch is copied only if its backing buffer is much larger', () => {
-  const tail = new TailCache({ bytesMax: 8 * KIBIBYTE * KIBIBYTE }).tail()
+test('a batch that exceeds a slab is copied only if its backing buffer is much larger', () => {
+  const tail = new TailCache({ bytesMax: 600 * KIBIBYTE }).tail()
   const fitting = batchIn(201 * KIBIBYTE, 200 * KIBIBYTE, 1)
   const loose = batchIn(400 * KIBIBYTE, 200 * KIBIBYTE, 2)
   tail.add(0, 1, fitting)
@@ -50,7 +53,7 @@ test('evicts the oldest entries across all logs', () => {
     other.add(offset, offset + 1, batchIn(64 * KIBIBYTE, 4 * KIBIBYTE, offset))
   }
   expect(cache.bytes).toBeLessThanOrEqual(100 * KIBIBYTE)
-  expect([one.startOffset, other.startOffset]).toEqual([9, 8])
+  expect([one.startOffset, other.startOffset]).toEqual([9, 9])
   expect(one.from(3)).toBeNull()
   expect(one.from(15)!.map(({ baseOffset }) => baseOffset)).toEqual([15, 16, 17, 18, 19])
 })
@@ -105,4 +108,43 @@ test('an old run is evicted although retention keeps the cache from filling', ()
     busy.evictBelow(offset)
   }
   expect([idle.startOffset, busy.startOffset]).toEqual([null, 99])
+})
+
+/** Appends one batch of 10 KiB per offset, and returns the memory that they were stored in. */
+function fill(tail: LogTail, from: number, to: number): Set<ArrayBufferLike> {
+  const buffers = new Set<ArrayBufferLike>()
+  for (let offset = from; offset < to; offset++) {
+    tail.add(offset, offset + 1, Buffer.alloc(10 * KIBIBYTE, offset))
+    buffers.add(tail.from(offset)![0]!.records.buffer)
+  }
+  return buffers
+}
+
+function readAll(tail: LogTail) {
+  const request = { startOffset: offsetOf(0), endOffsetMax: offsetOf(1_000), bytesMax: 1e9, minimum: 'none' } as const
+  const read = readFromTail(tail.from(0)!, request)
+  if (read.kind !== 'read') throw new Error(read.kind)
+  return read
+}
+
+test('steady traffic reuses the same few slabs', () => {
+  expect(fill(new TailCache({ bytesMax: 100 * KIBIBYTE }).tail(), 0, 1_000).size).toBeLessThanOrEqual(6)
+})
+
+test.each([
+  ['eviction', (): void => {}],
+  ['truncation', (tail: LogTail): void => tail.clear()],
+  ['retention', (tail: LogTail): void => tail.evictBelow(5)],
+])('a read stays intact through %s until its reader releases it, and blocks no append', (_, remove) => {
+  const tail = new TailCache({ bytesMax: 100 * KIBIBYTE, overwritesReleased: true }).tail()
+  fill(tail, 0, 5)
+  const [read, other] = [readAll(tail), readAll(tail)]
+  other.memory!.giveBack()
+  remove(tail)
+  expect(fill(tail, 5, 200).size).toBeLessThanOrEqual(7)
+  const contents = (): number[][] => read.records.map((records) => [...new Set(records)])
+  expect(contents()).toEqual([[0], [1], [2], [3], [4]])
+  read.memory!.giveBack()
+  expect(contents()).toEqual(Array.from({ length: 5 }, () => [0xdd]))
+  expect(() => read.memory!.giveBack()).toThrow('only once')
 })

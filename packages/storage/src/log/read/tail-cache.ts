@@ -1,27 +1,20 @@
-/**
- * A bounded cache of the recent batches of all logs, so that followers and caught-up consumers do not read files. Small
- * appends are copied into slabs. Otherwise a batch would keep its socket buffer in memory until an old-generation
- * garbage collection. That buffer is up to four times larger than the batch.
- */
+/** A bounded cache of the recent batches of all logs, so that followers and caught-up consumers do not read files. */
 import { assert, rangeOf } from '@kavka/kernel'
+import { Slab, TailSlabs } from './tail-slabs.ts'
 
 /** The overhead per entry, which also bounds the number of tiny batches. */
 const ENTRY_OVERHEAD_BYTES = 256
-/** Copying 16 KiB takes 2 microseconds. */
-const SLAB_BYTES = 256 * 1024
-/** Larger appends are not copied into slabs. */
-const COPIED_BYTES_MAX = SLAB_BYTES / 4
-const PINNED_FACTOR_MAX = 1.25
 const HOLES_COMPACTED_AT = 1_024
-/** The numbers that describe a run. `start` is its position in its buffer. */
+/** The numbers that describe a run. `start` is its position in its slab. */
 const RUN = { baseOffset: 0, nextOffset: 1, start: 2, sizeBytes: 3, size: 4 } as const
 
 export interface CachedRun {
   readonly baseOffset: number
   /** Exclusive. */
   readonly nextOffset: number
-  /** Whole batches, contiguous in the log. */
+  /** Whole batches, contiguous in the log. Retain `slab` to use them after the next change of the cache. */
   readonly records: Buffer
+  readonly slab: Slab
 }
 
 export class TailCache {
@@ -37,11 +30,12 @@ export class TailCache {
    */
   #queuedBytes = 0
   #head = 0
-  #slab: Buffer | null = null
-  #slabBytes = 0
+  /** For LogTail. */
+  readonly slabs: TailSlabs
 
-  constructor(options: { readonly bytesMax: number }) {
+  constructor(options: { readonly bytesMax: number; readonly overwritesReleased?: boolean }) {
     this.#bytesMax = options.bytesMax
+    this.slabs = new TailSlabs(options.bytesMax, options.overwritesReleased ?? false)
   }
 
   get bytes(): number {
@@ -53,29 +47,12 @@ export class TailCache {
     return new LogTail(this)
   }
 
-  /** For LogTail: returns where the records are in a buffer that retains little other memory. */
-  memoryFor(records: Buffer): { readonly buffer: Buffer; readonly start: number } {
-    if (this.#bytesMax === 0) return { buffer: records, start: 0 }
-    if (records.length > COPIED_BYTES_MAX) {
-      const isLoose = records.buffer.byteLength > records.length * PINNED_FACTOR_MAX
-      return { buffer: isLoose ? copyOf(records) : records, start: 0 }
-    }
-    if (this.#slab === null || this.#slabBytes + records.length > SLAB_BYTES) {
-      this.#slab = Buffer.allocUnsafeSlow(SLAB_BYTES)
-      this.#slabBytes = 0
-    }
-    const start = this.#slabBytes
-    this.#slab.set(records, start)
-    this.#slabBytes += records.length
-    return { buffer: this.#slab, start }
-  }
-
-  /** For LogTail. */
-  charge(tail: LogTail, bytes: number): void {
+  /** For LogTail. `skippedBytes` count until the queue reaches this run. */
+  charge(tail: LogTail, bytes: number, skippedBytes: number): void {
     this.#bytes += bytes
     this.#order.push(tail)
-    this.#costs.push(bytes)
-    this.#queuedBytes += bytes
+    this.#costs.push(bytes + skippedBytes)
+    this.#queuedBytes += bytes + skippedBytes
     while (this.#queuedBytes > this.#bytesMax) {
       this.#queuedBytes -= this.#costs[this.#head]!
       const oldest = this.#order[this.#head]!
@@ -101,10 +78,10 @@ export class TailCache {
 export class LogTail {
   readonly #cache: TailCache
   /**
-   * One buffer and `RUN.size` numbers for each run. Objects would outlive the young generation, and every full garbage
+   * One slab and `RUN.size` numbers for each run. Objects would outlive the young generation, and every full garbage
    * collection would have to mark them. The runs before `#head` are evicted.
    */
-  #buffers: Buffer[] = []
+  #slabs: Slab[] = []
   #numbers: number[] = []
   #head = 0
   /**
@@ -119,14 +96,14 @@ export class LogTail {
 
   /** The first cached offset, or null if the tail is empty. */
   get startOffset(): number | null {
-    return this.#head < this.#buffers.length ? this.#number(this.#head, RUN.baseOffset) : null
+    return this.#head < this.#slabs.length ? this.#number(this.#head, RUN.baseOffset) : null
   }
 
   add(baseOffset: number, nextOffset: number, records: Buffer): void {
-    const { buffer, start } = this.#cache.memoryFor(records)
-    this.#buffers.push(buffer)
+    const { slab, start, skippedBytes } = this.#cache.slabs.store(records)
+    this.#slabs.push(slab)
     this.#numbers.push(baseOffset, nextOffset, start, records.length)
-    this.#cache.charge(this, records.length + ENTRY_OVERHEAD_BYTES)
+    this.#cache.charge(this, records.length + ENTRY_OVERHEAD_BYTES, skippedBytes)
   }
 
   /**
@@ -136,7 +113,7 @@ export class LogTail {
   from(offset: number, bytesMax = Infinity): readonly CachedRun[] | null {
     const first = this.#indexOf(offset)
     if (first < 0) return null
-    const end = Math.min(this.#buffers.length, first + RUNS_PER_READ_MAX)
+    const end = Math.min(this.#slabs.length, first + RUNS_PER_READ_MAX)
     const runs = [this.#run(first)]
     for (let index = first + 1, bytes = 0; index < end && bytes <= bytesMax; index++) {
       runs.push(this.#run(index))
@@ -146,7 +123,7 @@ export class LogTail {
   }
 
   clear(): void {
-    const count = this.#buffers.length
+    const count = this.#slabs.length
     if (count === 0) return
     for (let index = this.#head; index < count; index++) this.#release(index)
     this.#staleQueueEntries += count - this.#head
@@ -171,26 +148,27 @@ export class LogTail {
   }
 
   #evictOldest(): void {
-    assert(this.#head < this.#buffers.length, 'an eviction queue entry must have a run')
+    assert(this.#head < this.#slabs.length, 'an eviction queue entry must have a run')
     this.#release(this.#head)
     // Release the records before the array is compacted, or the cache could retain twice its limit.
-    this.#buffers[this.#head++] = SPENT
-    if (this.#head >= HOLES_COMPACTED_AT || this.#head === this.#buffers.length) this.#dropBefore(this.#head)
+    this.#slabs[this.#head++] = SPENT
+    if (this.#head >= HOLES_COMPACTED_AT || this.#head === this.#slabs.length) this.#dropBefore(this.#head)
   }
 
   #dropBefore(index: number): void {
-    this.#buffers = this.#buffers.slice(index)
+    this.#slabs = this.#slabs.slice(index)
     this.#numbers = this.#numbers.slice(index * RUN.size)
     this.#head = 0
   }
 
   #release(index: number): void {
+    this.#slabs[index]!.release()
     this.#cache.release(this.#number(index, RUN.sizeBytes) + ENTRY_OVERHEAD_BYTES)
   }
 
   /** Returns -1 if `offset` is not cached. Most readers are near the end, so the search starts there. */
   #indexOf(offset: number): number {
-    let high = this.#buffers.length - 1
+    let high = this.#slabs.length - 1
     if (high < this.#head || offset >= this.#number(high, RUN.nextOffset)) return -1
     let low = high
     for (let step = 1; offset < this.#number(low, RUN.baseOffset); step *= 2) {
@@ -207,10 +185,12 @@ export class LogTail {
 
   #run(index: number): CachedRun {
     const start = this.#number(index, RUN.start)
+    const slab = this.#slabs[index]!
     return {
       baseOffset: this.#number(index, RUN.baseOffset),
       nextOffset: this.#number(index, RUN.nextOffset),
-      records: rangeOf(this.#buffers[index]!, start, start + this.#number(index, RUN.sizeBytes)),
+      records: rangeOf(slab.bytes, start, start + this.#number(index, RUN.sizeBytes)),
+      slab,
     }
   }
 
@@ -219,13 +199,7 @@ export class LogTail {
   }
 }
 
-const SPENT = Buffer.alloc(0)
+const SPENT = new Slab(Buffer.alloc(0), null)
 
 /** The maximum number of runs per read. */
 const RUNS_PER_READ_MAX = 4_096
-
-function copyOf(records: Buffer): Buffer {
-  const copy = Buffer.allocUnsafeSlow(records.length)
-  records.copy(copy)
-  return copy
-}

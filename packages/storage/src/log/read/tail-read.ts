@@ -1,14 +1,16 @@
-/** Serves a read from cached runs as views of complete batches. Pure. */
+/** Serves a read from cached runs as views of complete batches, and lends their memory to the reader. */
 import { rangeOf } from '@kavka/kernel'
 import { batchBaseOffset, batchLastOffset, nextBatchBytes } from '@kavka/protocol'
 import type { Offset } from '@kavka/protocol'
 import type { LogReadOutcome, LogReadRequest } from '../../partition-log.ts'
 import type { CachedRun } from './tail-cache.ts'
+import { SlabLease } from './tail-slabs.ts'
 
 /** `runs` begin with the one that contains the start offset. */
 export function readFromTail(runs: readonly CachedRun[], request: LogReadRequest): LogReadOutcome {
   const { startOffset, endOffsetMax, bytesMax, minimum } = request
   const records: Buffer[] = []
+  const memory = new SlabLease()
   let sizeBytes = 0
   let nextOffset: number = startOffset
   for (const run of runs) {
@@ -21,12 +23,13 @@ export function readFromTail(runs: readonly CachedRun[], request: LogReadRequest
       : cutOff(run, skipped, { bytesMax: bytesMax - sizeBytes, endOffsetMax, isFirst })
     if (end > skipped) {
       records.push(rangeOf(run.records, skipped, end))
+      memory.add(run.slab)
       sizeBytes += end - skipped
       nextOffset = end === run.records.length ? run.nextOffset : batchBaseOffset(run.records, end)
     }
     if (end < run.records.length) break
   }
-  return { kind: 'read', records, sizeBytes, nextOffset: nextOffset as Offset }
+  return { kind: 'read', records, sizeBytes, nextOffset: nextOffset as Offset, memory }
 }
 
 function skipBelow(run: CachedRun, offset: number): number {

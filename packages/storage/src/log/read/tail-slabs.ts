@@ -1,0 +1,97 @@
+/**
+ * The memory of the tail cache. Batches are copied into slabs that are reused, so that caching creates no garbage. A
+ * slab is reused only after the cache and every reader have released it. A reader that never does so costs one new
+ * slab, and blocks nothing.
+ */
+import { assert } from '@kavka/kernel'
+import { ReadMemory } from './read-memory.ts'
+import type { LentMemory } from './read-memory.ts'
+
+/** Holds the largest batch of librdkafka's defaults. */
+const SLAB_BYTES_MAX = 1024 * 1024
+const SLABS_MIN = 4
+/** Slow readers release several slabs at once. */
+const IDLE_SLABS_MAX = 8
+const PINNED_FACTOR_MAX = 1.25
+
+export class Slab {
+  readonly bytes: Buffer
+  readonly #memory: LentMemory | null
+  /** The cached runs, the unreleased reads and the writer. Once it is zero, it never rises again. */
+  #users = 1
+
+  constructor(bytes: Buffer, memory: LentMemory | null) {
+    this.bytes = bytes
+    this.#memory = memory
+  }
+
+  retain(): this {
+    assert(this.#users > 0, 'a released slab must not be used')
+    this.#users++
+    return this
+  }
+
+  release(): void {
+    assert(this.#users > 0, 'a slab must be released only by its users')
+    if (--this.#users === 0) this.#memory?.giveBack()
+  }
+}
+
+/** The slabs of one read. */
+export class SlabLease implements LentMemory {
+  #slabs: Slab[] | null = []
+
+  add(slab: Slab): void {
+    if (this.#slabs!.at(-1) !== slab) this.#slabs!.push(slab.retain())
+  }
+
+  giveBack(): void {
+    assert(this.#slabs !== null, 'the memory of a read must be released only once')
+    for (const slab of this.#slabs) slab.release()
+    this.#slabs = null
+  }
+}
+
+export interface StoredRun {
+  /** The caller must release it. */
+  readonly slab: Slab
+  readonly start: number
+  /** The unused end of the previous slab. */
+  readonly skippedBytes: number
+}
+
+export class TailSlabs {
+  readonly #slabBytes: number
+  readonly #memory: ReadMemory
+  #current: Slab | null = null
+  #usedBytes = 0
+
+  constructor(cacheBytes: number, overwritesReleased: boolean) {
+    this.#slabBytes = Math.min(SLAB_BYTES_MAX, Math.floor(cacheBytes / SLABS_MIN))
+    this.#memory = new ReadMemory({ pieceBytes: this.#slabBytes, idlePiecesMax: IDLE_SLABS_MAX, overwritesReleased })
+  }
+
+  store(records: Buffer): StoredRun {
+    if (records.length > this.#slabBytes) return { slab: new Slab(tightened(records), null), start: 0, skippedBytes: 0 }
+    let skippedBytes = 0
+    if (this.#current === null || this.#usedBytes + records.length > this.#slabBytes) {
+      if (this.#current !== null) skippedBytes = this.#slabBytes - this.#usedBytes
+      this.#current?.release()
+      const piece = this.#memory.lend(this.#slabBytes)
+      this.#current = new Slab(piece.bytes, piece)
+      this.#usedBytes = 0
+    }
+    const start = this.#usedBytes
+    this.#current.bytes.set(records, start)
+    this.#usedBytes += records.length
+    return { slab: this.#current.retain(), start, skippedBytes }
+  }
+}
+
+/** Copies records that would keep a much larger buffer in memory. */
+function tightened(records: Buffer): Buffer {
+  if (records.buffer.byteLength <= records.length * PINNED_FACTOR_MAX) return records
+  const copy = Buffer.allocUnsafeSlow(records.length)
+  records.copy(copy)
+  return copy
+}
