@@ -1,5 +1,5 @@
 import { VirtualScheduler } from '@kavka/testkit'
-import { collectFully, collectWhenIdle, sinceLastCall } from './idle-collection.ts'
+import { collectGarbage, collectWhenIdle, sinceLastCall } from './idle-collection.ts'
 
 const MEBIBYTE = 1024 * 1024
 
@@ -74,7 +74,7 @@ test('runs a real collection in this process', () => {
   const busy = sinceLastCall()
   return new Promise<void>((resolve) => {
     setImmediate(() => {
-      collectFully()
+      collectGarbage('full')
       expect(garbage.deref()).toBeUndefined()
       expect(busy()).toBeGreaterThan(0)
       resolve()

@@ -68,9 +68,14 @@ export function usedByObjects(): number {
   return heapBytes + externalBytes
 }
 
+let gc: ((options?: { readonly type: 'minor' }) => void) | undefined
+
 /** V8 exposes `gc` only to contexts that are created after the flag is set. */
-export function collectFully(): void {
-  setFlagsFromString('--expose-gc')
-  const collect = runInNewContext('gc') as () => void
-  collect()
+export function collectGarbage(type: 'full' | 'minor'): void {
+  if (gc === undefined) {
+    setFlagsFromString('--expose-gc')
+    gc = runInNewContext('gc') as NonNullable<typeof gc>
+  }
+  if (type === 'full') gc()
+  else gc({ type })
 }

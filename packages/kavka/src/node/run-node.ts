@@ -1,4 +1,5 @@
 import { flushCompileCache } from 'node:module'
+import { getHeapStatistics } from 'node:v8'
 import { createMetrics, nodeFileSystem, systemScheduler } from '@kavka/kernel'
 import { machineWorld, newClusterWarning, startNode, unmountedMetadataError } from '@kavka/node'
 import type { Monitoring, ProcessMonitoring, RunningNode } from '@kavka/node'
@@ -6,12 +7,14 @@ import type { Serving } from '../supervisor/messages.ts'
 import { UsageError } from '../usage-error.ts'
 import { BUILD } from '../version.ts'
 import { tuneHeapGrowth } from './heap-growth.ts'
-import { collectFully, collectWhenIdle, sinceLastCall, usedByObjects } from './idle-collection.ts'
+import { collectGarbage, collectWhenIdle, sinceLastCall, usedByObjects } from './idle-collection.ts'
+import { raiseInliningLimits } from './inlining.ts'
 import { REST_PROXY, SCHEMA_REGISTRY } from './local-console.ts'
 import { createLogger } from './logger.ts'
 import type { LoadedNodeSettings } from './node-settings.ts'
 import { disableDumpSignals } from './dump-signals.ts'
 import { stopSignal } from './stop-signal.ts'
+import { collectYoungBuffers } from './young-collection.ts'
 import { connectToSupervisor } from './supervisor-channel.ts'
 
 /** For `kavka server`, where an empty data directory may be a mistake. */
@@ -68,15 +71,22 @@ export async function runNode(settings: LoadedNodeSettings, host: HostChannel | 
   // Node.js writes its compile cache only at exit, and only if the V8 flags are unchanged. `kill -9` skips that write.
   flushCompileCache()
   tuneHeapGrowth()
+  raiseInliningLimits()
   const collecting = collectWhenIdle({
     scheduler: systemScheduler,
     utilization: sinceLastCall(),
     usedBytes: usedByObjects,
-    collect: collectFully,
+    collect: () => collectGarbage('full'),
+  })
+  const collectingYoung = collectYoungBuffers({
+    scheduler: systemScheduler,
+    bufferBytes: () => getHeapStatistics().external_memory,
+    collect: () => collectGarbage('minor'),
   })
   const failure = await Promise.race([stopRequested, node.failed])
   if (failure instanceof Error) halt(failure)
   collecting.cancel()
+  collectingYoung.cancel()
   await node.stop()
 }
 
