@@ -194,6 +194,22 @@ test('send signals backpressure, and drained signals that it has ended', async (
   follower.stream.close()
 })
 
+test('records before the unsent bytes can be overwritten, also behind a backlog', async () => {
+  const { follower, leader } = await connect()
+  const pieceBytes = 1024 * 1024
+  const pieces = Array.from({ length: 24 }, (_, index) => Buffer.alloc(pieceBytes, index))
+  for (const piece of pieces) leader.stream.send(leaderFrame(piece))
+  expect(leader.stream.unsentBytes).toBeGreaterThan(0)
+  await until(() => {
+    const sentCount = Math.floor(pieces.length - leader.stream.unsentBytes / pieceBytes)
+    for (const piece of pieces.slice(0, Math.max(0, sentCount))) piece.fill(0xdd)
+    return follower.frames.length === pieces.length && sentCount === pieces.length
+  })
+  const received = follower.frames.map(({ partitions }) => partitions[0]!.records[0]!)
+  expect(received.filter((records, index) => !records.equals(Buffer.alloc(pieceBytes, index)))).toHaveLength(0)
+  follower.stream.close()
+})
+
 test('the leader closes with a reason', async () => {
   const { follower, leader } = await connect()
   leader.stream.close('stale broker epoch')
