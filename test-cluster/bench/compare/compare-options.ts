@@ -33,7 +33,7 @@ const PROFILES = ['quick', 'published', 'full'] as const
 const TUNING = {
   only: 'produce-keyed,produce-single,produce-16K',
   rounds: 5,
-  sizes: { warmMegabytes: 100, warmUpStepsMax: 4 },
+  sizes: { warmUpStepsMax: 4 },
 }
 
 export const usage = `npm run bench -- compare [OPTIONS]: Apache Kafka, the latest release and this checkout, alternately under the same load.
