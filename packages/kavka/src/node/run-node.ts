@@ -8,7 +8,6 @@ import { UsageError } from '../usage-error.ts'
 import { BUILD } from '../version.ts'
 import { tuneHeapGrowth } from './heap-growth.ts'
 import { collectGarbage, collectWhenIdle, sinceLastCall, usedByObjects } from './idle-collection.ts'
-import { raiseInliningLimits } from './inlining.ts'
 import { REST_PROXY, SCHEMA_REGISTRY } from './local-console.ts'
 import { createLogger } from './logger.ts'
 import type { LoadedNodeSettings } from './node-settings.ts'
@@ -71,7 +70,6 @@ export async function runNode(settings: LoadedNodeSettings, host: HostChannel | 
   // Node.js writes its compile cache only at exit, and only if the V8 flags are unchanged. `kill -9` skips that write.
   flushCompileCache()
   tuneHeapGrowth()
-  raiseInliningLimits()
   const collecting = collectWhenIdle({
     scheduler: systemScheduler,
     utilization: sinceLastCall(),
