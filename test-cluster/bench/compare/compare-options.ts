@@ -30,11 +30,7 @@ export const defaultSizes: Sizes = {
 
 const PROFILES = ['quick', 'published', 'full'] as const
 /** Five rounds of 4 s bring the error of a pair below 4%. The warm-up gives V8 about a minute. */
-const TUNING = {
-  only: 'produce-keyed,produce-single,produce-16K',
-  rounds: 5,
-  sizes: { warmUpStepsMax: 4 },
-}
+const TUNING = { only: 'produce-keyed,produce-single,produce-16K', rounds: 5, sizes: { warmUpStepsMax: 4 } }
 
 export const usage = `npm run bench -- compare [OPTIONS]: Apache Kafka, the latest release and this checkout, alternately under the same load.
   --publish             write the results into the README and docs/reference/performance.md. It needs a clean commit,
