@@ -42,7 +42,7 @@ export class SweptCluster {
 
   constructor(nodeCount: number, seed: number) {
     const world = new World({ seed })
-    // The other invariants assume that nobody else changes the files.
+    // The other invariants assume that only the node changes its files.
     world.applies = () => false
     const operator: OperatorLoad = {
       theme: 'trash',
