@@ -31,6 +31,7 @@ import type { BatchWorkers } from '../log/batch-workers/batch-workers.ts'
 import { InlineCleaningRunner } from '../log/cleaner/cleaning-runner.ts'
 import type { CleaningRunner } from '../log/cleaner/cleaning-runner.ts'
 import { ReadCache } from '../log/read/read-cache.ts'
+import { TailCache } from '../log/read/tail-cache.ts'
 import type { DiskLog } from '../log/disk-log.ts'
 import type { SyncQueue } from '../log/sync/sync-queue.ts'
 import { TickEnd } from '../log/sync/tick-end.ts'
@@ -96,6 +97,7 @@ export class LogManager {
   readonly space: LogSpaces
   readonly trash: LogTrash
   readonly readCache: ReadCache
+  readonly #tailCache: TailCache
   /** The moves between log directories. */
   readonly moves: LogMoves
 
@@ -106,7 +108,8 @@ export class LogManager {
     room: DescriptorRetryFileSystem,
     guard: SpaceGuardFileSystem,
   ) {
-    const { scheduler, random, logger } = deps
+    const { scheduler, random, logger, tickEnd, batchWorkers } = deps
+    const { tailCacheBytesMax: bytesMax, overwritesReleasedMemory: overwritesReleased } = options
     this.#options = options
     this.#deps = deps
     this.#stores = stores
@@ -118,17 +121,10 @@ export class LogManager {
     room.onShortage(() => this.#files.giveBack())
     this.#removals = new DelayedRemovals({ fs, scheduler, logger })
     this.readCache = new ReadCache(options.readCache, { scheduler })
+    this.#tailCache = new TailCache({ bytesMax, overwritesReleased })
     const gate = new DeletionGate({ fs, files: this.#files, random, logger })
-    const ports = createLogPorts(options, stores, {
-      gate,
-      fs,
-      files: this.#files,
-      scheduler,
-      logger,
-      tickEnd: deps.tickEnd,
-      batchWorkers: deps.batchWorkers,
-      readCache: this.readCache,
-    })
+    const shared = { files: this.#files, readCache: this.readCache, tailCache: this.#tailCache }
+    const ports = createLogPorts(options, stores, { ...shared, gate, fs, scheduler, logger, tickEnd, batchWorkers })
     this.#syncQueues = [...ports].flatMap(([{ journal }, { syncQueue }]) => [syncQueue, journal.syncQueue])
     this.moves = new LogMoves({
       ...deps,
@@ -388,6 +384,7 @@ export class LogManager {
     const subjects = {
       stores: this.#stores,
       logs: () => this.#allLogs(),
+      tailCache: this.#tailCache,
       reviewSpace: () => this.space.review(),
       freeSpace: () => this.#freeSpace(),
       verifyDirectory: (path: string) => bound.verify(path),

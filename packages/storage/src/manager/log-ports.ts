@@ -16,7 +16,7 @@ import { ReadAhead } from '../log/recovery/read-ahead.ts'
 import { Segment } from '../log/segment/segment.ts'
 import type { SegmentOptions } from '../log/segment/segment.ts'
 import { SyncQueue } from '../log/sync/sync-queue.ts'
-import { TailCache } from '../log/read/tail-cache.ts'
+import type { TailCache } from '../log/read/tail-cache.ts'
 import type { TickEnd } from '../log/sync/tick-end.ts'
 import type { DeletionGate } from '../log/deletion/deletion-gate.ts'
 
@@ -35,12 +35,13 @@ export interface SharedPorts {
   readonly tickEnd: TickEnd
   readonly gate: DeletionGate
   readonly readCache: ReadCache
+  readonly tailCache: TailCache
   readonly batchWorkers?: BatchWorkers | undefined
 }
 
 /** Returns the ports for each log directory. */
 export function createLogPorts(
-  options: Pick<LogManagerOptions, 'tailCacheBytesMax' | 'overwritesReleasedMemory' | 'indexBytesMax'>,
+  options: Pick<LogManagerOptions, 'overwritesReleasedMemory' | 'indexBytesMax'>,
   stores: readonly LogDirectoryStore[],
   base: SharedPorts,
 ): ReadonlyMap<LogDirectoryStore, DiskLogPorts> {
@@ -50,7 +51,6 @@ export function createLogPorts(
   const overwritesReleased = options.overwritesReleasedMemory
   const shared = {
     ...base,
-    tailCache: new TailCache({ bytesMax: options.tailCacheBytesMax, overwritesReleased }),
     readMemory: new ReadMemory({
       pieceBytes: READ_PIECE_BYTES,
       idlePiecesMax: IDLE_READ_PIECES_MAX,

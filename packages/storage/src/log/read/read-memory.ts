@@ -4,6 +4,7 @@
  * slower but safe. Idle buffers are held weakly: a node that reuses its buffers rarely runs a full collection, and a
  * node that has become idle gets the memory back.
  */
+/// <reference lib="es2024.arraybuffer" />
 import { assert } from '@kavka/kernel'
 
 export interface ReadMemoryOptions {
@@ -47,6 +48,12 @@ export class ReadMemory {
       if (overwritesReleased) piece.fill(RELEASED_BYTE, 0, sizeBytes)
       this.#takeBack(piece)
     })
+  }
+
+  /** Frees the idle buffers now. Detaching a buffer does not wait for a garbage collection. */
+  freeIdle(): void {
+    for (let piece = this.#takeIdle(); piece !== null; piece = this.#takeIdle())
+      (piece.buffer as ArrayBuffer).transfer(0)
   }
 
   #takeIdle(): Buffer | null {

@@ -30,6 +30,7 @@ export class TailCache {
    */
   #queuedBytes = 0
   #head = 0
+  #isIdle = true
   /** For LogTail. */
   readonly slabs: TailSlabs
 
@@ -47,13 +48,27 @@ export class TailCache {
     return new LogTail(this)
   }
 
+  /** Call this periodically. It empties the cache and frees its memory if nothing was added since the last call. */
+  freeIfIdle(): void {
+    if (this.#isIdle) {
+      this.#evictAbove(0)
+      this.slabs.freeUnused()
+    }
+    this.#isIdle = true
+  }
+
   /** For LogTail. `skippedBytes` count until the queue reaches this run. */
   charge(tail: LogTail, bytes: number, skippedBytes: number): void {
     this.#bytes += bytes
     this.#order.push(tail)
     this.#costs.push(bytes + skippedBytes)
     this.#queuedBytes += bytes + skippedBytes
-    while (this.#queuedBytes > this.#bytesMax) {
+    this.#isIdle = false
+    this.#evictAbove(this.#bytesMax)
+  }
+
+  #evictAbove(bytesMax: number): void {
+    while (this.#queuedBytes > bytesMax) {
       this.#queuedBytes -= this.#costs[this.#head]!
       const oldest = this.#order[this.#head]!
       this.#order[this.#head++] = null

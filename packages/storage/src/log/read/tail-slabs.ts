@@ -10,8 +10,6 @@ import type { LentMemory } from './read-memory.ts'
 /** Holds the largest batch of librdkafka's defaults. */
 const SLAB_BYTES_MAX = 1024 * 1024
 const SLABS_MIN = 4
-/** Slow readers release several slabs at once. */
-const IDLE_SLABS_MAX = 8
 const PINNED_FACTOR_MAX = 1.25
 
 export class Slab {
@@ -68,7 +66,14 @@ export class TailSlabs {
 
   constructor(cacheBytes: number, overwritesReleased: boolean) {
     this.#slabBytes = Math.min(SLAB_BYTES_MAX, Math.floor(cacheBytes / SLABS_MIN))
-    this.#memory = new ReadMemory({ pieceBytes: this.#slabBytes, idlePiecesMax: IDLE_SLABS_MAX, overwritesReleased })
+    this.#memory = new ReadMemory({ pieceBytes: this.#slabBytes, idlePiecesMax: Infinity, overwritesReleased })
+  }
+
+  /** Frees every slab that no run or reader uses. */
+  freeUnused(): void {
+    this.#current?.release()
+    this.#current = null
+    this.#memory.freeIdle()
   }
 
   store(records: Buffer): StoredRun {
