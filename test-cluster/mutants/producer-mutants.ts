@@ -21,8 +21,8 @@ export const producerMutants: readonly Mutant[] = [
   {
     name: 'duplicates are not recognized',
     file: 'packages/storage/src/log/producers/producer-entry.ts',
-    find: 'return entry.batches.find(isSame) ?? null',
-    replace: 'return entry.batches.find((kept) => isSame(kept) && kept.lastOffset < 0) ?? null',
+    find: 'if (kept.lastSequence !== lastSequence) continue',
+    replace: 'if (kept.lastOffset >= 0) continue',
     test: 'packages/storage/src/log/producers/producers-of-corrupt-log.test.ts',
     title: 'producers that wrote after the corrupt range continue with the right sequence',
   },

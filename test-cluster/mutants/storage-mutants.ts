@@ -148,9 +148,9 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'a disk read error escapes from an append as an exception',
-    file: 'packages/storage/src/log/append/log-appender.ts',
-    find: 'if (log.guarded(() => mustRoll(log, batch)) === true) {',
-    replace: 'if (mustRoll(log, batch)) {',
+    file: 'packages/storage/src/log/append/segment-roll.ts',
+    find: '    log.ports.logDirectory.fail(error)\n    return false\n',
+    replace: '    throw error\n',
     test: 'packages/storage/src/log/sync/failing-disk.test.ts',
     title: 'an unreadable sector takes the directory offline, also during append',
   },

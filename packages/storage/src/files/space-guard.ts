@@ -45,7 +45,7 @@ export class SpaceGuardFileSystem extends ForwardingFileSystem {
 
   override open: FileSystem['open'] = (path, mode) => {
     const file = this.#write(path, 0, () => this.disk.open(path, mode))
-    return mode === 'read' ? file : new GuardedFile(file, this.#write)
+    return mode === 'read' ? file : new GuardedFile(file, this)
   }
 
   override writeFile: FileSystem['writeFile'] = (path, content) =>
@@ -60,15 +60,30 @@ export class SpaceGuardFileSystem extends ForwardingFileSystem {
   override rename: FileSystem['rename'] = (from, to, existing) =>
     this.#write(to, 0, () => this.disk.rename(from, to, existing))
 
-  readonly #write: GuardedWrite = (path, bytes, write) => {
+  /** For GuardedFile: call this before a write. */
+  count(bytes: number): void {
     this.#uncheckedBytesLeft -= bytes
     if (this.#uncheckedBytesLeft < 0) this.#makeRoom(bytes)
-    for (let attempt = 0; ;) {
+  }
+
+  /** For GuardedFile: repeats a write that has failed with `error`, for as long as room can be made. */
+  repeat<Result>(error: unknown, path: string, bytes: number, write: () => Result): Result {
+    for (let attempt = 0; isOutOfSpace(error) && (this.reclaimFor(path) || this.#useReserve(path, bytes, attempt++));) {
       try {
         return write()
-      } catch (error) {
-        if (!isOutOfSpace(error) || !(this.reclaimFor(path) || this.#useReserve(path, bytes, attempt++))) throw error
+      } catch (next) {
+        error = next
       }
+    }
+    throw error
+  }
+
+  #write<Result>(path: string, bytes: number, write: () => Result): Result {
+    this.count(bytes)
+    try {
+      return write()
+    } catch (error) {
+      return this.repeat(error, path, bytes, write)
     }
   }
 
@@ -87,19 +102,22 @@ export class SpaceGuardFileSystem extends ForwardingFileSystem {
   }
 }
 
-type GuardedWrite = <Result>(path: string, bytes: number, write: () => Result) => Result
-
 class GuardedFile extends ForwardingFile {
-  readonly #write: GuardedWrite
+  readonly #guard: SpaceGuardFileSystem
 
-  constructor(file: File, write: GuardedWrite) {
+  constructor(file: File, guard: SpaceGuardFileSystem) {
     super(file)
-    this.#write = write
+    this.#guard = guard
   }
 
   override writevSync(buffers: readonly Uint8Array[], position: number): void {
     let bytes = 0
     for (const { length } of buffers) bytes += length
-    this.#write(this.path, bytes, () => this.file.writevSync(buffers, position))
+    this.#guard.count(bytes)
+    try {
+      this.file.writevSync(buffers, position)
+    } catch (error) {
+      this.#guard.repeat(error, this.path, bytes, this.file.writevSync.bind(this.file, buffers, position))
+    }
   }
 }

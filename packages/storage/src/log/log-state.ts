@@ -9,6 +9,7 @@ import { topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import type { Offset, TopicPartition, Uuid } from '@kavka/protocol'
 import { INDEX_SUFFIXES } from '../files/log-directory-names.ts'
 import { formatPartitionMetadata, isCorruptTopicId, PARTITION_METADATA_FILE } from '../files/partition-metadata.ts'
+import { RollPolicy } from './append/roll-policy.ts'
 import type { BatchWorkers } from './batch-workers/batch-workers.ts'
 import type { LogConfig } from '../log-config.ts'
 import type { LogCorruption, LogReplica } from '../partition-log.ts'
@@ -90,6 +91,8 @@ export class LogState {
   replica: LogReplica | null = null
   #topicId: Uuid
   #config: LogConfig
+  /** Follows `#config`. */
+  #rollPolicy: RollPolicy
   /** A loaded log has default settings until the metadata arrives. Its first records may be in the bucket. */
   #mayBeTiered: boolean
   #isClosed = false
@@ -105,6 +108,7 @@ export class LogState {
     this.#directory = options.directory
     this.#topicId = options.topicId
     this.#config = options.config
+    this.#rollPolicy = new RollPolicy(options.config, options.jitter, ports.scheduler)
     this.#mayBeTiered = options.config.remoteStorageEnable === true || loaded.logStartOffset > 0
     this.segments = loaded.segments
     this.bounds = new LogBounds(this.name, loaded, checkpoints.highWatermark, () => this.ports.recordBounds())
@@ -136,6 +140,10 @@ export class LogState {
 
   get config(): LogConfig {
     return this.#config
+  }
+
+  get rollPolicy(): RollPolicy {
+    return this.#rollPolicy
   }
 
   get isClosed(): boolean {
@@ -245,6 +253,7 @@ export class LogState {
 
   reconfigure(config: LogConfig): void {
     this.#config = config
+    this.#rollPolicy = new RollPolicy(config, this.options.jitter, this.ports.scheduler)
     this.#mayBeTiered = config.remoteStorageEnable === true
   }
 

@@ -15,11 +15,11 @@ import type { LogState } from '../log-state.ts'
 import type { LogTruncation } from '../recovery/log-truncation.ts'
 import type { ProducerVerdict } from '../producers/producer-checks.ts'
 import type { RememberedBatch } from '../producers/producer-entry.ts'
+import type { CompletedTransaction } from '../producers/producer-state.ts'
 import { recallBatches } from '../producers/recall-batches.ts'
 import { mustRoll, rollSegment } from './segment-roll.ts'
 import { producerBatchOf, transactionMarkerOf } from '../producers/transaction-markers.ts'
-
-const RELATIVE_OFFSET_MAX = 0x7fff_ffff
+import { RELATIVE_OFFSET_MAX } from '../index/offset-index.ts'
 
 export class LogAppender {
   readonly #log: LogState
@@ -82,10 +82,9 @@ export class LogAppender {
       this.#truncation.startAt(first.baseOffset, log.logStartOffset, 'out-of-range')
       if (log.unavailable() !== null) return refusedByDisk(log)
     }
-    if (showsCompaction(batches, log)) log.guarded(() => log.compaction.noteRemovedRecords(leaderEpochMax))
+    if (showsCompaction(batches, log)) noteRemovedRecords(log, leaderEpochMax)
     for (const batch of batches)
-      if (batch.recordCount === 0 && isLossBatch(batch.buffer, batch.position))
-        log.guarded(() => log.lostOffsets.add(batch.baseOffset, batch.lastOffset + 1, batch.maxTimestampMs))
+      if (batch.recordCount === 0 && isLossBatch(batch.buffer, batch.position)) noteLoss(log, batch)
     if (batches.length > 0) this.#append(batches, caching)
     return { kind: 'appended', logEndOffset: log.logEndOffset as Offset }
   }
@@ -109,11 +108,12 @@ export class LogAppender {
 
   #judge(batch: BatchView, offset: number, origin: AppendOrigin, transactionVersion: number): ProducerVerdict {
     const log = this.#log
-    const check = (): ProducerVerdict =>
-      log.producers.check(producerBatchOf(batch, offset), transactionMarkerOf(batch), origin, transactionVersion)
-    const verdict = check()
+    const incoming = producerBatchOf(batch, offset)
+    const marker = transactionMarkerOf(batch)
+    const verdict = log.producers.check(incoming, marker, origin, transactionVersion)
     const isOutOfOrder = verdict.kind === 'refused' && verdict.errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
-    return isOutOfOrder && log.guarded(() => recallBatches(log, batch.producerId)) === true ? check() : verdict
+    if (!isOutOfOrder || !recall(log, batch)) return verdict
+    return log.producers.check(incoming, marker, origin, transactionVersion)
   }
 
   #refuseTooLarge(sizeBytes: number): LeaderAppendOutcome {
@@ -143,18 +143,14 @@ export class LogAppender {
     const log = this.#log
     if (caching === 'uncached') log.tail.clear()
     // A rebuild within the loop would take the batches that are noted but not staged for corruption.
-    if (batches.some((batch) => batch.isControl)) log.guarded(() => abortedIn(log, log.segments.active))
+    if (batches.some(isControl)) loadAborted(log)
     let runStart = 0
     for (let i = 0; i < batches.length; i++) {
       const batch = batches[i]!
-      // The roll decision may read the segment's first batch from disk.
-      if (log.guarded(() => mustRoll(log, batch)) === true) {
+      if (mustRoll(log, batch)) {
         this.#stageRun(batches, runStart, i, caching)
         runStart = i
-        // Kafka starts the segment at the batch's base offset. Starting at the log end offset lets recovery verify that
-        // no segment is missing.
-        const isFar = batch.lastOffset - log.logEndOffset > RELATIVE_OFFSET_MAX
-        log.guarded(() => rollSegment(log, isFar ? batch.baseOffset : log.logEndOffset))
+        rollFor(log, batch)
       }
       this.#note(batch)
     }
@@ -165,19 +161,13 @@ export class LogAppender {
     const log = this.#log
     const { baseOffset, lastOffset, leaderEpoch, producerId } = batch
     assert(baseOffset >= log.logEndOffset, 'append below the log end', { baseOffset, logEndOffset: log.logEndOffset })
-    if (baseOffset > log.logEndOffset) log.guarded(() => log.compaction.noteGap())
-    const segment = log.segments.active
-    segment.note(batch, batch.sizeBytes, log.config.indexIntervalBytes)
+    if (baseOffset > log.logEndOffset) noteGap(log)
+    log.segments.active.note(batch, batch.sizeBytes, log.config.indexIntervalBytes)
     if (leaderEpoch >= 0) log.epochs.assign(leaderEpoch, baseOffset)
     log.bounds.appended(lastOffset + 1)
     if (producerId >= 0) {
       const completed = log.producers.apply(producerBatchOf(batch), transactionMarkerOf(batch))
-      if (completed?.outcome === 'abort') {
-        log.guarded(() => {
-          abortedIn(log, segment)
-          segment.noteAborted({ ...completed, lastStableOffset: log.producers.lastStableOffsetAfter(completed) })
-        })
-      }
+      if (completed?.outcome === 'abort') noteAborted(log, completed)
     }
     log.producers.endOffset = log.logEndOffset as Offset
   }
@@ -203,6 +193,50 @@ export class LogAppender {
 
 type TailCaching = 'cached' | 'uncached'
 
+// The rare steps are functions of their own. A closure would make V8 allocate its variables in every append, even in
+// those that never create it.
+
+/**
+ * Kafka starts the segment at the batch's base offset. Starting at the log end offset lets recovery verify that no
+ * segment is missing.
+ */
+function rollFor(log: LogState, batch: BatchView): void {
+  const isFar = batch.lastOffset - log.logEndOffset > RELATIVE_OFFSET_MAX
+  log.guarded(() => rollSegment(log, isFar ? batch.baseOffset : log.logEndOffset))
+}
+
+function loadAborted(log: LogState): void {
+  log.guarded(() => abortedIn(log, log.segments.active))
+}
+
+function noteAborted(log: LogState, completed: CompletedTransaction): void {
+  const segment = log.segments.active
+  log.guarded(() => {
+    abortedIn(log, segment)
+    segment.noteAborted({ ...completed, lastStableOffset: log.producers.lastStableOffsetAfter(completed) })
+  })
+}
+
+function noteGap(log: LogState): void {
+  log.guarded(() => log.compaction.noteGap())
+}
+
+function noteRemovedRecords(log: LogState, leaderEpoch: LeaderEpoch): void {
+  log.guarded(() => log.compaction.noteRemovedRecords(leaderEpoch))
+}
+
+function noteLoss(log: LogState, batch: BatchView): void {
+  log.guarded(() => log.lostOffsets.add(batch.baseOffset, batch.lastOffset + 1, batch.maxTimestampMs))
+}
+
+function recall(log: LogState, batch: BatchView): boolean {
+  return log.guarded(() => recallBatches(log, batch.producerId)) === true
+}
+
+function isControl(batch: BatchView): boolean {
+  return batch.isControl
+}
+
 function refusedByDisk(log: LogState): FollowerAppendOutcome {
   return { kind: 'refused', errorCode: ErrorCode.KAFKA_STORAGE_ERROR, message: log.unavailable() ?? '' }
 }
@@ -226,10 +260,12 @@ function isBehind(first: BatchView, second: BatchView): boolean {
  * offsets instead. A tiered log cannot be emptied to get its records back.
  */
 function showsCompaction(batches: readonly BatchView[], { config, logEndOffset }: LogState): boolean {
+  const offsets = (batches.at(-1)?.lastOffset ?? -1) + 1 - logEndOffset
+  if (batches.length === 1 && batches[0]!.recordCount === offsets) return false
   const isCompacted = config.cleanupPolicy.includes('compact')
   if (!isCompacted && config.remoteStorageEnable === true) return false
   let explained = 0
   for (const { recordCount, producerId, lastOffsetDelta } of batches)
     explained += !isCompacted && recordCount === 0 && producerId < 0 ? lastOffsetDelta + 1 : recordCount
-  return explained < (batches.at(-1)?.lastOffset ?? -1) + 1 - logEndOffset
+  return explained < offsets
 }

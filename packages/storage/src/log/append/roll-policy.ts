@@ -1,61 +1,67 @@
 /** Decides when to roll the active segment, like Kafka's LogSegment.shouldRoll. Pure. */
 import type { Scheduler } from '@kavka/kernel'
+import type { LogConfig } from '../../log-config.ts'
+import type { BatchView } from '../batches/batch-view.ts'
+import { RELATIVE_OFFSET_MAX } from '../index/offset-index.ts'
+import type { Segment } from '../segment/segment.ts'
 
-export interface RollInput {
-  readonly segmentBytes: number
-  readonly segmentBaseOffset: number
-  /** The timestamp of the segment's first batch, or null if there is none. */
-  readonly firstTimestampMs: number | null
-  readonly createdMs: number
-  readonly indexEntriesFull: boolean
-  readonly incomingBytes: number
-  readonly incomingLastOffset: number
-  readonly incomingMaxTimestampMs: number
-  /** Rarely needed, because most segments age by the timestamps of their records. */
-  readonly clock: Pick<Scheduler, 'wallMs'>
-}
-
-export interface RollLimits {
-  readonly segmentBytes: number
-  /** `segment.ms` minus this segment's jitter. */
-  readonly segmentMs: number
-  /** Each segment becomes at least one object in a bucket. */
-  readonly isTiered?: boolean
-}
-
-const RELATIVE_OFFSET_MAX = 0x7fff_ffff
 const TIERED_AGE_MS_MIN = 3_600_000
 
 export type RollReason = 'size' | 'time' | 'index' | 'offset'
 
-/** Returns why the incoming batch needs a new segment, or null if it fits. An empty segment is never rolled by age. */
-export function rollReason(question: RollInput, limits: RollLimits): RollReason | null {
-  if (question.segmentBytes + question.incomingBytes > limits.segmentBytes) return 'size'
-  if (question.segmentBytes > 0 && isOld(question, limits)) return 'time'
-  if (question.indexEntriesFull) return 'index'
-  if (question.incomingLastOffset - question.segmentBaseOffset > RELATIVE_OFFSET_MAX) return 'offset'
-  return null
-}
+/** The limits of one log, which are derived once for each configuration. */
+export class RollPolicy {
+  readonly #segmentBytes: number
+  readonly #indexBytes: number
+  /** `segment.ms` minus this log's jitter. */
+  readonly #segmentMs: number
+  /** Each segment becomes at least one object in a bucket. */
+  readonly #isTiered: boolean
+  /** Rarely needed, because most segments age by the timestamps of their records. */
+  readonly #clock: Pick<Scheduler, 'wallMs'>
 
-/**
- * The timestamps of a tiered log must neither close a segment for every batch nor keep one open. They still count,
- * because a restart resets the creation time.
- */
-function isOld(question: RollInput, { segmentMs, isTiered = false }: RollLimits): boolean {
-  const isOldByRecords = ageMs(question) > segmentMs
-  if (!isTiered) return isOldByRecords
-  return (
-    question.clock.wallMs() - question.createdMs > (isOldByRecords ? Math.min(segmentMs, TIERED_AGE_MS_MIN) : segmentMs)
-  )
-}
-
-/**
- * Uses record timestamps if available, so that a catching-up replica rolls at the same offsets as its leader. Otherwise
- * uses the clock.
- */
-function ageMs(question: RollInput): number {
-  if (question.firstTimestampMs !== null && question.firstTimestampMs >= 0) {
-    return question.incomingMaxTimestampMs - question.firstTimestampMs
+  /** `jitter` is the log's fraction of `segment.jitter.ms`. */
+  constructor(config: LogConfig, jitter: number, clock: Pick<Scheduler, 'wallMs'>) {
+    const { cleanupPolicy, segmentMs, maxCompactionLagMs } = config
+    // The active segment is never compacted, so it must be rolled within `max.compaction.lag.ms`.
+    const ageMsMax = cleanupPolicy.includes('compact') ? Math.min(segmentMs, maxCompactionLagMs) : segmentMs
+    this.#segmentBytes = config.segmentBytes
+    this.#indexBytes = config.segmentIndexBytes
+    this.#segmentMs = ageMsMax - Math.floor(jitter * Math.min(config.segmentJitterMs, ageMsMax))
+    this.#isTiered = config.remoteStorageEnable === true
+    this.#clock = clock
   }
-  return question.clock.wallMs() - question.createdMs
+
+  /**
+   * Returns why the batch needs a new segment, or null if it fits. An empty segment is never rolled by age. The segment
+   * may read its files, and throws their errors.
+   */
+  reason(segment: Segment, batch: BatchView): RollReason | null {
+    const { sizeBytes } = segment
+    if (sizeBytes + batch.sizeBytes > this.#segmentBytes) return 'size'
+    if (sizeBytes > 0 && this.#isOld(segment, batch)) return 'time'
+    if (segment.isIndexFull(this.#indexBytes)) return 'index'
+    return batch.lastOffset - segment.baseOffset > RELATIVE_OFFSET_MAX ? 'offset' : null
+  }
+
+  /**
+   * The timestamps of a tiered log must neither close a segment for every batch nor keep one open. They still count,
+   * because a restart resets the creation time.
+   */
+  #isOld(segment: Segment, batch: BatchView): boolean {
+    const segmentMs = this.#segmentMs
+    const isOldByRecords = this.#ageMs(segment, batch) > segmentMs
+    if (!this.#isTiered) return isOldByRecords
+    const ageMsMax = isOldByRecords ? Math.min(segmentMs, TIERED_AGE_MS_MIN) : segmentMs
+    return this.#clock.wallMs() - segment.createdMs > ageMsMax
+  }
+
+  /**
+   * Uses record timestamps if available, so that a catching-up replica rolls at the same offsets as its leader.
+   * Otherwise uses the clock.
+   */
+  #ageMs(segment: Segment, batch: BatchView): number {
+    const firstMs = segment.firstTimestampMs ?? -1
+    return firstMs >= 0 ? batch.maxTimestampMs - firstMs : this.#clock.wallMs() - segment.createdMs
+  }
 }

@@ -1,35 +1,17 @@
 /** Rolls the active segment. */
 import type { BatchView } from '../batches/batch-view.ts'
-import type { LogConfig } from '../../log-config.ts'
 import type { LogState } from '../log-state.ts'
-import { rollReason } from './roll-policy.ts'
 
-/** Whether the batch must go to a new segment. */
+/** Whether the batch must go to a new segment. A disk error fails the log directory. */
 export function mustRoll(log: LogState, batch: BatchView): boolean {
   const segment = log.segments.active
-  const { config, options } = log
-  const { segmentBytes } = config
-  const segmentMs = ageMsMax(config) - Math.floor(options.jitter * Math.min(config.segmentJitterMs, ageMsMax(config)))
-  const reason = rollReason(
-    {
-      segmentBytes: segment.sizeBytes,
-      segmentBaseOffset: segment.baseOffset,
-      firstTimestampMs: segment.sizeBytes === 0 ? null : segment.firstTimestampMs,
-      createdMs: segment.createdMs,
-      indexEntriesFull: segment.isIndexFull(config.segmentIndexBytes),
-      incomingBytes: batch.sizeBytes,
-      incomingLastOffset: batch.lastOffset,
-      incomingMaxTimestampMs: batch.maxTimestampMs,
-      clock: log.ports.scheduler,
-    },
-    { segmentBytes, segmentMs, isTiered: config.remoteStorageEnable === true },
-  )
-  return reason !== null && (log.logEndOffset > segment.baseOffset || reason === 'offset')
-}
-
-/** The active segment is never compacted, so it must be rolled within `max.compaction.lag.ms`. */
-function ageMsMax({ cleanupPolicy, segmentMs, maxCompactionLagMs }: LogConfig): number {
-  return cleanupPolicy.includes('compact') ? Math.min(segmentMs, maxCompactionLagMs) : segmentMs
+  try {
+    const reason = log.rollPolicy.reason(segment, batch)
+    return reason !== null && (log.logEndOffset > segment.baseOffset || reason === 'offset')
+  } catch (error) {
+    log.ports.logDirectory.fail(error)
+    return false
+  }
 }
 
 /**

@@ -72,7 +72,9 @@ function sequenceBefore(lastSequence: number, decrement: number): number {
 export function findDuplicate(entry: ProducerEntry, batch: ProducerBatch): RememberedBatch | null {
   if (entry.producerEpoch !== batch.producerEpoch) return null
   const lastSequence = lastSequenceOf(batch.firstSequence, batch.lastOffset - batch.firstOffset)
-  const isSame = (kept: RememberedBatch): boolean =>
-    kept.lastSequence === lastSequence && sequenceBefore(kept.lastSequence, kept.offsetDelta) === batch.firstSequence
-  return entry.batches.find(isSame) ?? null
+  for (const kept of entry.batches) {
+    if (kept.lastSequence !== lastSequence) continue
+    if (sequenceBefore(lastSequence, kept.offsetDelta) === batch.firstSequence) return kept
+  }
+  return null
 }

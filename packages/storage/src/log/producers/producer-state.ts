@@ -140,8 +140,7 @@ export class ProducerState {
     const entry = this.#entryOf(batch.producerId)
     if (marker !== null) return this.#applyMarker(entry, batch, marker)
     this.#adoptEpoch(entry, batch.producerEpoch)
-    entry.batches.push(rememberedBatch(batch))
-    if (entry.batches.length > BATCHES_KEPT_MAX) entry.batches.shift()
+    remember(entry.batches, rememberedBatch(batch))
     entry.lastTimestampMs = batch.timestampMs
     if (batch.isTransactional && entry.transactionStartOffset === null) {
       entry.transactionStartOffset = batch.firstOffset
@@ -286,6 +285,13 @@ export class ProducerState {
       if (openProducerId !== producerId) return firstOffset
     return null
   }
+}
+
+/** Moves the batches in place, because `push` and `shift` would reallocate the array again and again. */
+function remember(batches: RememberedBatch[], batch: RememberedBatch): void {
+  if (batches.length < BATCHES_KEPT_MAX) return void batches.push(batch)
+  for (let index = 1; index < batches.length; index++) batches[index - 1] = batches[index]!
+  batches[batches.length - 1] = batch
 }
 
 function isExpired(entry: ProducerEntry, nowMs: number, expirationMs: number): boolean {

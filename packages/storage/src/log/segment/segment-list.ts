@@ -4,10 +4,13 @@ import type { Segment } from './segment.ts'
 
 export class SegmentList {
   #segments: Segment[]
+  /** The last of `#segments`. Each append needs it several times. */
+  #active: Segment
 
   constructor(segments: readonly Segment[]) {
     assert(segments.length > 0, 'a log has at least one segment')
     this.#segments = [...segments]
+    this.#active = segments.at(-1)!
   }
 
   get all(): readonly Segment[] {
@@ -19,7 +22,7 @@ export class SegmentList {
   }
 
   get active(): Segment {
-    return this.#segments.at(-1)!
+    return this.#active
   }
 
   get first(): Segment {
@@ -52,6 +55,7 @@ export class SegmentList {
   add(segment: Segment): void {
     assert(segment.baseOffset > this.active.baseOffset, 'segments must ascend', { baseOffset: segment.baseOffset })
     this.#segments.push(segment)
+    this.#active = segment
   }
 
   /** Removes and returns the oldest `count` segments. At least one must remain. */
@@ -81,10 +85,12 @@ export class SegmentList {
 
   takeLast(): Segment {
     assert(this.#segments.length > 1, 'the first segment must stay')
+    this.#active = this.#segments.at(-2)!
     return this.#segments.pop()!
   }
 
   replaceAll(segment: Segment): void {
     this.#segments = [segment]
+    this.#active = segment
   }
 }
