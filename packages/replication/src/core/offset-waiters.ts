@@ -35,6 +35,7 @@ export class OffsetWaiters<T extends OffsetWaiter> {
 
   /** Completes all waiters up to `offset`. `complete` must not add waiters to this list. */
   reached(offset: number, complete: (waiter: T) => void): void {
+    if (this.#waiters.length === 0) return
     while (this.#head < this.#waiters.length && this.#waiters[this.#head]!.requiredOffset <= offset) {
       const waiter = this.#waiters[this.#head++]!
       if (!waiter.isDone) complete(waiter)

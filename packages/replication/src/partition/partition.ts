@@ -147,12 +147,13 @@ export class Partition extends PartitionStatus implements PartitionView {
     origin: AppendOrigin,
     transactionVersion = 0,
     checked?: CheckedRecords,
+    nowMs = this.#nowMs(),
   ): LeaderAppendOutcome {
     const state = this.leaderState
     assert(state !== null, 'append at a replica that does not lead', { partition: this.name })
     const outcome = this.log.appendAsLeader(records, state.leaderEpoch, origin, transactionVersion, checked)
     if (outcome.kind !== 'appended') return outcome
-    this.#appended(state)
+    this.#appended(state, nowMs)
     return outcome
   }
 
@@ -166,12 +167,12 @@ export class Partition extends PartitionStatus implements PartitionView {
     assert(state !== null, 'append at a replica that does not lead', { partition: this.name })
     const outcome = this.log.appendAsFollower(batches, state.leaderEpoch, 'cached')
     if (outcome.kind !== 'appended') return outcome
-    this.#appended(state)
+    this.#appended(state, this.#nowMs())
     return outcome
   }
 
-  #appended(state: LeaderState): void {
-    state.appended(this.log.logEndOffset, this.#nowMs())
+  #appended(state: LeaderState, nowMs: number): void {
+    state.appended(this.log.logEndOffset, nowMs)
     this.waiters.notifyData()
     this.#dependencies.events.appended(this)
   }

@@ -86,7 +86,7 @@ export class ProducePath {
         },
       )
       for (const entry of request.entries) {
-        results.push(this.#appendEntry(request, entry, results.length, pending))
+        results.push(this.#appendEntry(request, entry, results.length, pending, startedMs))
       }
       if (pending.allBegun() === 'waits') this.#timer.park(pending, request.timeoutMs)
       else resolve(results)
@@ -110,7 +110,13 @@ export class ProducePath {
     })
   }
 
-  #appendEntry(request: AppendRequest, entry: AppendEntry, index: number, pending: PendingRequest): AppendResult {
+  #appendEntry(
+    request: AppendRequest,
+    entry: AppendEntry,
+    index: number,
+    pending: PendingRequest,
+    nowMs: number,
+  ): AppendResult {
     const found = findLed(this.#directory, entry.topicPartition)
     if (found.kind === 'error') return refusal(found.errorCode, null, found.currentLeader)
     const { partition, state } = found
@@ -129,7 +135,7 @@ export class ProducePath {
     if (request.acks === -1 && state.isUnderMinIsr) {
       return refusal(ErrorCode.NOT_ENOUGH_REPLICAS, messageOf(ErrorCode.NOT_ENOUGH_REPLICAS), null)
     }
-    return this.#write(request, entry, partition, index, pending)
+    return this.#write(request, entry, partition, index, pending, nowMs)
   }
 
   #write(
@@ -138,8 +144,10 @@ export class ProducePath {
     partition: Partition,
     index: number,
     pending: PendingRequest,
+    nowMs: number,
   ): AppendResult {
-    const outcome = partition.appendAsLeader(entry.records, request.origin, request.transactionVersion, entry.checked)
+    const { origin, transactionVersion } = request
+    const outcome = partition.appendAsLeader(entry.records, origin, transactionVersion, entry.checked, nowMs)
     if (outcome.kind === 'refused') {
       const logStartOffset = byLog.has(outcome.errorCode) ? partition.records.startOffset : -1
       return {

@@ -91,7 +91,10 @@ export class FollowerFetcher {
   constructor(options: FollowerFetcherOptions, dependencies: FollowerFetcherDependencies) {
     this.#options = options
     this.#dependencies = dependencies
-    this.#truncations = new TruncationQueue((followed, entry) => this.#apply(entry, followed), dependencies)
+    this.#truncations = new TruncationQueue((followed, entry) => {
+      // The partition may have been removed or re-added since the entry arrived.
+      if (this.#partitions.get(entry) === followed) this.#apply(entry, followed)
+    }, dependencies)
     this.#flush = new OncePerTick(() => this.#send(), dependencies)
     this.#streamBackoff = new RetryBackoff(options.backoff, dependencies)
     this.#announceBackoff = new RetryBackoff(options.backoff, dependencies)
@@ -262,9 +265,10 @@ export class FollowerFetcher {
     let recordBytes = 0
     for (const entry of frame.partitions) {
       for (const { length } of entry.records) recordBytes += length
-      const followed = this.#partitions.get(entry)
+      let followed = this.#partitions.get(entry)
+      // A failed truncation removes the partition.
+      if (followed !== undefined && this.#truncations.settle(followed)) followed = this.#partitions.get(entry)
       if (followed === undefined) continue
-      this.#truncations.settle(followed)
       if (mayTruncate(entry, followed.hosted)) this.#truncations.add(followed, entry)
       else this.#apply(entry, followed)
     }
@@ -288,8 +292,6 @@ export class FollowerFetcher {
   }
 
   #apply(entry: LeaderPartitionFrame, followed: Followed): void {
-    // The partition was removed or re-added after the entry arrived.
-    if (this.#partitions.get(entry) !== followed) return
     const logStartBefore = followed.hosted.hasLog ? followed.hosted.log.logStartOffset : 0
     let sizeBytes = 0
     for (const piece of entry.records) sizeBytes += piece.length

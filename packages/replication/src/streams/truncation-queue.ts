@@ -30,12 +30,16 @@ export class TruncationQueue<Partition, Answer> {
     else this.#waiting.set(partition, answer)
   }
 
-  /** Applies the partition's queued response immediately, so that it precedes other work on the partition. */
-  settle(partition: Partition): void {
-    const answer = this.#waiting.get(partition)
-    if (answer === undefined) return
+  /**
+   * Applies the partition's queued response immediately, so that it precedes other work on the partition. Returns false
+   * if there is none.
+   */
+  settle(partition: Partition): boolean {
+    const answer = this.#waiting.size === 0 ? undefined : this.#waiting.get(partition)
+    if (answer === undefined) return false
     this.#waiting.delete(partition)
     this.#apply(partition, answer)
+    return true
   }
 
   /** Drops the responses of a closed stream. The leader repeats them on the next stream. */

@@ -1,6 +1,6 @@
 /** Counts Produce requests in the topic metrics. */
 import { batchRecordCount, ErrorCode } from '@kavka/protocol'
-import type { AppendEntry } from '@kavka/replication'
+import type { AppendEntry, AppendResult } from '@kavka/replication'
 import { expectedOfAppends } from '../../meters/expected-errors.ts'
 import type { TopicMeters } from '../../meters/topic-meters.ts'
 import type { ProduceState } from './produce-state.ts'
@@ -15,13 +15,32 @@ export function countAttempts(produce: ProduceState): void {
   }
 }
 
-export function countAppend(meters: TopicMeters, { topicPartition, records }: AppendEntry): void {
-  const count = batchRecordCount(records, 0)
-  const meter = meters.known(topicPartition.topic)
-  meter?.messagesIn.add(count)
-  meter?.bytesIn.add(records.length)
-  meters.all.messagesIn.add(count)
-  meters.all.bytesIn.add(records.length)
+/** The entries of a topic are adjacent, so its meters are updated once. */
+export function countResults(
+  meters: TopicMeters,
+  entries: readonly AppendEntry[],
+  results: readonly AppendResult[],
+): void {
+  let count = 0
+  let bytes = 0
+  for (let index = 0; index < results.length; index++) {
+    const entry = entries[index]!
+    const { errorCode } = results[index]!
+    if (errorCode === ErrorCode.NONE) {
+      count += batchRecordCount(entry.records, 0)
+      bytes += entry.records.length
+    } else {
+      countFailure(meters, entry, errorCode)
+    }
+    const { topic } = entry.topicPartition
+    if (bytes === 0 || (index + 1 < results.length && entries[index + 1]!.topicPartition.topic === topic)) continue
+    const meter = meters.known(topic)
+    meter?.messagesIn.add(count)
+    meter?.bytesIn.add(bytes)
+    meters.all.messagesIn.add(count)
+    meters.all.bytesIn.add(bytes)
+    count = bytes = 0
+  }
 }
 
 export function countFailure(meters: TopicMeters, { topicPartition, records }: AppendEntry, errorCode: number): void {

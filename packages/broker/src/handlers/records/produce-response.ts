@@ -5,7 +5,7 @@ import type { AppendResult } from '@kavka/replication'
 import type { HandlerResult } from '../handler.ts'
 import { leaderIdAndEpoch, NodeEndpoints } from '../node-endpoints.ts'
 import type { BatchRejection } from './client-batch.ts'
-import { countAppend, countFailure } from './produce-meters.ts'
+import { countResults } from './produce-meters.ts'
 import type { ProduceState } from './produce-state.ts'
 
 type ProduceResult = HandlerResult<ProduceResponse>
@@ -20,11 +20,7 @@ export function respond(produce: ProduceState): ProduceResult | Promise<ProduceR
 
 function resultOf(produce: ProduceState, results: readonly AppendResult[]): ProduceResult {
   const { request, context, services, entries, rejections, threadMs } = produce
-  for (let index = 0; index < results.length; index++) {
-    const { errorCode } = results[index]!
-    if (errorCode === ErrorCode.NONE) countAppend(services.topicMeters, entries[index]!)
-    else countFailure(services.topicMeters, entries[index]!, errorCode)
-  }
+  countResults(services.topicMeters, entries, results)
   if (request.acks === 0) {
     const failed =
       rejections.find((rejection) => rejection !== null) ?? results.find(({ errorCode }) => errorCode !== 0)
