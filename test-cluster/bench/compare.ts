@@ -1,5 +1,6 @@
-// `npm run bench -- compare`: runs Apache Kafka and Kavka alternately on this host under the same load
-// generator. Absolute figures depend on the host and its other load, so only ratios within one run are meaningful.
+// `npm run bench -- compare`: runs Apache Kafka and Kavka alternately on this host under the same load generator,
+// and Kavka in pairs with its latest release.
+// Absolute figures depend on the host and its other load, so only ratios within one run are meaningful.
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -13,6 +14,7 @@ import { Comparison } from './compare/comparison.ts'
 import { probeLimitedDisk } from './compare/disk/limited-disk.ts'
 import { thisMachine } from './compare/machine.ts'
 import { allMeasurements } from './compare/measurements/all-measurements.ts'
+import { measurePairs, pairsOf } from './compare/paired/release-pairs.ts'
 import { tune } from './compare/paired/tune.ts'
 import { commitProblem, commitsOf, publishingProblem, wasHostBusy } from './compare/published.ts'
 import { comparisonSvg } from './compare/report/picture.ts'
@@ -42,7 +44,7 @@ async function main(): Promise<void> {
     refuseIf(commitProblem([...(options.resume ? commitsOf(results.read()) : []), commit()]))
   if (options.action !== 'report') await measure(options, results)
   const lines = results.read()
-  if (!lines.some(({ kind }) => kind === 'measured')) {
+  if (!lines.some(({ kind }) => kind === 'measured' || kind === 'paired')) {
     console.error(`${results.path} holds no results.`)
     process.exit(1)
   }
@@ -70,21 +72,24 @@ async function measure(options: CompareOptions, results: ResultsFile): Promise<v
   const disk = wanted.some(({ hasLimitedDisk }) => hasLimitedDisk) ? probeLimitedDisk() : null
   if (disk !== null) console.error(disk.description)
   const passes = wanted.filter(({ hasLimitedDisk }) => !hasLimitedDisk || disk?.isAvailable)
-  const { baseline, cpuProfiles } = options
+  const { baseline, cpuProfiles, paired } = options
+  const repetitionsMax = options.action === 'publish' ? 2 : 0
   results.append({
     kind: 'run',
     at: new Date().toISOString(),
     machine: thisMachine(),
     sizes,
     commit: commit(),
-    ...(passes.some(({ side }) => side === 'kavka-released') && {
+    pairs: pairsOf(paired),
+    ...((paired.length > 0 || passes.some(({ side }) => side === 'kavka-released')) && {
       baseline: baseline === undefined ? LATEST_RELEASE : commit(baseline),
     }),
     ...(disk !== null && { limitedDisk: disk.description }),
   })
+  await measurePairs(options, sizes, results)
   await runToEnd(
     new Comparison(
-      { passes, sizes, baseline, cpuProfiles },
+      { passes, sizes, baseline, cpuProfiles, repetitionsMax },
       { record: (line) => results.append(line), log: (line) => console.error(line) },
     ),
   )

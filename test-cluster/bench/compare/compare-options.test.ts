@@ -17,11 +17,21 @@ test('each profile includes the smaller ones', () => {
     'produce-single',
     'produce-16K',
     'produce-128K',
+    'produce-lz4',
+    'produce-zstd',
     'produce-sequential',
     'produce-java',
     'consume',
   ])
-  expect(published).toEqual([...quick, 'limited-16K', 'limited-1000', 'limited-10000', 'production'])
+  expect(published).toEqual([
+    ...quick,
+    'consume-tls',
+    'limited-16K',
+    'limited-16K-four',
+    'limited-16K-ten',
+    'limited-1000',
+    'production',
+  ])
   expect(full).toEqual(allMeasurements.map(({ name }) => name))
 })
 
@@ -43,6 +53,18 @@ test('--tune pairs two builds, and other options override it', () => {
     measurements: [{ name: 'consume' }],
     sizes: { seconds: 3 },
   })
+})
+
+test('the latest release runs in pairs, unless --sides selects the alternating sides', () => {
+  const paired = (...args: string[]): string[] => parse(...args).paired.map(({ name }) => name)
+  const alternates = (...args: string[]): boolean =>
+    parse(...args).measurements.some(({ sides }) => sides.includes('kavka-released'))
+  const loads = ['produce-keyed', 'produce-single', 'produce-16K', 'produce-128K']
+  expect(paired()).toEqual([...loads, 'produce-beside-idle', 'consume', 'idle'])
+  expect(paired('--quick')).toEqual([...loads, 'consume'])
+  expect(paired('--only', 'consume*')).toEqual(['consume'])
+  expect(paired('--sides', 'kavka,kavka-released')).toEqual([])
+  expect([alternates('--profile', 'full'), alternates('--sides', 'kavka,kavka-released')]).toEqual([false, true])
 })
 
 test('--publish refuses a short run before it measures', () => {

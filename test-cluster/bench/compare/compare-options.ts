@@ -11,6 +11,8 @@ import { PUBLISHED_ROUNDS_MIN } from './published.ts'
 export interface CompareOptions extends LaunchOptions {
   readonly action: 'measure' | 'tune' | 'publish' | 'report' | 'list' | 'help'
   readonly measurements: readonly Measurement[]
+  /** The measurements that also run in pairs with the latest release. */
+  readonly paired: readonly Measurement[]
   readonly sides: readonly Side[]
   readonly rounds: number
   readonly directory: string
@@ -22,29 +24,36 @@ export interface CompareOptions extends LaunchOptions {
 export const defaultSizes: Sizes = {
   megabytes: 150,
   warmMegabytes: 500,
-  warmUpStepsMax: 40,
-  seconds: 4,
+  warmUpStepsMax: 24,
+  seconds: 3,
   idleSeconds: 5,
   recoveryMegabytes: 10_000,
 }
 
 const PROFILES = ['quick', 'published', 'full'] as const
-/** Five rounds of 4 s bring the error of a pair below 4%. The warm-up gives V8 about a minute. */
-const TUNING = { only: 'produce-keyed,produce-single,produce-16K', rounds: 5, sizes: { warmUpStepsMax: 4 } }
+/** These steps give V8 about a minute. */
+export const PAIR_WARM_UP_STEPS = 4
+/** Five rounds of 4 s bring the error of a pair below 4%. */
+const TUNING = {
+  only: 'produce-keyed,produce-single,produce-16K',
+  rounds: 5,
+  sizes: { warmUpStepsMax: PAIR_WARM_UP_STEPS, seconds: 4 },
+}
 
-export const usage = `npm run bench -- compare [OPTIONS]: Apache Kafka, the latest release and this checkout, alternately under the same load.
+export const usage = `npm run bench -- compare [OPTIONS]: Apache Kafka and this checkout, alternately under the same load.
+It first loads this checkout and the latest release at the same time, in pairs.
   --publish             write the results into the README and docs/reference/performance.md. It needs a clean commit,
                         a quiet host and at least ${PUBLISHED_ROUNDS_MIN} rounds
   --tune                load this checkout and the baseline at the same time, and print their ratios. It first
                         measures its own error with the baseline on both sides; --resume reuses that result
-  --quick               leave out the limited disk and the production load (--profile quick)
+  --quick               leave out the limited disk, TLS and the idle pairs (--profile quick)
   --profile NAME        quick, published (default), or full, which adds startup, failover, transactions and scaling
   --only NAME,NAME      these measurements only; a trailing * is a wildcard
-  --sides NAME,NAME     some of ${allSides.join(', ')} (default all)
-  --baseline DIR        run the built checkout in DIR instead of the latest release, in every selected measurement
+  --sides NAME,NAME     alternate some of ${allSides.join(', ')}, without pairs
+  --baseline DIR        alternate with the built checkout in DIR too, without pairs. With --tune, it replaces the release
   --cpu-prof DIR        write CPU profiles of Kavka's nodes to DIR
   --rounds N            default ${PUBLISHED_ROUNDS_MIN}
-  --seconds N           duration of each load (default ${defaultSizes.seconds})
+  --seconds N           duration of each load (default ${defaultSizes.seconds}, and ${TUNING.sizes.seconds} with --tune)
   --megabytes N         data volume of Java's producer (default ${defaultSizes.megabytes})
   --warm-megabytes N    size of the topic that consumers read (default ${defaultSizes.warmMegabytes})
   --idle-seconds N      duration of idle measurements (default ${defaultSizes.idleSeconds})
@@ -93,18 +102,22 @@ export function parseCompareOptions(
   const profile = profileOf(values.profile ?? (values.quick ? 'quick' : 'published'))
   const only = values.only ?? preset?.only
   const measurements = only === undefined ? ofProfile(all, profile) : chosen(all, only)
-  const unpaired = values.tune ? measurements.find(({ phase }) => phase !== 'warm') : undefined
+  const unpaired = values.tune ? measurements.find(({ phase, paired }) => phase !== 'warm' && !paired) : undefined
   if (unpaired !== undefined) throw new Error(`--tune cannot run ${unpaired.name}, which is not a steady load`)
   if (values.tune && values.sides !== undefined) throw new Error('--tune cannot be combined with --sides')
   const baseline = values.baseline === undefined ? undefined : resolve(values.baseline)
   // A wrong path must fail now, not after the other sides were measured.
   if (baseline !== undefined) baselineCommand(baseline)
+  const sides = values.sides?.split(',').map(sideOf)
+  const alternatesBaseline = baseline !== undefined || sides?.includes('kavka-released')
+  const pairable = only === undefined && profile !== 'quick' ? all : measurements
   return {
     action: (['help', 'list', 'report', 'publish', 'tune'] as const).find((action) => values[action]) ?? 'measure',
-    measurements: baseline === undefined ? measurements : measurements.map(withBaseline),
+    measurements: alternatesBaseline ? measurements.map(withBaseline) : measurements,
+    paired: baseline === undefined && sides === undefined ? pairable.filter(({ paired }) => paired) : [],
     baseline,
     cpuProfiles: values['cpu-prof'] === undefined ? undefined : resolve(values['cpu-prof']),
-    sides: values.sides?.split(',').map(sideOf) ?? allSides,
+    sides: sides ?? allSides,
     rounds,
     directory: values.out,
     resume: values.resume,

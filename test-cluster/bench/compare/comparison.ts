@@ -11,20 +11,23 @@ import type { Bench, Figures, Measurement, Sizes } from './measurement.ts'
 import { warmUp } from './measurements/warm-up.ts'
 import { watchOtherLoad } from './other-load.ts'
 import { settleDisk } from './page-cache.ts'
-import type { ResultLine } from './results-file.ts'
+import { wasHostBusy } from './published.ts'
+import type { MeasuredLine, ResultLine } from './results-file.ts'
 import { clusterKindOf } from './schedule.ts'
 import type { Pass } from './schedule.ts'
 
 export interface ComparisonOptions extends LaunchOptions {
   readonly passes: readonly Pass[]
   readonly sizes: Sizes
+  /** How often a measurement is repeated at once if the host was busy. The default is 0. */
+  readonly repetitionsMax?: number
 }
 
 export interface ComparisonDependencies {
   /** Receives each result as soon as it is available. */
   readonly record: (line: ResultLine) => void
   readonly log: (line: string) => void
-  /** Set if another process measures the other side of a pair. */
+  /** Set if another child of the parent process measures the other side of a pair. */
   readonly waitForOtherSide?: Bench['waitForOtherSide']
 }
 
@@ -112,7 +115,9 @@ export class Comparison {
 
   async #survive(pass: Pass, measurement: Measurement): Promise<void> {
     try {
-      await this.#measure(pass, measurement, await this.#readyFor(pass, measurement))
+      // A later repetition would need another warm-up.
+      for (let left = measurement.phase === 'warm' ? (this.#options.repetitionsMax ?? 0) : 0; left >= 0; left--)
+        if (!wasHostBusy(await this.#measure(pass, measurement, await this.#readyFor(pass, measurement)))) return
     } catch (error) {
       if (this.#isAborted) return
       this.#failed(pass, measurement, error)
@@ -164,16 +169,16 @@ export class Comparison {
     return { ...live, stage: 'warm', bench: { ...live.bench, warmTopic: topic } }
   }
 
-  async #measure(pass: Pass, measurement: Measurement, { bench, stage }: Live): Promise<void> {
+  async #measure(pass: Pass, measurement: Measurement, { bench, stage }: Live): Promise<MeasuredLine> {
     await settleDisk(dirname(bench.cluster.dataDirectory(bench.cluster.nodeIds[0]!)))
     const { waitForOtherSide } = this.#dependencies
     await waitForOtherSide?.()
     const startedMs = performance.now()
-    const otherCores = watchOtherLoad()
+    const otherCores = watchOtherLoad(waitForOtherSide === undefined ? process.pid : process.ppid)
     const figures = await withinTime(measurement, { ...bench, waitForOtherSide })
     const seconds = (performance.now() - startedMs) / 1000
     const { round, side } = pass
-    this.#dependencies.record({
+    const line: MeasuredLine = {
       kind: 'measured',
       at: now(),
       round,
@@ -182,10 +187,12 @@ export class Comparison {
       figures,
       seconds,
       otherCores: otherCores(),
-    })
+    }
+    this.#dependencies.record(line)
     this.#dependencies.log(`round ${round}, ${side}, ${measurement.name} (${seconds.toFixed(0)} s): ${told(figures)}`)
     if (stage === 'made') this.#live.set(side, { bench, stage: 'started', isFrozen: false })
     if (measurement.phase === 'warm') await removeTopics(bench)
+    return line
   }
 
   #failed({ round, side }: Pass, measurement: Measurement, error: unknown): void {

@@ -3,12 +3,14 @@
  * skew the result, and stopping them would discard their JIT-compiled code.
  */
 import { eventually } from '../../support/process/eventually.ts'
-import { allInSync, untilClusterReady } from './clusters/whole-cluster.ts'
+import { isWhole, untilClusterReady } from './clusters/whole-cluster.ts'
 import type { ComparedCluster } from './clusters/compared-cluster.ts'
 import type { Bench } from './measurement.ts'
 import { settled } from './settled.ts'
 
 const THAW_MS_MAX = 120_000
+/** The CPU usage of idle JVMs varies so much that they rarely count as settled. */
+const SETTLE_SECONDS_MAX = 4
 const PREFERRED = 0
 
 /** Pauses all processes. */
@@ -17,20 +19,23 @@ export function freeze(cluster: ComparedCluster): void {
 }
 
 /** Resumes the processes and waits until sessions, ISRs, leadership and CPU usage have recovered from the pause. */
-export async function thaw({ cluster, client, warmTopic }: Bench): Promise<void> {
+export async function thaw({ cluster, client }: Bench): Promise<void> {
   signalAll(cluster, 'SIGCONT')
+  // The nodes need a moment to notice their expired sessions. Until then, their metadata looks healthy.
+  await settled(cluster, SETTLE_SECONDS_MAX)
   await untilClusterReady(cluster, THAW_MS_MAX)
-  await allInSync(client, [warmTopic], THAW_MS_MAX)
   await eventually(
     async () => {
+      const partitions = (await client.metadata(null)).topics.flatMap((topic) => topic.partitions)
+      if (partitions.every((one) => isWhole(one) && one.leaderId === one.replicaNodes[0])) return true
       const connection = await client.anyConnection()
       const election = { electionType: PREFERRED, topicPartitions: null, timeoutMs: 30_000 }
       await connection.requestInVersion('ElectLeaders', 2, election)
-      return (await client.partitions(warmTopic)).every(({ leaderId, replicaNodes }) => leaderId === replicaNodes[0])
+      return false
     },
-    { what: 'the preferred replicas lead again', withinMs: THAW_MS_MAX, everyMs: 500 },
+    { what: 'all replicas are in sync, and the preferred ones lead', withinMs: THAW_MS_MAX, everyMs: 500 },
   )
-  await settled(cluster)
+  await settled(cluster, SETTLE_SECONDS_MAX)
 }
 
 /** Resumes the processes without waiting, so that they can be stopped. */

@@ -24,8 +24,6 @@ export interface Row {
   readonly better: 'higher' | 'lower'
   /** The target for Kavka ÷ Kafka: a minimum if higher is better, and a maximum if lower is better. */
   readonly target?: number
-  /** The same for Kavka ÷ the baseline release. */
-  readonly releaseTarget?: number
   /** An absolute upper bound on Kavka's median, independent of Kafka's result. */
   readonly kavkaMax?: number
   /** The label in the chart. Only rows with a label appear there. */
@@ -63,7 +61,13 @@ export interface Measurement {
   readonly securityProtocol?: TlsProtocol
   /** If true, each node has its own `LimitedDisk`. */
   readonly hasLimitedDisk?: boolean
+  /** If true, it leaves a burden on its warm cluster, so its rounds follow those of the other measurements. */
+  readonly runsLast?: boolean
   readonly rows: Readonly<Record<string, Row>>
+  /** Further figures, which only the table of a pair can show. */
+  readonly pairRows?: Readonly<Record<string, Row>>
+  /** The keys of the rows whose ratio to the baseline is published. If set, the measurement also runs in pairs. */
+  readonly paired?: readonly string[]
   /** Replaces the default warm-up, if this is the first measurement on its cluster. */
   warmUp?(bench: Bench): Promise<WarmedUp>
   measure(bench: Bench): Promise<Figures>
@@ -111,4 +115,3 @@ export interface Bench {
 }
 
 export const bothSides: readonly Side[] = ['kafka', 'kavka']
-export const withRelease: readonly Side[] = [...bothSides, 'kavka-released']

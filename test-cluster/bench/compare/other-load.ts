@@ -10,9 +10,12 @@ export interface ProcessTime {
   readonly ticks: number
 }
 
-/** Returns a function that gives the cores that other processes and other virtual machines have used since now. */
-export function watchOtherLoad(): () => number {
-  const ticks = (): number => otherTicks(processTimes(), process.pid) + stolenTicks()
+/**
+ * Returns a function that gives the cores that other processes and other virtual machines have used since now. The
+ * process `ownId` and its descendants do not count.
+ */
+export function watchOtherLoad(ownId = process.pid): () => number {
+  const ticks = (): number => otherTicks(processTimes(), ownId) + stolenTicks()
   const [startedMs, before] = [performance.now(), ticks()]
   return () => Math.max(0, ticks() - before) / CLOCK_TICKS_PER_SECOND / ((performance.now() - startedMs) / 1000)
 }

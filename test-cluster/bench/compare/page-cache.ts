@@ -23,7 +23,10 @@ export async function evictFromPageCache(files: readonly string[]): Promise<void
 /** Loads files into the page cache in case they have been evicted. */
 export async function loadIntoPageCache(files: readonly string[]): Promise<void> {
   for (const file of files)
-    await pipeline(createReadStream(file), new Writable({ write: (_chunk, _encoding, done) => done() }))
+    await pipeline(
+      createReadStream(file, { highWaterMark: 2 ** 20 }),
+      new Writable({ write: (_chunk, _encoding, done) => done() }),
+    )
 }
 
 /** Segments of a topic below a data directory. */

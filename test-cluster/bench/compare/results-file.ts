@@ -15,6 +15,8 @@ export interface RunLine {
   readonly commit: string
   /** The commit of `kavka-released`, if that side ran. */
   readonly baseline?: string
+  /** The measurements that the run was to repeat in pairs. */
+  readonly pairs?: readonly PairedMeasurement[]
   /** A description of the limited disk, or the reason why its rows were skipped. */
   readonly limitedDisk?: string
 }
@@ -31,6 +33,18 @@ export interface MeasuredLine {
   readonly otherCores: number
 }
 
+export interface PairedMeasurement {
+  readonly measurement: string
+  /** The side that runs beside the baseline. The baseline beside itself shows the error of the method. */
+  readonly side: 'kavka' | 'kavka-released'
+}
+
+/** One round of two clusters that were loaded at the same time. */
+export interface PairedLine extends PairedMeasurement, Omit<MeasuredLine, 'kind' | 'side'> {
+  readonly kind: 'paired'
+  readonly baselineFigures: Figures
+}
+
 export interface FailedLine {
   readonly kind: 'failed'
   readonly at: string
@@ -40,7 +54,7 @@ export interface FailedLine {
   readonly error: string
 }
 
-export type ResultLine = RunLine | MeasuredLine | FailedLine
+export type ResultLine = RunLine | MeasuredLine | PairedLine | FailedLine
 
 const FILE = 'results.jsonl'
 

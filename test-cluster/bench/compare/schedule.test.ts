@@ -24,18 +24,27 @@ test('sides alternate, and fresh clusters come before warm ones', () => {
       `${round} kafka ×3 fresh: growth-10`,
       `${round} kavka ×3 fresh: growth-10`,
     ]),
-    ...bothRounds((round) => [
-      `${round} kafka ×3 kept: produce-16K`,
-      `${round} kavka-released ×3 kept: produce-16K`,
-      `${round} kavka ×3 kept: produce-16K`,
-    ]),
+    '1 kafka ×3 kept: produce-16K',
+    '1 kavka ×3 kept: produce-16K',
+    '2 kavka ×3 kept: produce-16K',
+    '2 kafka ×3 kept: produce-16K',
   ])
 })
 
 test('skips completed measurements and unneeded clusters', () => {
   expect(
     told(only('produce-16K', 'consume'), 1, new Set(['1 kafka produce-16K', '1 kavka produce-16K', '1 kavka consume'])),
-  ).toEqual(['1 kafka ×3 kept: consume', '1 kavka-released ×3 kept: produce-16K consume'])
+  ).toEqual(['1 kafka ×3 kept: consume'])
+})
+
+test('the idle partitions are created after the last round of the other loads', () => {
+  const passes = told(only('produce-beside-idle', 'consume'), 2, new Set()).filter((pass) => pass.includes(' kavka '))
+  expect(passes.map((pass) => pass.split(': ')[1])).toEqual([
+    'consume',
+    'consume',
+    'produce-beside-idle',
+    'produce-beside-idle',
+  ])
 })
 
 test('each kind of warm cluster has all its rounds before the next kind starts', () => {

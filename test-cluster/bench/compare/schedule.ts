@@ -25,7 +25,8 @@ const sides: readonly Side[] = ['kafka', 'kavka-released', 'kavka', 'kafka-quick
 /**
  * Returns the passes of all rounds, skipping the results in `done` (see `resultKey`). Sides alternate, so that host
  * drift affects them equally. Passes on fresh clusters come first, while nothing else is running. Passes on warm
- * clusters follow, since warming up a JVM takes gigabytes of traffic.
+ * clusters follow, since warming up a JVM takes gigabytes of traffic. Their even rounds reverse the order, which
+ * halves the number of pauses.
  */
 export function schedule(measurements: readonly Measurement[], rounds: number, done: ReadonlySet<string>): Pass[] {
   const of = (...phases: Phase[]): Measurement[] =>
@@ -34,15 +35,18 @@ export function schedule(measurements: readonly Measurement[], rounds: number, d
   const stages = [
     { cluster: 'fresh', together: [of('start', 'fresh')] },
     { cluster: 'fresh', together: of('own').map((one) => [one]) },
-    ...[...new Set(warm.map(clusterKindOf))].map(
-      (kind) => ({ cluster: 'kept', together: [warm.filter((one) => clusterKindOf(one) === kind)] }) as const,
+    ...[...new Set(warm.map(clusterKindOf))].flatMap((kind) =>
+      [false, true].map((isLast) => {
+        const group = warm.filter((one) => clusterKindOf(one) === kind && (one.runsLast ?? false) === isLast)
+        return { cluster: 'kept', together: [group] } as const
+      }),
     ),
   ] as const
   return stages
     .flatMap(({ cluster, together }) =>
       Array.from({ length: rounds }, (_, index) => index + 1).flatMap((round) =>
         together.flatMap((group) =>
-          sides.map((side): Pass => ({
+          (cluster === 'kept' && round % 2 === 0 ? sides.toReversed() : sides).map((side): Pass => ({
             round,
             side,
             nodes: group[0]?.nodes ?? NODES,

@@ -1,4 +1,5 @@
-import { usageOf } from '../process-usage.ts'
+import { readFileSync } from 'node:fs'
+import { parseCpuSeconds, usageOf } from '../process-usage.ts'
 import type { ComparedCluster } from './clusters/compared-cluster.ts'
 
 const SAMPLE_EVERY_MS = 100
@@ -49,6 +50,13 @@ export function rssMegabytes(cluster: ComparedCluster): number {
     cluster,
     cluster.nodeIds.filter((nodeId) => cluster.isRunning(nodeId)),
   ).rssMegabytes
+}
+
+/** Returns the CPU time of all nodes' main threads so far. In Kavka, they run the event loops. */
+export function mainThreadCpuSeconds(cluster: ComparedCluster): number {
+  return cluster.nodeIds
+    .map((nodeId) => cluster.pid(nodeId))
+    .reduce((sum, pid) => sum + parseCpuSeconds(readFileSync(`/proc/${pid}/task/${pid}/stat`, 'utf8')), 0)
 }
 
 /** Returns null if a process exited between samples. The next call to the cluster reports the failure. */

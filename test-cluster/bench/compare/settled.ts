@@ -6,19 +6,18 @@ import type { ComparedCluster } from './clusters/compared-cluster.ts'
 import { withServerUsage } from './server-usage.ts'
 
 const WINDOW_MS = 1000
-const WINDOWS_MAX = 90
 const CALM_WINDOWS = 4
 /** The cluster is idle if all nodes together use less than this fraction of a core. Three idle nodes use 2 to 3 %. */
 const REST_SHARE = 0.05
 
 /**
  * Resolves when the servers have finished their background work. This is the case when the CPU usage in several
- * consecutive time windows is within 20 % of the lowest usage so far. Stops waiting after 90 seconds.
+ * consecutive time windows is within 20 % of the lowest usage so far. Stops waiting after `secondsMax`.
  */
-export async function settled(cluster: ComparedCluster): Promise<void> {
+export async function settled(cluster: ComparedCluster, secondsMax = 90): Promise<void> {
   let quietest = Infinity
   let calm = 0
-  for (let window = 0; window < WINDOWS_MAX && calm < CALM_WINDOWS; window++) {
+  for (let window = 0; window * WINDOW_MS < secondsMax * 1000 && calm < CALM_WINDOWS; window++) {
     const { usage } = await withServerUsage(cluster, () => sleep(WINDOW_MS))
     const share = usage.cpuSeconds / usage.seconds
     calm = share <= Math.max(REST_SHARE, quietest * 1.2) ? calm + 1 : 0

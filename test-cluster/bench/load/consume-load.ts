@@ -1,4 +1,5 @@
 /** The benchmarks' consumer. It reads only the batch headers, and fetches with the sizes of Java's consumer. */
+import type { ConnectionSecurity } from '@kavka/client'
 import {
   batchesIn,
   batchLastOffset,
@@ -20,6 +21,7 @@ const PARTITION_BYTES_MAX = 2 ** 20
 
 export interface ConsumeLoadOptions {
   readonly bootstrap: string
+  readonly security?: ConnectionSecurity | undefined
   readonly topic: string
   readonly secondsMax: number
   readonly fromOffset?: number
@@ -41,7 +43,7 @@ interface Reader {
 
 /** Reads a topic from its start to its end, with one connection for each leader. */
 export async function consumeLoad(options: ConsumeLoadOptions): Promise<ConsumeFigures> {
-  const client = new ClusterClient(options.bootstrap)
+  const client = new ClusterClient(options.bootstrap, options.security)
   const totals = { records: 0, bytes: 0 }
   const readers: Reader[] = []
   try {
@@ -63,7 +65,7 @@ export async function consumeLoad(options: ConsumeLoadOptions): Promise<ConsumeF
 async function openReader(
   leader: Leader,
   ends: ReadonlyMap<number, number>,
-  { topic, fromOffset = 0, repeats = false }: ConsumeLoadOptions,
+  { topic, security, fromOffset = 0, repeats = false }: ConsumeLoadOptions,
   totals: { records: number; bytes: number },
 ): Promise<Reader> {
   const offsets = new Map(leader.partitions.map((partition) => [partition, fromOffset]))
@@ -83,7 +85,7 @@ async function openReader(
     }
     pending.resolve()
   }
-  const socket = await openFrameSocket(leader, { frame: take, failed: (error) => pending.reject(error) })
+  const socket = await openFrameSocket(leader, { frame: take, failed: (error) => pending.reject(error) }, security)
   return {
     async read(endMs) {
       while (performance.now() < endMs) {

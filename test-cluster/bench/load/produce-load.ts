@@ -2,6 +2,7 @@
  * The benchmarks' producer. It needs about a tenth of a core, so that it leaves a small host to the brokers. Like
  * Java's producer, it is idempotent and can put several partitions into one request.
  */
+import type { ConnectionSecurity } from '@kavka/client'
 import { batchRecordCount, buildBatch } from '@kavka/protocol'
 import { ClusterClient } from '../../support/client/cluster-client.ts'
 import { Latencies } from '../latencies.ts'
@@ -21,6 +22,7 @@ interface GeneratedBatch {
 
 export type ProduceLoadOptions = (GeneratedBatch | { readonly batch: Buffer }) & {
   readonly bootstrap: string
+  readonly security?: ConnectionSecurity | undefined
   readonly topic: string
   readonly acks: -1 | 1
   readonly seconds: number
@@ -66,9 +68,9 @@ export async function produceLoad(options: ProduceLoadOptions): Promise<ProduceF
 }
 
 async function openProducers(options: ProduceLoadOptions, batch: Buffer, latencies: Latencies): Promise<Producer[]> {
-  const { topic, acks, inFlight, connectionsPerLeader, partitionsPerRequest = 1 } = options
+  const { topic, security, acks, inFlight, connectionsPerLeader, partitionsPerRequest = 1 } = options
   const isIdempotent = acks === -1 && inFlight <= IDEMPOTENT_IN_FLIGHT_MAX
-  const client = new ClusterClient(options.bootstrap)
+  const client = new ClusterClient(options.bootstrap, security)
   const producers: Producer[] = []
   try {
     for (const leader of await leadersOf(client, topic)) {
@@ -80,7 +82,7 @@ async function openProducers(options: ProduceLoadOptions, batch: Buffer, latenci
         const producer = id && { producerId: id.producerId, producerEpoch: id.producerEpoch }
         const shape = { topic, acks, batch, partitions, partitionsPerRequest, inFlight, producer }
         const requests = new ProduceRequests(shape, Math.floor((index * partitions.length) / count))
-        producers.push(await Producer.open({ leader: () => leader, requests, inFlight, latencies }))
+        producers.push(await Producer.open({ leader: () => leader, security, requests, inFlight, latencies }))
       }
     }
     return producers

@@ -1,5 +1,6 @@
 /** One connection of the benchmarks' producer. */
 import type { Socket } from 'node:net'
+import type { ConnectionSecurity } from '@kavka/client'
 import {
   apiVersionsRequestCodec,
   decodeResponse,
@@ -9,6 +10,7 @@ import {
 } from '@kavka/protocol'
 import type { Latencies } from '../latencies.ts'
 import { openFrameSocket } from './frame-socket.ts'
+import type { FrameListener } from './frame-socket.ts'
 import type { Leader } from './leaders.ts'
 import { PRODUCE_VERSION } from './produce-requests.ts'
 import type { ProduceRequests } from './produce-requests.ts'
@@ -27,6 +29,7 @@ const API_VERSIONS = Buffer.concat(
 
 export interface ProducerOptions {
   leader(): Pick<Leader, 'host' | 'port'>
+  readonly security?: ConnectionSecurity | undefined
   readonly requests: ProduceRequests
   readonly inFlight: number
   readonly latencies: Pick<Latencies, 'add'>
@@ -93,7 +96,7 @@ export class Producer {
   }
 
   async #connect(): Promise<void> {
-    const socket: Socket = await openFrameSocket(this.#options.leader(), {
+    const listener: FrameListener = {
       frame: (frame) => (this.#state === 'connecting' ? this.#resend() : this.#answered(frame)),
       failed: (error) => {
         if (socket !== this.#socket) return
@@ -101,7 +104,8 @@ export class Producer {
         this.#failure ??= error
         this.#onSettled()
       },
-    })
+    }
+    const socket: Socket = await openFrameSocket(this.#options.leader(), listener, this.#options.security)
     this.#socket = socket
     this.#connectedMs = performance.now()
     if (this.#state === 'closed') socket.destroy()

@@ -9,7 +9,7 @@ import { growthMeasurements } from './growth.ts'
 import { idle } from './idle.ts'
 import { limitedDiskMeasurements } from './limited-disk.ts'
 import { produceMeasurements } from './produce.ts'
-import { production } from './production.ts'
+import { consumeTls, production } from './production.ts'
 import { recovery } from './recovery.ts'
 import { transactions } from './transactions.ts'
 
@@ -18,6 +18,7 @@ export const allMeasurements: readonly Measurement[] = [
   ...produceMeasurements,
   consume,
   consumeCold,
+  consumeTls,
   ...limitedDiskMeasurements,
   production,
   transactions,

@@ -1,6 +1,7 @@
 import { Latencies } from '../../latencies.ts'
 import { comparedTopic } from '../compared-topic.ts'
 import { ClassicGroup } from '../load/classic-group.ts'
+import { bothSides } from '../measurement.ts'
 import type { Bench, Figures, Measurement } from '../measurement.ts'
 import { withServerUsage } from '../server-usage.ts'
 
@@ -16,7 +17,7 @@ export const classicGroup: Measurement = {
   group: `Classic consumer group with ${MEMBERS} members`,
   phase: 'warm',
   profile: 'full',
-  sides: ['kafka', 'kavka', 'kavka-released'],
+  sides: bothSides,
   rows: {
     rebalance: { title: 'Rebalance of all members, p50', unit: 'ms', better: 'lower', target: 1 },
     p50: { title: 'Concurrent offset commits, p50', unit: 'ms', better: 'lower', target: 1 },

@@ -1,10 +1,11 @@
+import { dirname } from 'node:path'
 import { consumeLoad } from '../../load/consume-load.ts'
 import { evictFromPageCache, loadIntoPageCache, segmentsOf } from '../page-cache.ts'
-import { withRelease } from '../measurement.ts'
+import { bothSides } from '../measurement.ts'
 import type { Bench, Figures, Measurement } from '../measurement.ts'
-import { withServerUsage } from '../server-usage.ts'
+import { mainThreadCpuSeconds, withServerUsage } from '../server-usage.ts'
 
-const warm = { group: 'Consume 16 KiB batches', phase: 'warm', sides: withRelease } as const
+const warm = { group: 'Consume 16 KiB batches', phase: 'warm', sides: bothSides } as const
 const LABEL = 'Consume from the page cache'
 
 export const consume: Measurement = {
@@ -29,10 +30,14 @@ export const consume: Measurement = {
       inPicture: 'Consume, CPU time',
     },
   },
-  async measure(bench) {
-    await loadIntoPageCache(warmSegments(bench))
-    return consumeStep(bench, { secondsMax: bench.sizes.seconds, repeats: true })
-  },
+  pairRows: { loopCpu: { title: 'CPU time of the event loops', unit: 'µs/record', better: 'lower' } },
+  paired: ['rate', 'cpu', 'loopCpu'],
+  measure: consumeFromPageCache,
+}
+
+export async function consumeFromPageCache(bench: Bench): Promise<Figures> {
+  await loadIntoPageCache(await warmSegments(bench))
+  return consumeStep(bench, { secondsMax: bench.sizes.seconds, repeats: true })
 }
 
 export const consumeCold: Measurement = {
@@ -44,7 +49,7 @@ export const consumeCold: Measurement = {
     cpu: { title: 'CPU time of reads from the disk', unit: 'µs/record', better: 'lower', target: 1.5 },
   },
   async measure(bench) {
-    await evictFromPageCache(warmSegments(bench))
+    await evictFromPageCache(await warmSegments(bench))
     return consumeStep(bench, { secondsMax: Infinity, repeats: false })
   },
 }
@@ -54,13 +59,22 @@ export async function consumeStep(
   step: { readonly secondsMax: number; readonly repeats: boolean },
 ): Promise<Figures> {
   await waitForOtherSide?.()
+  const loopSecondsBefore = mainThreadCpuSeconds(cluster)
   const { result, usage } = await withServerUsage(cluster, () =>
-    consumeLoad({ bootstrap: cluster.bootstrap, topic, ...step }),
+    consumeLoad({ bootstrap: cluster.bootstrap, security: cluster.security, topic, ...step }),
   )
-  return { rate: result.records / result.seconds, cpu: (usage.cpuSeconds * 1e6) / result.records }
+  return {
+    rate: result.records / result.seconds,
+    cpu: (usage.cpuSeconds * 1e6) / result.records,
+    loopCpu: ((mainThreadCpuSeconds(cluster) - loopSecondsBefore) * 1e6) / result.records,
+  }
 }
 
-/** Returns the warm topic's segments on all replicas, since any of them may be the leader. */
-function warmSegments({ cluster, warmTopic }: Bench): string[] {
-  return cluster.nodeIds.flatMap((nodeId) => segmentsOf(cluster.dataDirectory(nodeId), warmTopic))
+/** Returns the warm topic's segments on the leaders. */
+async function warmSegments({ cluster, client, warmTopic }: Bench): Promise<string[]> {
+  return (await client.partitions(warmTopic)).flatMap(({ leaderId, partitionIndex }) =>
+    segmentsOf(cluster.dataDirectory(leaderId), warmTopic).filter((path) =>
+      dirname(path).endsWith(`-${partitionIndex}`),
+    ),
+  )
 }

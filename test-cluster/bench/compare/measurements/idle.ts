@@ -22,6 +22,7 @@ export const idle: Measurement = {
     },
     cpu: { title: 'Idle CPU per node', unit: '% of a core', better: 'lower' },
   },
+  paired: ['rss'],
   measure: ({ cluster, sizes }) => idleUse(cluster, sizes.idleSeconds),
 }
 

@@ -1,4 +1,6 @@
-/** The loads that the comparison produces with its own generator. All records have 1 KiB. */
+/** The loads that the comparison produces with its own generator. Uncompressed records have 1 KiB. */
+import type { CompressionCodec } from '@kavka/protocol'
+import { jsonBatch } from '../../load/json-batch.ts'
 import { produceLoad } from '../../load/produce-load.ts'
 import type { ProduceFigures } from '../../load/produce-load.ts'
 import type { Bench } from '../measurement.ts'
@@ -12,6 +14,8 @@ export interface ProduceShape {
   readonly partitionsPerRequest: number
   readonly connectionsPerLeader: number
   readonly inFlight: number
+  /** If set, each batch is a `jsonBatch` with this codec. */
+  readonly compression?: CompressionCodec
 }
 
 const pipelined = { partitionsPerRequest: 1, connectionsPerLeader: 2, inFlight: 5 }
@@ -20,6 +24,10 @@ export const shapes = {
   keyed: { ...pipelined, partitions: 102, batchBytes: RECORD_BYTES, partitionsPerRequest: 10 },
   single: { ...pipelined, partitions: 102, batchBytes: RECORD_BYTES },
   batch16K: { ...pipelined, partitions: 12, batchBytes: 16 * 1024 },
+  four16K: { ...pipelined, partitions: 12, batchBytes: 16 * 1024, partitionsPerRequest: 4 },
+  ten16K: { ...pipelined, partitions: 102, batchBytes: 16 * 1024, partitionsPerRequest: 10 },
+  lz4: { ...pipelined, partitions: 12, batchBytes: 60_000, compression: 'lz4' },
+  zstd: { ...pipelined, partitions: 12, batchBytes: 60_000, compression: 'zstd' },
   batch128K: { ...pipelined, partitions: 12, batchBytes: 128 * 1024 },
   sequential: { ...pipelined, partitions: 1, batchBytes: RECORD_BYTES, connectionsPerLeader: 1, inFlight: 1 },
 } as const satisfies Record<string, ProduceShape>
@@ -38,7 +46,9 @@ export async function produceStep(
   shape: ProduceShape,
   step: { readonly seconds: number; readonly recordsPerSecond?: number },
 ): Promise<ProducedStep> {
-  const load = { ...shape, ...step, bootstrap: cluster.bootstrap, topic, recordBytes: RECORD_BYTES, acks: -1 } as const
+  const { bootstrap, security } = cluster
+  const records = shape.compression ? { batch: jsonBatch(shape.compression) } : { recordBytes: RECORD_BYTES }
+  const load = { ...shape, ...step, ...records, bootstrap, security, topic, acks: -1 } as const
   await waitForOtherSide?.()
   const { result, usage } = await withServerUsage(cluster, () => produceLoad(load))
   return {

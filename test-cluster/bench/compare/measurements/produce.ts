@@ -1,17 +1,21 @@
 /** Produce throughput, CPU time and latency with default settings. */
 import { addressed } from '../clusters/compared-cluster.ts'
 import { comparedTopic } from '../compared-topic.ts'
-import { withRelease } from '../measurement.ts'
+import { createLargeTopic } from '../large-topic.ts'
+import { bothSides } from '../measurement.ts'
 import type { Measurement, Row } from '../measurement.ts'
 import { withServerUsage } from '../server-usage.ts'
+import { settled } from '../settled.ts'
 import { producerPerformance } from '../tools/producer-performance.ts'
 import { produceStep, RECORD_BYTES, shapes } from './produce-shapes.ts'
 import type { ProduceShape } from './produce-shapes.ts'
 
 /** The first writes to a new topic open its files, and are not measured. */
 const LEAD_IN_SECONDS = 1
-const TWICE_THE_RELEASE = { rate: { releaseTarget: 2 }, cpu: { releaseTarget: 0.6 } }
-const warm = { phase: 'warm', profile: 'quick', sides: withRelease } as const
+const BULK_RATE = 20_000
+const IDLE_PARTITIONS = 10_000
+const MEMORY = 'Memory per node under load'
+const warm = { phase: 'warm', profile: 'quick', sides: bothSides } as const
 
 interface ProduceCase {
   readonly name: string
@@ -22,13 +26,14 @@ interface ProduceCase {
   /** The rate for the latency row. */
   readonly fixedRate: number
   readonly rate?: Partial<Row>
-  readonly cpu?: Partial<Row>
+  readonly paired: readonly string[]
   readonly p99?: Partial<Row>
   readonly moreRows?: Measurement['rows']
 }
 
-function produce({ name, group, label, shape, fixedRate, rate, cpu, p99, moreRows }: ProduceCase): Measurement {
-  const title = `p99 at ${fixedRate.toLocaleString('en-US')} records/s`
+function produce({ name, group, label, shape, fixedRate, paired, rate, p99, moreRows }: ProduceCase): Measurement {
+  const atFixedRate = `at ${fixedRate.toLocaleString('en-US')} records/s`
+  const title = `p99 ${atFixedRate}`
   // On a slow host, Kafka falls behind the fixed rate of small requests. A bar would then show its backlog.
   const isBulk = shape.batchBytes > RECORD_BYTES
   return {
@@ -37,10 +42,15 @@ function produce({ name, group, label, shape, fixedRate, rate, cpu, p99, moreRow
     group,
     rows: {
       rate: { title: 'Highest rate', unit: 'records/s', better: 'higher', inPicture: label, inReadme: label, ...rate },
-      cpu: { title: 'CPU time at that rate', unit: 'µs/record', better: 'lower', ...cpu },
+      cpu: { title: 'CPU time at that rate', unit: 'µs/record', better: 'lower' },
       p99: { title, unit: 'ms', better: 'lower', target: 1, ...(isBulk && { inPicture: `${label}, p99` }), ...p99 },
       ...moreRows,
     },
+    pairRows: {
+      fixedCpu: { title: `CPU time ${atFixedRate}`, unit: 'µs/record', better: 'lower' },
+      rss: { title: MEMORY, unit: 'MB', better: 'lower' },
+    },
+    paired,
     async measure(bench) {
       const { seconds } = bench.sizes
       const topic = await comparedTopic(bench, name, shape)
@@ -55,6 +65,52 @@ function produce({ name, group, label, shape, fixedRate, rate, cpu, p99, moreRow
         fixedCpu: fixed.cpuMicrosPerRecord,
         rss: highest.rssMegabytesMax,
       }
+    },
+  }
+}
+
+/** A full garbage collection takes longer with many partitions. */
+const besideIdlePartitions: Measurement = {
+  name: 'produce-beside-idle',
+  group: 'Produce 128 KiB batches beside 10,000 idle partitions',
+  phase: 'warm',
+  profile: 'full',
+  sides: ['kavka'],
+  runsLast: true,
+  rows: {
+    p99: { title: 'p99 at 20,000 records/s', unit: 'ms', better: 'lower' },
+    cpu: { title: 'CPU time at that rate', unit: 'µs/record', better: 'lower' },
+  },
+  paired: ['p99', 'cpu'],
+  async measure(bench) {
+    if ((await bench.client.metadata(['idle'])).topics[0]!.errorCode !== 0) {
+      await createLargeTopic(bench, 'idle', IDLE_PARTITIONS)
+      await settled(bench.cluster, 20)
+    }
+    const topic = await comparedTopic(bench, 'produce-beside-idle', shapes.batch128K)
+    const step = (seconds: number) =>
+      produceStep(bench, topic, shapes.batch128K, { seconds, recordsPerSecond: BULK_RATE })
+    await step(LEAD_IN_SECONDS)
+    const { latencies, cpuMicrosPerRecord } = await step(bench.sizes.seconds)
+    return { p99: latencies.at(0.99), cpu: cpuMicrosPerRecord }
+  },
+}
+
+function compressed(codec: 'lz4' | 'zstd', title: string, rate?: Partial<Row>): Measurement {
+  const name = `produce-${codec}`
+  const inPicture = `Produce JSON with ${title}`
+  return {
+    ...warm,
+    name,
+    group: `${inPicture}: 300 records of 200 bytes per batch`,
+    rows: {
+      rate: { title: 'Highest rate', unit: 'records/s', better: 'higher', inPicture, ...rate },
+      cpu: { title: 'CPU time at that rate', unit: 'µs/record', better: 'lower' },
+    },
+    async measure(bench) {
+      const topic = await comparedTopic(bench, name, shapes[codec])
+      const highest = await produceStep(bench, topic, shapes[codec], { seconds: bench.sizes.seconds })
+      return { rate: highest.recordsPerSecond, cpu: highest.cpuMicrosPerRecord }
     },
   }
 }
@@ -103,7 +159,6 @@ const java: Measurement = {
 }
 
 const LIGHT_LOAD = 'CPU time at 1,000 requests/s'
-const MEMORY = 'Memory per node under load'
 
 export const produceMeasurements: readonly Measurement[] = [
   produce({
@@ -112,7 +167,7 @@ export const produceMeasurements: readonly Measurement[] = [
     label: 'Produce keyed records',
     shape: shapes.keyed,
     fixedRate: 4_000,
-    ...TWICE_THE_RELEASE,
+    paired: ['rate', 'cpu'],
   }),
   produce({
     name: 'produce-single',
@@ -120,7 +175,7 @@ export const produceMeasurements: readonly Measurement[] = [
     label: 'Produce one record per request',
     shape: shapes.single,
     fixedRate: 1_000,
-    ...TWICE_THE_RELEASE,
+    paired: ['rate', 'cpu', 'fixedCpu'],
     moreRows: {
       fixedCpu: { title: LIGHT_LOAD, unit: 'µs/record', better: 'lower', target: 0.5, inPicture: LIGHT_LOAD },
     },
@@ -131,20 +186,22 @@ export const produceMeasurements: readonly Measurement[] = [
     label: 'Produce 16 KiB batches',
     shape: shapes.batch16K,
     fixedRate: 8_000,
-    ...TWICE_THE_RELEASE,
-    moreRows: {
-      rss: { title: MEMORY, unit: 'MB', better: 'lower', releaseTarget: 1, inPicture: MEMORY, inReadme: MEMORY },
-    },
+    paired: ['rate', 'cpu', 'rss'],
+    moreRows: { rss: { title: MEMORY, unit: 'MB', better: 'lower', inPicture: MEMORY, inReadme: MEMORY } },
   }),
   produce({
     name: 'produce-128K',
     group: 'Produce 128 KiB batches',
     label: 'Produce 128 KiB batches',
     shape: shapes.batch128K,
-    fixedRate: 20_000,
+    fixedRate: BULK_RATE,
+    paired: ['rate', 'cpu', 'p99', 'rss'],
     rate: { target: 1.5 },
     p99: { inReadme: 'Produce 128 KiB batches, p99' },
   }),
+  besideIdlePartitions,
+  compressed('lz4', 'LZ4'),
+  compressed('zstd', 'zstd', { inReadme: 'Produce JSON with zstd' }),
   sequential,
   java,
 ]

@@ -4,6 +4,7 @@ import { comparedTopic, removeTopics } from '../compared-topic.ts'
 import type { Bench, WarmedUp } from '../measurement.ts'
 import { consumeStep } from './consume.ts'
 import { produceStep, shapes } from './produce-shapes.ts'
+import type { ProduceShape } from './produce-shapes.ts'
 
 /** A step is an improvement only if its cost is below this fraction of the last improvement's. */
 const WORTHWHILE = 0.95
@@ -12,37 +13,54 @@ const CALM_STEPS = { kafka: 4, kavka: 2 }
 /** While a JIT compiler works, the cost can even rise for several steps. V8 needs more than a minute. */
 const STEPS_MIN = { kafka: 20, kavka: 7 }
 const FILL_SECONDS = 0.5
-const SECONDS_PER_SHAPE = [
-  [shapes.keyed, 4],
-  [shapes.single, 4],
-  [shapes.batch16K, 2],
-  [shapes.batch128K, 1],
-] as const
 
-/** Each step runs every load of the comparison. It also fills the topic that consumers read. */
+/** Each load has a shape and its seconds in one step. */
+type Loads = readonly (readonly [ProduceShape, number])[]
+
+const LOADS: Loads = [
+  [shapes.keyed, 3],
+  [shapes.single, 3],
+  [shapes.batch16K, 1.5],
+  [shapes.batch128K, 1],
+  [shapes.lz4, 1],
+  [shapes.zstd, 1],
+]
+
+/** Each step runs every load of the comparison. */
 export async function warmUp(cold: Bench): Promise<WarmedUp> {
-  const topic = await keptTopic(cold, 'warm', shapes.batch16K.partitions)
+  const topic = await filledTopic(cold)
   const bench = { ...cold, warmTopic: topic }
-  for (let bytes = 0; bytes < bench.sizes.warmMegabytes * 1e6;)
-    bytes += (await produceStep(bench, topic, shapes.batch16K, { seconds: FILL_SECONDS })).bytes
   const costs = await untilSteady(bench, async (index) => {
-    const written = await comparedTopic(bench, `warm-step-${index}`, shapes.keyed)
-    const micros = []
-    for (const [shape, seconds] of SECONDS_PER_SHAPE)
-      micros.push((await produceStep(bench, written, shape, { seconds })).cpuMicrosPerRecord)
     await consumeStep(bench, { secondsMax: 1, repeats: true })
-    // Otherwise these topics would evict the consumers' topic from the page cache.
-    await removeTopics(bench)
-    return micros.reduce((product, one) => product * one) ** (1 / micros.length)
+    return produceLoads(bench, index, LOADS)
   })
   return { topic, costs }
 }
 
-/** Creates a topic that lasts as long as its cluster. */
-export async function keptTopic(bench: Bench, name: string, partitions: number): Promise<string> {
-  const topic = await comparedTopic(bench, name, { partitions })
-  bench.topics.splice(bench.topics.indexOf(topic), 1)
+/** Creates and fills the topic that consumers read. */
+export async function filledTopic(bench: Bench): Promise<string> {
+  const topic = await keptTopic(bench, 'warm', shapes.batch16K.partitions)
+  // The sides of a pair need different numbers of steps, so waiting would misalign their later loads.
+  const alone = { ...bench, waitForOtherSide: undefined }
+  for (let bytes = 0; bytes < bench.sizes.warmMegabytes * 1e6;)
+    bytes += (await produceStep(alone, topic, shapes.batch16K, { seconds: FILL_SECONDS })).bytes
   return topic
+}
+
+/** Runs the loads of one warm-up step. Returns the geometric mean of their CPU times per record. */
+export async function produceLoads(bench: Bench, index: number, loads: Loads): Promise<number> {
+  const topic = await comparedTopic(bench, `warm-step-${index}`, shapes.keyed)
+  const micros = []
+  for (const [shape, seconds] of loads)
+    micros.push((await produceStep(bench, topic, shape, { seconds })).cpuMicrosPerRecord)
+  // Otherwise these topics would evict the consumers' topic from the page cache.
+  await removeTopics(bench)
+  return micros.reduce((product, one) => product * one) ** (1 / micros.length)
+}
+
+/** Returns a topic that lasts as long as its cluster, and creates it if necessary. */
+export function keptTopic(bench: Bench, name: string, partitions: number): Promise<string> {
+  return comparedTopic({ ...bench, round: 0, topics: [] }, name, { partitions })
 }
 
 /** `step` returns its CPU time per record. Returns the costs of all steps. */

@@ -1,47 +1,52 @@
 /** The ratios of two builds, each beside the error of the method. */
-import type { Figures, Measurement } from '../measurement.ts'
+import type { Measurement } from '../measurement.ts'
+import { short } from '../report/compared-rows.ts'
+import { resultKey } from '../results-file.ts'
+import type { PairedLine } from '../results-file.ts'
 import { summarize } from '../statistics.ts'
 import type { Summary } from '../statistics.ts'
 
-interface Measured {
-  readonly round: number
-  readonly measurement: string
-  readonly figures: Figures
+export interface PairTableOptions {
+  /** The side whose ratios to the baseline are shown. */
+  readonly side: PairedLine['side']
+  /** If true, the table has every figure and both medians, and not only the published ratios. */
+  readonly isDetailed: boolean
 }
 
-/** The results of two sides that ran at the same time. The first is the baseline. */
-export type Pair = readonly [readonly Measured[], readonly Measured[]]
-
-/** `calibration` has the same build on both sides. Each ratio is the median of the ratios of the rounds. */
-export function pairTable(measurements: readonly Measurement[], pair: Pair, calibration: Pair): string {
-  const lines = measurements.flatMap(({ name, rows }) =>
-    Object.keys(pair[0].find(({ measurement }) => measurement === name)?.figures ?? {}).flatMap((key) => {
-      const ratio = ratioOf(pair, name, key)
+/** Each ratio is the median of the ratios of the rounds. A later result for a round replaces an earlier one. */
+export function pairTable(
+  measurements: readonly Measurement[],
+  lines: readonly PairedLine[],
+  { side, isDetailed }: PairTableOptions,
+): string {
+  const latest = [...new Map(lines.map((line) => [resultKey(line), line])).values()]
+  const head = ['', ...(isDetailed ? ['Baseline', 'Kavka'] : []), 'Kavka ÷ baseline', 'Error with equal builds']
+  const body = measurements.flatMap(({ name, group, rows, pairRows, paired = [] }) => {
+    const of = (wanted: string): PairedLine[] => latest.filter((one) => one.measurement === name && one.side === wanted)
+    const own = of(side)
+    const cells = Object.entries({ ...rows, ...pairRows }).flatMap(([key, { title, unit }]) => {
+      const ratio = isDetailed || paired.includes(key) ? ratioOf(own, key) : null
       if (ratio === null) return []
-      const same = ratioOf(calibration, name, key)
-      const error = same === null ? 'unknown' : `${(100 * Math.abs(same.median - 1)).toFixed(1)}%`
-      const medians = pair.map((side) =>
-        Number(summarize([...byRound(side, name, key).values()])!.median.toPrecision(3)),
+      const same = ratioOf(of('kavka-released'), key)
+      const medians = (['baselineFigures', 'figures'] as const).map((figures) =>
+        short(summarize(own.flatMap((line) => line[figures][key] ?? []))!.median),
       )
-      const range = `${ratio.min.toFixed(2)} to ${ratio.max.toFixed(2)}`
-      return [[name, rows[key]?.title ?? key, ...medians, ratio.median.toFixed(2), range, error]]
-    }),
-  )
-  const head = ['measurement', 'figure', 'baseline', 'this build', 'ratio', 'rounds', 'error with equal builds']
-  return [head, head.map(() => '---'), ...lines].map((cells) => `| ${cells.join(' | ')} |`).join('\n')
+      const error = same === null ? 'not measured' : `${(100 * Math.abs(same.median - 1)).toFixed(1)}% ${range(same)}`
+      return [
+        [`${title}, ${unit}`, ...(isDetailed ? medians : []), `${ratio.median.toFixed(2)} ${range(ratio)}`, error],
+      ]
+    })
+    return cells.length === 0 ? [] : [head.with(0, `**${group}**`).fill('', 1), ...cells]
+  })
+  const rule = head.map((_, index) => (index === 0 ? '---' : '---:'))
+  return [head, rule, ...body].map((cells) => `| ${cells.join(' | ')} |`.replaceAll('  ', ' ')).join('\n')
 }
 
-function ratioOf([first, second]: Pair, name: string, key: string): Summary | null {
-  const others = byRound(second, name, key)
-  return summarize(
-    [...byRound(first, name, key)].flatMap(([round, value]) => {
-      const other = others.get(round)
-      return other === undefined || value === 0 ? [] : other / value
-    }),
-  )
+function ratioOf(lines: readonly PairedLine[], key: string): Summary | null {
+  const ratios = lines.map(({ figures, baselineFigures }) => (figures[key] ?? NaN) / (baselineFigures[key] ?? NaN))
+  return summarize(ratios.filter(Number.isFinite))
 }
 
-function byRound(side: readonly Measured[], name: string, key: string): Map<number, number> {
-  const own = side.filter(({ measurement, figures }) => measurement === name && key in figures)
-  return new Map(own.map(({ round, figures }) => [round, figures[key]!]))
+function range({ min, max }: Summary): string {
+  return `(${min.toFixed(2)}–${max.toFixed(2)})`
 }

@@ -4,16 +4,18 @@ import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import type { Side } from '../clusters/compared-cluster.ts'
+import { baselineCommand } from '../clusters/kavka-side.ts'
 import type { LaunchOptions } from '../clusters/pass-cluster.ts'
 import type { Sizes } from '../measurement.ts'
-import type { ResultLine } from '../results-file.ts'
-import type { Pair } from './pair-table.ts'
+import type { MeasuredLine, PairedLine, ResultLine } from '../results-file.ts'
 import { StartLine } from './start-line.ts'
 
 export interface SideTask extends LaunchOptions {
   readonly side: Side
   readonly names: readonly string[]
   readonly rounds: number
+  /** The rounds to skip. */
+  readonly done: readonly Pick<PairedLine, 'round' | 'measurement'>[]
   readonly sizes: Sizes
 }
 
@@ -23,9 +25,18 @@ export type SideMessage =
 
 const SIDE_MAIN = fileURLToPath(new URL('./side-main.ts', import.meta.url))
 
-/** Rejects if a measurement fails, because the other side would then have the host to itself. */
-export async function runPair(sides: readonly [Side, Side], task: Omit<SideTask, 'side'>): Promise<Pair> {
-  const children = sides.map((side) => fork(SIDE_MAIN, [JSON.stringify({ ...task, side })]))
+/**
+ * Runs `side` beside the baseline, and records each round that both have finished. Rejects if a measurement fails,
+ * because the other side would then have the host to itself.
+ */
+export async function runPair(
+  side: PairedLine['side'],
+  task: Omit<SideTask, 'side'>,
+  record: (line: PairedLine) => void,
+): Promise<void> {
+  // Otherwise both sides would build the release at the same time.
+  baselineCommand(task.baseline)
+  const children = ['kavka-released', side].map((one) => fork(SIDE_MAIN, [JSON.stringify({ ...task, side: one })]))
   const startLine = new StartLine(children)
   const start = (released: readonly ChildProcess[]): void => {
     // A side that is exiting cannot receive the message, and reports its failure by its exit code.
@@ -36,20 +47,26 @@ export async function runPair(sides: readonly [Side, Side], task: Omit<SideTask,
     hasFailed = true
     for (const child of children) child.kill()
   }
-  const [first, second] = await Promise.all(
-    children.map(async (child) => {
-      const lines: Pair[0][number][] = []
+  // Both sides have the same schedule, so their results arrive in the same order.
+  const unmatched: [MeasuredLine[], MeasuredLine[]] = [[], []]
+  const match = (index: number, line: MeasuredLine): void => {
+    unmatched[index]!.push(line)
+    if (hasFailed || unmatched.some(({ length }) => length === 0)) return
+    const [baseline, other] = [unmatched[0].shift()!, unmatched[1].shift()!]
+    const otherCores = Math.max(baseline.otherCores, other.otherCores)
+    record({ ...other, kind: 'paired', side, baselineFigures: baseline.figures, otherCores })
+  }
+  await Promise.all(
+    children.map(async (child, index) => {
       child.on('message', (message: SideMessage) => {
         if (message.kind === 'waiting') start(startLine.arrive(child, message.finishedCount))
-        else if (message.line.kind === 'measured') lines.push(message.line)
+        else if (message.line.kind === 'measured') match(index, message.line)
         else fail()
       })
       await once(child, 'close')
       if (child.exitCode !== 0) fail()
       start(startLine.leave(child))
-      return lines
     }),
   )
   if (hasFailed) throw new Error('A side of the pair has failed')
-  return [first!, second!]
 }

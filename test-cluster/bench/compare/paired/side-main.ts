@@ -3,11 +3,12 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { Comparison } from '../comparison.ts'
 import { allMeasurements } from '../measurements/all-measurements.ts'
+import { resultKey } from '../results-file.ts'
 import { runToEnd } from '../run-to-end.ts'
 import { schedule } from '../schedule.ts'
 import type { SideMessage, SideTask } from './run-pair.ts'
 
-const { side, names, rounds, sizes, baseline, cpuProfiles } = JSON.parse(process.argv[2]!) as SideTask
+const { side, names, rounds, done, sizes, baseline, cpuProfiles } = JSON.parse(process.argv[2]!) as SideTask
 const measurements = allMeasurements
   .filter(({ name }) => names.includes(name))
   .map((one) => ({ ...one, sides: [side] }))
@@ -22,7 +23,12 @@ const stop = (): boolean => process.kill(process.pid, 'SIGTERM')
 process.on('disconnect', stop)
 await runToEnd(
   new Comparison(
-    { passes: schedule(measurements, rounds, new Set()), sizes, baseline, cpuProfiles },
+    {
+      passes: schedule(measurements, rounds, new Set(done.map((one) => resultKey({ ...one, side })))),
+      sizes,
+      baseline,
+      cpuProfiles,
+    },
     {
       record(line) {
         finishedCount++

@@ -1,28 +1,27 @@
 /** `--tune`: first pairs the baseline with itself, which shows the error of the method, and then with this checkout. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { baselineCommand } from '../clusters/kavka-side.ts'
 import { effectiveSizes } from '../compare-options.ts'
 import type { CompareOptions } from '../compare-options.ts'
+import type { PairedLine } from '../results-file.ts'
 import { pairTable } from './pair-table.ts'
-import type { Pair } from './pair-table.ts'
 import { runPair } from './run-pair.ts'
 
 export async function tune(options: CompareOptions): Promise<void> {
   const { measurements, rounds, baseline, cpuProfiles, directory } = options
   const names = measurements.map(({ name }) => name)
-  const task = { names, rounds, sizes: effectiveSizes(options.sizes, null), baseline, cpuProfiles }
-  // Otherwise both sides would build the release at the same time.
-  baselineCommand(baseline)
+  const task = { names, rounds, done: [], sizes: effectiveSizes(options.sizes, null), baseline, cpuProfiles }
   mkdirSync(directory, { recursive: true })
-  const path = join(directory, 'calibration.json')
-  if (!options.resume || !existsSync(path)) {
-    const same = await runPair(['kavka-released', 'kavka-released'], { ...task, cpuProfiles: undefined })
-    writeFileSync(path, JSON.stringify(same))
-    console.log(`The baseline against itself:\n\n${pairTable(measurements, same, same)}\n`)
+  const path = join(directory, 'equal-builds.json')
+  const lines = options.resume && existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as PairedLine[]) : []
+  const tableOf = (side: PairedLine['side']): string => pairTable(measurements, lines, { side, isDetailed: true })
+  if (lines.length === 0) {
+    await runPair('kavka-released', { ...task, cpuProfiles: undefined }, (line) => lines.push(line))
+    writeFileSync(path, JSON.stringify(lines))
+    console.log(`The baseline against itself:\n\n${tableOf('kavka-released')}\n`)
   }
-  const calibration = JSON.parse(readFileSync(path, 'utf8')) as Pair
-  const table = pairTable(measurements, await runPair(['kavka-released', 'kavka'], task), calibration)
+  await runPair('kavka', task, (line) => lines.push(line))
+  const table = tableOf('kavka')
   writeFileSync(join(directory, 'pairs.md'), `${table}\n`)
   console.log(`This checkout against the baseline:\n\n${table}`)
 }

@@ -51,20 +51,20 @@ function comparedRow(measurement: Measurement, row: Row, key: string, lines: rea
   ) as ComparedRow['summaries']
   const ratio = ratioOf(values('kafka'), values('kavka'))
   const releaseRatio = ratioOf(values('kavka-released'), values('kavka'))
-  const goal = goalOf(row, ratio, summaries.kavka) ?? ratioGoal(row, row.releaseTarget, releaseRatio, ' baseline')
+  const goal = goalOf(row, ratio, summaries.kavka)
   return { group: measurement.group, row, summaries, ratio, releaseRatio, goal }
 }
 
 function goalOf(row: Row, ratio: Ratio | null, kavka: Summary | undefined): Goal | null {
   if (row.kavkaMax !== undefined)
     return kavka === undefined ? null : { text: `≤ ${row.kavkaMax} ${row.unit}`, reached: kavka.median <= row.kavkaMax }
-  return ratioGoal(row, row.target, ratio, '')
+  return ratioGoal(row, ratio)
 }
 
-function ratioGoal({ better }: Row, target: number | undefined, ratio: Ratio | null, of: string): Goal | null {
+function ratioGoal({ better, target }: Row, ratio: Ratio | null): Goal | null {
   if (target === undefined || ratio === null) return null
-  if (better === 'higher') return { text: `≥ ${target}×${of}`, reached: ratio.ofMedians >= target }
-  return { text: `≤ ${Number(target.toFixed(3))}×${of}`, reached: ratio.ofMedians <= target }
+  if (better === 'higher') return { text: `≥ ${target}×`, reached: ratio.ofMedians >= target }
+  return { text: `≤ ${Number(target.toFixed(3))}×`, reached: ratio.ofMedians <= target }
 }
 
 /** The rounds disagree on which side is ahead. */

@@ -14,9 +14,7 @@ export function withoutGoals(measurements: readonly Measurement[]): Measurement[
   return measurements.map((measurement) => ({
     ...measurement,
     rows: Object.fromEntries(
-      Object.entries(measurement.rows).map(
-        ([key, { target: _target, releaseTarget: _releaseTarget, kavkaMax: _kavkaMax, ...row }]) => [key, row],
-      ),
+      Object.entries(measurement.rows).map(([key, { target: _target, kavkaMax: _kavkaMax, ...row }]) => [key, row]),
     ),
   }))
 }

@@ -1,12 +1,22 @@
 /** A small sample of results for the report tests. */
 import type { Figures } from '../measurement.ts'
 import type { Side } from '../clusters/compared-cluster.ts'
-import type { MeasuredLine, ResultLine } from '../results-file.ts'
+import type { MeasuredLine, PairedLine, ResultLine } from '../results-file.ts'
 
 const AT = '2026-11-21T10:00:00.000Z'
 
 export function measured(round: number, side: Side, measurement: string, figures: Figures): MeasuredLine {
   return { kind: 'measured', at: AT, round, side, measurement, figures, seconds: 1, otherCores: 0.02 * round }
+}
+
+export function paired(
+  round: number,
+  side: PairedLine['side'],
+  measurement: string,
+  baselineFigures: Figures,
+  figures: Figures,
+): PairedLine {
+  return { ...measured(round, side, measurement, figures), kind: 'paired', side, baselineFigures }
 }
 
 export const sampleResults: readonly ResultLine[] = [
@@ -39,6 +49,9 @@ export const sampleResults: readonly ResultLine[] = [
   measured(3, 'kavka', 'produce-16K', { rate: 57, p99: 450, cpu: 16, rss: 280 }),
   measured(1, 'kavka-released', 'produce-16K', { rate: 30, rss: 280 }),
   measured(2, 'kavka-released', 'produce-16K', { rate: 28, rss: 310 }),
+  paired(1, 'kavka', 'produce-16K', { cpu: 20, rss: 300 }, { cpu: 16, rss: 270 }),
+  paired(2, 'kavka', 'produce-16K', { cpu: 30, rss: 300 }, { cpu: 21, rss: 300 }),
+  paired(1, 'kavka-released', 'produce-16K', { cpu: 20, rss: 300 }, { cpu: 21, rss: 297 }),
   measured(1, 'kafka', 'consume', { rate: 400, cpu: 1.5 }),
   measured(1, 'kavka', 'consume', { rate: 300, cpu: 2.4 }),
   measured(1, 'kafka', 'cold-start', { seconds: 8, cpu: 14 }),

@@ -19,7 +19,7 @@ test('a row has medians, a ratio and a goal', () => {
   const rate = rows[0]!
   expect(rate.summaries.kafka).toEqual({ median: 38, min: 36, max: 40, count: 3 })
   expect(rate.ratio).toEqual({ ofMedians: 1.5, ofRounds: { min: 1.5, max: 1.8 } })
-  expect(rate.goal).toEqual({ text: '≥ 2× baseline', reached: false })
+  expect(rate.goal).toBeNull()
   const cpu = rows.find(({ row }) => row.unit === 'µs/record')!
   expect(rows.find(({ row }) => row.unit === 'ms')!.goal).toEqual({ text: '≤ 1×', reached: true })
   expect(timesBetter(cpu)).toBe(2)
@@ -30,7 +30,10 @@ test('a row has medians, a ratio and a goal', () => {
 
 test('the published table has ratios and no goals', () => {
   const published = comparisonMarkdown(withoutGoals(allMeasurements), sampleResults)
-  const rows = published.split('\n').filter((line) => line.startsWith('|'))
+  const rows = published
+    .split('The next table')[0]!
+    .split('\n')
+    .filter((line) => line.startsWith('|'))
   expect(rows[0]).toContain('| Kavka ÷ Kafka | Kavka ÷ baseline | Rounds |')
   expect(new Set(rows.map((row) => row.split('|').length)).size).toBe(1)
   expect(published).not.toMatch(/goal|[✓✗]/i)

@@ -3,6 +3,7 @@ import { allSides, sideTitles } from '../clusters/compared-cluster.ts'
 import type { Side } from '../clusters/compared-cluster.ts'
 import { describeMachine } from '../machine.ts'
 import type { Measurement } from '../measurement.ts'
+import { pairTable } from '../paired/pair-table.ts'
 import type { FailedLine, MeasuredLine, ResultLine, RunLine } from '../results-file.ts'
 import { resultKey } from '../results-file.ts'
 import type { Ratio, Summary } from '../statistics.ts'
@@ -22,7 +23,7 @@ export function comparisonMarkdown(measurements: readonly Measurement[], lines: 
     'Rounds',
   ]
   return [
-    ...conditions(lines, measured),
+    ...conditions(lines),
     '',
     ...summary(rows),
     '',
@@ -33,15 +34,30 @@ export function comparisonMarkdown(measurements: readonly Measurement[], lines: 
       tableRow(row, sides, hasGoals),
     ]),
     ...failures(lines),
+    ...pairs(measurements, lines),
   ].join('\n')
 }
 
-function conditions(lines: readonly ResultLine[], measured: readonly MeasuredLine[]): string[] {
+function pairs(measurements: readonly Measurement[], lines: readonly ResultLine[]): string[] {
+  const paired = lines.filter((line) => line.kind === 'paired')
+  if (paired.length === 0) return []
+  return [
+    '',
+    'The next table compares Kavka with the baseline in pairs. Each ratio is the median of the rounds, followed by their range. The error is the deviation of that median from 1 with the baseline on both sides.',
+    '',
+    pairTable(measurements, paired, { side: 'kavka', isDetailed: false }),
+  ]
+}
+
+function conditions(lines: readonly ResultLine[]): string[] {
+  const measured = lines.filter((line) => line.kind === 'measured' || line.kind === 'paired')
   const runs = lines.filter((line): line is RunLine => line.kind === 'run')
   const days = [...new Set(lines.map(({ at }) => at.slice(0, 10)))].sort()
   const machines = [...new Set(runs.map(({ machine }) => describeMachine(machine)))]
   const commits = [...new Set(runs.map(({ commit }) => commit))]
-  const otherCores = Math.max(...new Map(measured.map((line) => [resultKey(line), line.otherCores])).values())
+  const otherCores = Math.max(
+    ...new Map(measured.map((line) => [line.kind + resultKey(line), line.otherCores])).values(),
+  )
   const { seconds, recoveryMegabytes } = runs[0]!.sizes
   const hasRecovery = measured.some(({ measurement }) => measurement === 'recovery')
   const recovery = hasRecovery ? ` The recovered node holds ${short(recoveryMegabytes)} MB.` : ''
