@@ -19,6 +19,15 @@ test('reuses released buffers but not buffers in use', () => {
   expect(memory.lend(500).bytes.buffer).not.toBe(second.bytes.buffer)
 })
 
+test('reuses a buffer of several pieces only for reads that need as many', () => {
+  const memory = new ReadMemory({ ...options, idlePiecesMax: 5 })
+  const lent = [memory.lend(2_500), memory.lend(2_500)]
+  for (const read of lent) read.giveBack()
+  expect(memory.idlePieces).toBe(3)
+  const { buffer } = lent[0]!.bytes
+  expect([2_000, 3_001, 3_000].map((size) => memory.lend(size).bytes.buffer === buffer)).toEqual([false, false, true])
+})
+
 test('releasing a buffer twice is an error', () => {
   const piece = new ReadMemory(options).lend(900)
   piece.giveBack()
@@ -30,7 +39,7 @@ test('bounds the pool and bypasses it for very large and very small reads', () =
   const lent = [memory.lend(900), memory.lend(900), memory.lend(900)]
   for (const piece of lent) piece.giveBack()
   expect(memory.idlePieces).toBe(2)
-  for (const size of [1_001, 10]) {
+  for (const size of [8_001, 10]) {
     const own = memory.lend(size)
     expect(own.bytes.length).toBe(size)
     own.giveBack()

@@ -8,9 +8,9 @@
 import { assert } from '@kavka/kernel'
 
 export interface ReadMemoryOptions {
-  /** The size of a pooled buffer. Larger reads allocate their own. */
+  /** The size of a pooled buffer is a multiple of this. */
   readonly pieceBytes: number
-  /** The maximum number of idle buffers. */
+  /** The maximum number of pieces in the idle buffers of each size. */
   readonly idlePiecesMax: number
   /** For tests: a reader that uses released memory then fails. */
   readonly overwritesReleased?: boolean
@@ -23,50 +23,52 @@ export interface LentMemory {
 
 /** Much smaller reads do not use a pooled buffer. */
 const SHARE_OF_PIECE_MIN = 1 / 16
+/** Covers the reads that the read cache keeps by default. Only a full garbage collection would free their buffers. */
+const PIECES_PER_BUFFER_MAX = 8
 const RELEASED_BYTE = 0xdd
 
 export class ReadMemory {
   readonly #options: ReadMemoryOptions
-  readonly #idle: WeakRef<Buffer>[] = []
+  /** The buffers at index `i` consist of `i + 1` pieces. */
+  readonly #idle = Array.from({ length: PIECES_PER_BUFFER_MAX }, (): WeakRef<Buffer>[] => [])
 
   constructor(options: ReadMemoryOptions) {
     this.#options = options
   }
 
   get idlePieces(): number {
-    return this.#idle.length
+    return this.#idle.reduce((sum, buffers, index) => sum + buffers.length * (index + 1), 0)
   }
 
   lend(sizeBytes: number): LentPiece {
-    const { pieceBytes, overwritesReleased = false } = this.#options
-    if (sizeBytes > pieceBytes || sizeBytes < pieceBytes * SHARE_OF_PIECE_MIN) {
+    const { pieceBytes, idlePiecesMax, overwritesReleased = false } = this.#options
+    if (sizeBytes > pieceBytes * PIECES_PER_BUFFER_MAX || sizeBytes < pieceBytes * SHARE_OF_PIECE_MIN) {
       const own = Buffer.allocUnsafeSlow(sizeBytes)
       return new LentPiece(own, overwritesReleased ? () => void own.fill(RELEASED_BYTE) : null)
     }
-    const piece = this.#takeIdle() ?? Buffer.allocUnsafeSlow(pieceBytes)
-    return new LentPiece(piece.subarray(0, sizeBytes), () => {
-      if (overwritesReleased) piece.fill(RELEASED_BYTE, 0, sizeBytes)
-      this.#takeBack(piece)
+    const pieces = sizeBytes <= pieceBytes ? 1 : Math.ceil(sizeBytes / pieceBytes)
+    const idle = this.#idle[pieces - 1]!
+    const buffer = takeIdle(idle) ?? Buffer.allocUnsafeSlow(pieces * pieceBytes)
+    return new LentPiece(buffer.subarray(0, sizeBytes), () => {
+      if (overwritesReleased) buffer.fill(RELEASED_BYTE, 0, sizeBytes)
+      if ((idle.length + 1) * pieces <= idlePiecesMax) idle.push(new WeakRef(buffer))
     })
   }
 
   /** Frees the idle buffers now. Detaching a buffer does not wait for a garbage collection. */
   freeIdle(): void {
-    for (let piece = this.#takeIdle(); piece !== null; piece = this.#takeIdle())
-      (piece.buffer as ArrayBuffer).transfer(0)
-  }
-
-  #takeIdle(): Buffer | null {
-    while (this.#idle.length > 0) {
-      const piece = this.#idle.pop()!.deref()
-      if (piece !== undefined) return piece
+    for (const idle of this.#idle) {
+      for (const reference of idle.splice(0)) (reference.deref()?.buffer as ArrayBuffer | undefined)?.transfer(0)
     }
-    return null
   }
+}
 
-  #takeBack(piece: Buffer): void {
-    if (this.#idle.length < this.#options.idlePiecesMax) this.#idle.push(new WeakRef(piece))
+function takeIdle(idle: WeakRef<Buffer>[]): Buffer | null {
+  while (idle.length > 0) {
+    const buffer = idle.pop()!.deref()
+    if (buffer !== undefined) return buffer
   }
+  return null
 }
 
 class LentPiece implements LentMemory {
