@@ -24,7 +24,7 @@ export interface CompareOptions extends LaunchOptions {
 export const defaultSizes: Sizes = {
   megabytes: 150,
   warmMegabytes: 500,
-  warmUpStepsMax: 24,
+  warmUpStepsMax: 22,
   seconds: 3,
   idleSeconds: 5,
   recoveryMegabytes: 10_000,

@@ -11,7 +11,7 @@ import { filledTopic, keptTopic, untilSteady } from './warm-up.ts'
 /** CPU time per record falls as batches grow with the rate, so all sides are compared at the same rate. */
 const RATE = 5_000
 const STEP_SECONDS = 15
-const WARM_UP_SECONDS = { production: 9, read: 2, clients: 10 }
+const WARM_UP_SECONDS = { production: 8, read: 2, clients: 10 }
 const READ = 'Consume over TLS'
 const LABEL = 'Production load with TLS, p99'
 
