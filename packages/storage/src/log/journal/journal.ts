@@ -91,9 +91,7 @@ export class Journal implements WriterJournal, SyncedLog {
   append(log: LogAddress, run: StagedRun, writer: JournaledWriter): boolean {
     const space = this.#space
     if (this.#isSoleWriter(writer) || run.sizeBytes > this.#options.writeBytesMax) return false
-    if (!space.isActive || !this.#options.isEnabled()) return false
-    space.growIfShort()
-    if (space.files.count === 0) return false
+    if (!space.isActive || (this.#frame.isEmpty && !this.#prepareFrame())) return false
     const segment = space.segments.obtain(log, run.segment)
     if (!space.reserve(this.#frame.sizeBytes, entryBytes(segment.address, run))) {
       if (this.#counts.writtenBytes > 0) this.#counts.overflows++
@@ -199,6 +197,13 @@ export class Journal implements WriterJournal, SyncedLog {
     else this.#onIdle?.()
     if (this.#ports.logDirectory.failure !== null) return
     if (synced.length > 0 && this.#confirmation === null) this.#confirmWhenIdle()
+  }
+
+  /** Makes the checks that hold for all entries of a frame. Returns false if the journal cannot take one. */
+  #prepareFrame(): boolean {
+    if (!this.#options.isEnabled()) return false
+    this.#space.growIfShort()
+    return this.#space.files.count > 0
   }
 
   #requestSync(): void {

@@ -49,12 +49,14 @@ interface SyncInFlight {
   readonly coversNames: boolean
 }
 
+const NO_RUNS: readonly StagedRun[] = []
+
 export class LogWriter implements SyncedLog, JournaledWriter {
   #ports: LogWriterPorts
   readonly #log: WrittenLog
   readonly #progress: WriteProgress
   /** Appended but not written. The runs follow the written end offset, and no two neighbors share a segment. */
-  #staged: StagedRun[] = []
+  #staged = NO_RUNS
   /** True while `tickEnd` holds this writer, which is at least as long as anything is staged. */
   #isWriteScheduled = false
   /** Log files written since the last sync began. */
@@ -149,7 +151,9 @@ export class LogWriter implements SyncedLog, JournaledWriter {
       last.sizeBytes += records.length
       last.endOffset = nextOffset
     } else {
-      this.#staged.push({ segment, position, buffers: [records], sizeBytes: records.length, endOffset: nextOffset })
+      const run = { segment, position, buffers: [records], sizeBytes: records.length, endOffset: nextOffset }
+      // A push would allocate room for 17 runs, and only a roll adds a second one.
+      this.#staged = last === undefined ? [run] : [...this.#staged, run]
     }
     this.#ports.logDirectory.space.staged(records.length)
     if (this.#isWriteScheduled) return
@@ -186,7 +190,7 @@ export class LogWriter implements SyncedLog, JournaledWriter {
   /** For TickEnd. */
   writeAtTickEnd(): void {
     this.#isWriteScheduled = false
-    if (this.write() && !this.#isCovered && this.#isSyncDue) this.requestSync()
+    if (this.write() && this.#isSyncDue && !this.#isCovered) this.requestSync()
   }
 
   /** Writes the staged data immediately. Returns false if the log directory has failed. */
@@ -256,7 +260,7 @@ export class LogWriter implements SyncedLog, JournaledWriter {
 
   #takeStaged(): readonly StagedRun[] {
     const staged = this.#staged
-    this.#staged = []
+    this.#staged = NO_RUNS
     for (const { sizeBytes } of staged) this.#ports.logDirectory.space.unstaged(sizeBytes)
     return staged
   }

@@ -14,11 +14,11 @@ export class TickEnd {
   }
 
   add(writer: TickEndWriter): void {
-    if (this.#writers.length === 0) this.#scheduler.soon(() => this.writeNow())
+    if (this.#writers.length === 0) this.#scheduler.soon(this.writeNow)
     this.#writers.push(writer)
   }
 
-  writeNow(): void {
+  readonly writeNow = (): void => {
     if (this.#writers.length === 0) return
     const writers = this.#writers
     this.#writers = []
