@@ -301,7 +301,7 @@ export const storageMutants: readonly Mutant[] = [
     file: 'packages/storage/src/log/sync/write-progress.ts',
     find: 'this.#synced >= this.#unjournaled ? this.#journaled : 0',
     replace: 'this.#journaled',
-    test: 'packages/storage/src/log/journal/journal.test.ts',
+    test: 'packages/storage/src/log/sync/write-progress.test.ts',
     title: 'a journaled write is not durable before',
   },
   {

@@ -33,7 +33,9 @@ export function configurationOf(id: NodeId, voterIds: readonly NodeId[], swarm: 
     ...(swarm.shareGroup === null ? {} : livelyShareGroups),
   }
   const { journalFileBytes: fileBytes } = swarm.disk
-  const journal = { fileBytes, filesMax: 8, writeBytesMax: fileBytes / 2 }
+  const eighth = fileBytes / 8
+  const slowDisk = { syncMs: 4, writeBytesMax: 2 * eighth, backlogBytes: eighth, backloggedWriteBytesMax: eighth }
+  const journal = { fileBytes, filesMax: 8, writeBytesMax: fileBytes / 2, slowDisk }
   return { ...settings, config: lively, quorum: { logRetainedBytes }, journal }
 }
 

@@ -122,6 +122,11 @@ export class SimulatedNode {
     return this.#parts?.broker?.logs.directories.some(({ isFull }) => isFull) ?? false
   }
 
+  /** The writes that have bypassed the journal because the disk was slow. */
+  get slowDiskBypasses(): number {
+    return this.#parts?.broker?.logs.journals().reduce((sum, [, one]) => sum + one.slowDiskBypasses, 0) ?? 0
+  }
+
   get offlineDirectories(): string[] {
     return this.#parts?.broker?.logs.directories.flatMap(({ path, state }) => (state === 'offline' ? path : [])) ?? []
   }

@@ -16,6 +16,7 @@ export const probeNames = [
   'unreadable auxiliary file',
   'segment removed',
   'journal corrupted',
+  'journal bypassed on a slow disk',
   'journal entries of another history skipped',
   'metadata store write lost',
   'node stopped itself',

@@ -111,6 +111,7 @@ export const logManagerDefaults = {
     fileBytes: 4 * MEBIBYTE,
     filesMax: 64,
     writeBytesMax: 96 * 1024,
+    slowDisk: { syncMs: 4, writeBytesMax: 56 * 1024, backlogBytes: 512 * 1024, backloggedWriteBytesMax: 24 * 1024 },
     soleWritesMax: 64,
   },
   cleaner: () => cleanerDefaults,

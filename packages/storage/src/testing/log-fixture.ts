@@ -30,7 +30,8 @@ export interface LogFixtureOptions {
 export function journalForSeed(seed: number): LogManagerOptions['journal'] {
   const { journal } = logManagerDefaults
   if (seed % 7 < 2) return journal
-  return { ...journal, fileBytes: 2_048, filesMax: seed % 7, writeBytesMax: 700, soleWritesMax: Infinity }
+  const slowDisk = { syncMs: seed % 3, writeBytesMax: 600, backlogBytes: 500, backloggedWriteBytesMax: 300 }
+  return { ...journal, fileBytes: 2_048, filesMax: seed % 7, writeBytesMax: 700, slowDisk, soleWritesMax: Infinity }
 }
 
 export class LogFixture {

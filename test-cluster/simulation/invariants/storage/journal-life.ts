@@ -26,7 +26,8 @@ export function watchJournals(cluster: Cluster): void {
   let lives = new Map<string, Life>()
   const sample = (): void => {
     const next = new Map<string, Life>()
-    for (const { id, logs, process } of cluster.nodes()) {
+    for (const { id, logs, process, slowDiskBypasses } of cluster.nodes()) {
+      if (slowDiskBypasses > 0) world.probes.hit('journal bypassed on a slow disk')
       const { disk, diskClock, diskQueue, slowMsMax, clockRate, stopLosing } = cluster.machine(id)
       const isSlow = diskClock.isHung || slowMsMax > 0 || diskQueue !== null
       if (logs === null || process.isPaused || isSlow || stopLosing !== null) continue

@@ -31,30 +31,6 @@ describe('syncs', () => {
     expect(fixture.logOf(199).recordedPoint).toBe(3)
   })
 
-  test('a large write and the only busy log bypass the journal', async () => {
-    const fixture = await JournalFixture.start({ journal: { writeBytesMax: 500, soleWritesMax: 2 } })
-    await fixture.write(fixture.logOf(1), 'large'.repeat(100))
-    for (const value of ['one', 'two', 'three']) await fixture.write(fixture.logOf(0), value)
-    expect(['large'.repeat(100), 'one', 'two', 'three'].filter((value) => fixture.findInJournal(value))).toEqual([
-      'one',
-      'two',
-    ])
-  })
-
-  test('a journaled write is not durable before the large write that precedes it', async () => {
-    const fixture = await JournalFixture.start({ journal: { writeBytesMax: 500 } })
-    const log = fixture.logOf(0)
-    fixture.append(log, 'large'.repeat(100))
-    await fixture.scheduler.advance(0.2)
-    // This write waits for the log's second sync, which ends after the sync of the journal.
-    fixture.append(log, 'large'.repeat(100))
-    await fixture.scheduler.advance(0.2)
-    await fixture.write(log, 'small')
-    expect(fixture.findInJournal('small')).toBeDefined()
-    await fixture.cutPower()
-    expect(fixture.logOf(0).logEndOffset).toBe(5)
-  })
-
   test('a full journal keeps its size, reuses its files and loses nothing', async () => {
     const fixture = await JournalFixture.start({ journal: { fileBytes: 1_024, filesMax: 3 } })
     for (let round = 0; round < 60; round++) await fixture.writeAll(`round ${round}`)

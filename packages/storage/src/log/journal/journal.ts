@@ -17,11 +17,23 @@ import { entryBytes, FrameBuilder, logKey } from './journal-frame.ts'
 import { JournalSpace } from './journal-space.ts'
 import type { JournalSpacePorts } from './journal-space.ts'
 
+/** A sync of a segment costs CPU time and operations, but saves the throughput that a slow disk lacks. */
+export interface SlowDiskLimits {
+  /** The disk is slow while the journal's last sync took at least this long. */
+  readonly syncMs: number
+  readonly writeBytesMax: number
+  /** With this many unsynced bytes, the journal alone keeps the disk busy, and leaves its operations unused. */
+  readonly backlogBytes: number
+  /** The limit during such a backlog. A sync of a segment writes about as many bytes of metadata. */
+  readonly backloggedWriteBytesMax: number
+}
+
 export interface JournalOptions extends JournalSize {
   /** False while the cluster can still be rolled back to a release that would not replay the journal. */
   readonly isEnabled: () => boolean
   /** A larger write costs less with a sync of its own than with a second copy. */
   readonly writeBytesMax: number
+  readonly slowDisk: SlowDiskLimits
   /** After this many consecutive writes, a log is the only busy one and cannot share a sync. */
   readonly soleWritesMax: number
 }
@@ -35,6 +47,8 @@ export interface JournalStatistics {
   readonly writtenBytes: number
   /** The writes that had to sync their own segment because the journal had no room. */
   readonly overflows: number
+  /** The writes that synced their own segment because the disk was slow. */
+  readonly slowDiskBypasses: number
   /** The logs that a corrupt journal had left incomplete at startup. */
   readonly incompleteAtStartup: number
 }
@@ -47,6 +61,8 @@ interface Waiter {
 
 /** The journal counts as idle after one to two such intervals without a frame. */
 const IDLE_MS = 100
+/** If all writes bypass the journal, it has no further sync that could show that the disk is fast again. */
+const SLOW_MS_MAX = 1_000
 
 /**
  * The state of the frames. An entry moves from `#waiting` to `#syncing` when its frame is written.
@@ -68,6 +84,10 @@ export class Journal implements WriterJournal, SyncedLog {
   #waiting: Waiter[] = []
   /** The entries of the frame that is being synced. Empty in the other states. */
   #syncing: Waiter[] = []
+  /** The size of that frame, or 0. */
+  #syncingBytes = 0
+  /** The disk counts as slow until this time. */
+  #slowUntilMs = 0
   /** Runs while the last frame has entries. See `#confirmWhenIdle`. */
   #confirmation: TimerHandle | null = null
   /** Set while `close` waits for the last sync. */
@@ -75,7 +95,7 @@ export class Journal implements WriterJournal, SyncedLog {
   /** The last writer, and how often it has written since another one did. The first writer counts as the only one. */
   #lastWriter: JournaledWriter | null = null
   #consecutiveWrites = Number.MAX_SAFE_INTEGER
-  readonly #counts = { writtenBytes: 0, overflows: 0, incompleteAtStartup: 0 }
+  readonly #counts = { writtenBytes: 0, overflows: 0, slowDiskBypasses: 0, incompleteAtStartup: 0 }
 
   constructor(options: JournalOptions, ports: JournalPorts) {
     this.#options = options
@@ -91,6 +111,10 @@ export class Journal implements WriterJournal, SyncedLog {
   append(log: LogAddress, run: StagedRun, writer: JournaledWriter): boolean {
     const space = this.#space
     if (this.#isSoleWriter(writer) || run.sizeBytes > this.#options.writeBytesMax) return false
+    if (run.sizeBytes > this.#writeBytesMaxOnSlowDisk() && this.#ports.scheduler.monotonicMs() < this.#slowUntilMs) {
+      this.#counts.slowDiskBypasses++
+      return false
+    }
     if (!space.isActive || (this.#frame.isEmpty && !this.#prepareFrame())) return false
     const segment = space.segments.obtain(log, run.segment)
     if (!space.reserve(this.#frame.sizeBytes, entryBytes(segment.address, run))) {
@@ -165,20 +189,24 @@ export class Journal implements WriterJournal, SyncedLog {
 
   /** For SyncQueue. */
   async beginSync(): Promise<void> {
-    const { logDirectory, tickEnd } = this.#ports
+    const { logDirectory, scheduler, tickEnd } = this.#ports
     const space = this.#space
     assert(this.#state === 'requested', 'a frame is written only after the previous one is synced')
     // Include this tick's appends, which would otherwise wait for one more sync.
     tickEnd.writeNow()
     this.#state = 'syncing'
     this.#syncing = this.#waiting
+    this.#syncingBytes = this.#frame.sizeBytes
     this.#waiting = []
     if (logDirectory.failure !== null) return
     assert(this.#frame.isEmpty === (this.#syncing.length === 0), 'the frame has the entries of the waiting writers')
     try {
       const synced = space.files.write(this.#frame.finish(space.journalId, space.files.nextFrame)).sync()
+      const startedMs = scheduler.monotonicMs()
       space.startFlushing()
       await synced
+      const endedMs = scheduler.monotonicMs()
+      this.#slowUntilMs = endedMs - startedMs >= this.#options.slowDisk.syncMs ? endedMs + SLOW_MS_MAX : 0
     } catch (error) {
       logDirectory.fail(error)
     }
@@ -192,11 +220,17 @@ export class Journal implements WriterJournal, SyncedLog {
     assert(this.#state === 'syncing', 'only a running sync can end')
     const synced = this.#syncing
     this.#syncing = []
+    this.#syncingBytes = 0
     this.#state = 'idle'
     if (this.#waiting.length > 0) this.#requestSync()
     else this.#onIdle?.()
     if (this.#ports.logDirectory.failure !== null) return
     if (synced.length > 0 && this.#confirmation === null) this.#confirmWhenIdle()
+  }
+
+  #writeBytesMaxOnSlowDisk(): number {
+    const { writeBytesMax, backlogBytes, backloggedWriteBytesMax } = this.#options.slowDisk
+    return this.#syncingBytes + this.#frame.sizeBytes < backlogBytes ? writeBytesMax : backloggedWriteBytesMax
   }
 
   /** Makes the checks that hold for all entries of a frame. Returns false if the journal cannot take one. */

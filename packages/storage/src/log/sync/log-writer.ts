@@ -131,10 +131,11 @@ export class LogWriter implements SyncedLog, JournaledWriter {
     return this.hasDirtyNames || this.#syncInFlight?.coversNames === true
   }
 
-  /** True if the in-flight sync covers everything that the journal has not taken. */
-  get #isCovered(): boolean {
+  /** True if a sync is due for writes that neither the journal nor the in-flight sync covers. */
+  get #needsNextSync(): boolean {
+    if (!this.#isSyncDue) return false
     const syncing = this.#syncInFlight
-    return syncing?.generation === this.generation && syncing.target >= this.#progress.unjournaledEndOffset
+    return syncing?.generation !== this.generation || syncing.target < this.#progress.unjournaledEndOffset
   }
 
   /** How long ago the last sync began. */
@@ -190,7 +191,7 @@ export class LogWriter implements SyncedLog, JournaledWriter {
   /** For TickEnd. */
   writeAtTickEnd(): void {
     this.#isWriteScheduled = false
-    if (this.write() && this.#isSyncDue && !this.#isCovered) this.requestSync()
+    if (this.write() && this.#needsNextSync) this.requestSync()
   }
 
   /** Writes the staged data immediately. Returns false if the log directory has failed. */
@@ -327,6 +328,8 @@ export class LogWriter implements SyncedLog, JournaledWriter {
   /** A replay only writes to existing files, so the log itself syncs a new segment or directory. */
   #offerToJournal(runs: readonly StagedRun[]): boolean {
     if (this.#log.config.flushMessages > 1 || runs.length > 1 || this.#awaitsNames) return false
+    // The run cannot be durable before the log's next sync, which also covers it.
+    if (this.#needsNextSync) return false
     return this.#ports.journal.append(this.#log, runs[0]!, this)
   }
 
