@@ -8,6 +8,7 @@ export type { ControllerGateway } from './controller-gateway/controller-gateway.
 export { ForwardingGateway } from './controller-gateway/forwarding-gateway.ts'
 export { LocalGateway } from './controller-gateway/local-gateway.ts'
 export { RequestDispatcher } from './dispatch/dispatcher.ts'
+export { FrameMemory } from './dispatch/frame-memory.ts'
 export { RequestQuotas } from './dispatch/request-quotas.ts'
 export type { BrokerLimit } from './dispatch/request-quotas.ts'
 export { createApiTable } from './handlers/api-table.ts'

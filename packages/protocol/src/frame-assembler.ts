@@ -15,6 +15,8 @@ export interface FrameAssemblerOptions {
   readonly frameBytesMax: number
   /** Replaces `TRUSTED_LENGTH_BYTES_MAX`. */
   readonly trustedBytesMax?: number
+  /** Provides the memory of a frame that spans several chunks. */
+  readonly allocate?: ((sizeBytes: number) => Buffer) | undefined
 }
 
 const LENGTH_BYTES = 4
@@ -32,6 +34,7 @@ const TRUSTED_LENGTH_BYTES_MAX = 4 * 1024 * 1024
 export class FrameAssembler {
   #frameBytesMax: number
   readonly #trustedBytesMax: number
+  readonly #allocate: (sizeBytes: number) => Buffer
   readonly #lengthBytes = Buffer.alloc(LENGTH_BYTES)
   #lengthFilled = 0
   #chunk: Buffer | null = null
@@ -44,6 +47,7 @@ export class FrameAssembler {
     assert(options.frameBytesMax > 0, 'frameBytesMax must be positive', { ...options })
     this.#frameBytesMax = options.frameBytesMax
     this.#trustedBytesMax = options.trustedBytesMax ?? TRUSTED_LENGTH_BYTES_MAX
+    this.#allocate = options.allocate ?? ((sizeBytes) => Buffer.allocUnsafeSlow(sizeBytes))
   }
 
   /** True while a frame is partially received. */
@@ -124,12 +128,9 @@ export class FrameAssembler {
     return view.length * VIEW_RETENTION_FACTOR_MAX < chunk.length ? Buffer.from(view) : view
   }
 
-  /**
-   * Each frame gets its own buffer, because the tail cache keeps referencing large appends after the response is sent.
-   */
   #fillFrame(): Buffer | null {
     const chunk = this.#chunk
-    this.#frame ??= Buffer.allocUnsafeSlow(Math.min(this.#frameLength, this.#trustedBytesMax))
+    this.#frame ??= this.#allocate(Math.min(this.#frameLength, this.#trustedBytesMax))
     if (chunk === null) return null
     const count = Math.min(chunk.length - this.#chunkAt, this.#frameLength - this.#frameFilled)
     this.#ensureCapacity(this.#frameFilled + count)

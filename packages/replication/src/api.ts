@@ -69,8 +69,8 @@ export interface AppendEntry {
   /** Null for API versions that use topic names. The ID is then not checked. */
   readonly topicId: Uuid | null
   /**
-   * A view into the request frame. The offsets and the epoch are patched in place. The tail cache retains large buffers
-   * and copies small ones.
+   * A view into the request frame. The offsets and the epoch are patched in place. The memory can be reused after the
+   * event-loop tick of the append.
    */
   readonly records: Buffer
   /** The result of inspecting a client's records beforehand. Without it, the append inspects them. */

@@ -39,6 +39,7 @@ import type { ApiMeter, RequestMoments } from '../meters/request-meters.ts'
 import { acceptedNow, ApiCall, reportFailure, throttleTimeOf } from './api-call.ts'
 import type { ApiCallDeps } from './api-call.ts'
 import { isDroppable } from './droppable-requests.ts'
+import type { FrameMemory } from './frame-memory.ts'
 import { LISTING_BYTES, replyLaneOf } from './large-responses.ts'
 import { startupResponse } from './startup-response.ts'
 import { AWAITING_RESTORE, delayOf, noteRequest, withholds } from './response-gate.ts'
@@ -46,6 +47,7 @@ import type { ResponseGate } from './response-gate.ts'
 
 export interface DispatcherDeps extends ApiCallDeps {
   readonly responses: ResponseGate
+  readonly frames: FrameMemory
   readonly startupReport: (peer: Peer) => StartupReport
   readonly isFromBroker: (proof: Buffer, peer: Peer) => boolean
   /** Whether the peer is a node of this cluster, and may therefore send the extension APIs that only nodes use. */
@@ -237,6 +239,8 @@ class DispatchedRequest implements PipelinedRequest {
 
   #outcomeOf(call: ApiCall, result: HandlerResult<unknown>): RequestOutcome {
     const requestBytes = this.#frame.length
+    // A handler that has thrown does not get here. It may have left appends pending.
+    if (call.context.apiKey === ApiKey.Produce) this.#deps.frames.release(this.#frame)
     if (result.kind === 'no-response') return { kind: 'silent', pause: call.pauseOf(call.charge(requestBytes, 0)) }
     if (result.kind === 'close') return close(result.reason)
     const { body, sent } = result

@@ -14,6 +14,8 @@ export interface ConnectionOptions {
   readonly requestBytesInFlightMax: number
   /** No further request is started while the unsent responses exceed this number of bytes. */
   readonly replyBytesWaitingMax: number
+  /** See `FrameAssemblerOptions`. */
+  readonly allocateFrame?: (sizeBytes: number) => Buffer
 }
 
 /** Callbacks from a connection to its listener. */

@@ -60,7 +60,7 @@ export class Connection implements RequestMemoryHolder {
     this.#throttle = new ConnectionThrottle(deps.scheduler, () => this.#unmute())
     this.#requestMemory = new RequestMemory(deps.pools.requests, deps.peer, this)
     this.#responseMemory = new ResponseMemory(deps.pools.responses, deps.peer, this)
-    this.#assembler = new FrameAssembler({ frameBytesMax: options.frameBytesMax })
+    this.#assembler = new FrameAssembler({ frameBytesMax: options.frameBytesMax, allocate: options.allocateFrame })
     this.#pipeline = new Pipeline(
       {
         requestsMax: options.requestsInFlightMax,

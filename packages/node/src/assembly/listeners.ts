@@ -26,7 +26,7 @@ import type {
   MemoryPools,
   Peer,
 } from '@kavka/network'
-import { isBrokerProof, RequestDispatcher } from '@kavka/broker'
+import { isBrokerProof, FrameMemory, RequestDispatcher } from '@kavka/broker'
 import type { ApiTable, ClientGate, Delegation, DynamicConfig, RequestMeters, RequestQuotas } from '@kavka/broker'
 import { isAwaitingRestore } from '@kavka/controller'
 import type { NodeTransport } from '../world/node-transport.ts'
@@ -80,7 +80,8 @@ export function createListeners(settings: NodeSettings, deps: NodeListenersDepen
     descriptorsMax: deps.process.descriptorsMax,
   })
   const refusals = new RejectionLog({ logger, clock: scheduler })
-  const dispatcher = new RequestDispatcher({ ...callDependencies(deps), ...brokerChecks(settings, deps) })
+  const frames = new FrameMemory({ overwritesReleased: settings.overwritesReleasedMemory ?? false }, deps)
+  const dispatcher = new RequestDispatcher({ ...callDependencies(deps), ...brokerChecks(settings, deps), frames })
   const pendingLogins = new PendingLogins({ scheduler })
   const loginQueue = new LoginQueue({ scheduler, pendingLogins })
   const { queuedMaxRequestBytes: requestBytes, kavkaQueuedMaxResponseBytes: responseBytes } = settings.config
@@ -89,25 +90,29 @@ export function createListeners(settings: NodeSettings, deps: NodeListenersDepen
   const throttleFor = (address: string): AuthThrottle => new AuthThrottle({ address, unitMs }, deps)
   const listeners = settings.layout.listeners.map((layout) => {
     const allowed = servicesOf(layout, settings)
-    return new Listener(listenerOptions(layout, settings, allowed), {
-      net,
-      scheduler,
-      limits,
-      connectionRate: deps.connectionRate,
-      refusals,
-      security: deps.nodeSecurity.of(layout.name),
-      pendingLogins,
-      loginQueue,
-      shares,
-      pools,
-      requestOf: (frame, peer) => dispatcher.requestOf(frame, peer),
-      nodes: {
-        greeter: deps.trust.greeterAt(layout),
-        throttleFor,
-        refusalOf: (session, address) => deps.trust.refusalOf(session, layout, address),
+    const options = listenerOptions(layout, settings, allowed)
+    return new Listener(
+      { ...options, connection: { ...options.connection, allocateFrame: frames.allocate } },
+      {
+        net,
+        scheduler,
+        limits,
+        connectionRate: deps.connectionRate,
+        refusals,
+        security: deps.nodeSecurity.of(layout.name),
+        pendingLogins,
+        loginQueue,
+        shares,
+        pools,
+        requestOf: (frame, peer) => dispatcher.requestOf(frame, peer),
+        nodes: {
+          greeter: deps.trust.greeterAt(layout),
+          throttleFor,
+          refusalOf: (session, address) => deps.trust.refusalOf(session, layout, address),
+        },
+        acceptGrpc: allowed === null ? null : (socket, nodeId) => transport.accept(socket, allowed, nodeId),
       },
-      acceptGrpc: allowed === null ? null : (socket, nodeId) => transport.accept(socket, allowed, nodeId),
-    })
+    )
   })
   let localCount = 0
   return {
@@ -125,7 +130,7 @@ export function createListeners(settings: NodeSettings, deps: NodeListenersDepen
   }
 }
 
-function callDependencies(deps: NodeListenersDependencies): Omit<DispatcherDeps, 'isFromBroker' | 'isNode'> {
+function callDependencies(deps: NodeListenersDependencies): Omit<DispatcherDeps, 'isFromBroker' | 'isNode' | 'frames'> {
   const { meters, quotas, scheduler, clients, audit, startupReport } = deps
   const logger = deps.loggers.get('kafka.request.logger')
   const trace = {

@@ -13,9 +13,16 @@ type PartitionResponse = Encodable<ProduceResponse['responses'][number]['partiti
 
 const CURRENT_LEADER_VERSION_MIN = 10
 
-/** Waits for the acknowledgments, if anything was appended. */
+/** Waits for the acknowledgments, if anything was appended. The result releases the request's frame for reuse. */
 export function respond(produce: ProduceState): ProduceResult | Promise<ProduceResult> {
+  if (produce.earlyChecks !== null) return respondAfterChecks(produce, produce.earlyChecks.values())
   return produce.results?.then((results) => resultOf(produce, results)) ?? resultOf(produce, [])
+}
+
+/** A thread may still be checking a batch that was rejected for another reason. */
+async function respondAfterChecks(produce: ProduceState, checks: Iterable<unknown>): Promise<ProduceResult> {
+  const [results = []] = await Promise.all([produce.results ?? undefined, Promise.allSettled(checks)])
+  return resultOf(produce, results)
 }
 
 function resultOf(produce: ProduceState, results: readonly AppendResult[]): ProduceResult {

@@ -33,16 +33,18 @@ test('small batches retain little more than their own size', () => {
   expect(pinnedBytes(records)).toBe(4 * KIBIBYTE * KIBIBYTE)
 })
 
-test('a batch that exceeds a slab is copied only if its backing buffer is much larger', () => {
+test.each([1, 200, 599])('a batch of %i KiB stays intact when its frame is reused', (kibibytes) => {
   const tail = new TailCache({ bytesMax: 600 * KIBIBYTE }).tail()
-  const fitting = batchIn(201 * KIBIBYTE, 200 * KIBIBYTE, 1)
-  const loose = batchIn(400 * KIBIBYTE, 200 * KIBIBYTE, 2)
-  tail.add(0, 1, fitting)
-  tail.add(1, 2, loose)
-  const [first, second] = tail.from(0)!.map((run) => run.records)
-  expect(first!.buffer).toBe(fitting.buffer)
-  expect(second!.equals(loose)).toBe(true)
-  expect(second!.buffer.byteLength).toBe(200 * KIBIBYTE)
+  const batch = Buffer.alloc(kibibytes * KIBIBYTE, 1)
+  tail.add(0, 1, batch)
+  batch.fill(2)
+  expect(tail.from(0)![0]!.records.equals(Buffer.alloc(batch.length, 1))).toBe(true)
+})
+
+test('a batch that exceeds the cache is not cached', () => {
+  const tail = new TailCache({ bytesMax: 600 * KIBIBYTE }).tail()
+  tail.add(0, 1, Buffer.alloc(600 * KIBIBYTE + 1))
+  expect(tail.from(0)).toBeNull()
 })
 
 test('evicts the oldest entries across all logs', () => {
@@ -88,8 +90,8 @@ test('clearing a tail frees its memory, and its stale queue entries evict nothin
 
 test('evicted records can be garbage collected', async () => {
   const tail = new TailCache({ bytesMax: 100 * KIBIBYTE }).tail()
-  const old = new WeakRef(batchIn(100 * KIBIBYTE, 99 * KIBIBYTE, 1))
-  tail.add(0, 1, old.deref()!)
+  tail.add(0, 1, batchIn(100 * KIBIBYTE, 99 * KIBIBYTE, 1))
+  const old = new WeakRef(tail.from(0)![0]!.records)
   tail.add(1, 2, batchIn(100 * KIBIBYTE, 99 * KIBIBYTE, 2))
   await new Promise((resolve) => {
     setImmediate(resolve)

@@ -10,7 +10,6 @@ import type { LentMemory } from './read-memory.ts'
 /** Holds the largest batch of librdkafka's defaults. */
 const SLAB_BYTES_MAX = 1024 * 1024
 const SLABS_MIN = 4
-const PINNED_FACTOR_MAX = 1.25
 
 export class Slab {
   readonly bytes: Buffer
@@ -59,12 +58,14 @@ export interface StoredRun {
 }
 
 export class TailSlabs {
+  readonly #cacheBytes: number
   readonly #slabBytes: number
   readonly #memory: ReadMemory
   #current: Slab | null = null
   #usedBytes = 0
 
   constructor(cacheBytes: number, overwritesReleased: boolean) {
+    this.#cacheBytes = cacheBytes
     this.#slabBytes = Math.min(SLAB_BYTES_MAX, Math.floor(cacheBytes / SLABS_MIN))
     this.#memory = new ReadMemory({ pieceBytes: this.#slabBytes, idlePiecesMax: Infinity, overwritesReleased })
   }
@@ -77,7 +78,8 @@ export class TailSlabs {
   }
 
   store(records: Buffer): StoredRun {
-    if (records.length > this.#slabBytes) return { slab: new Slab(tightened(records), null), start: 0, skippedBytes: 0 }
+    if (records.length > this.#slabBytes)
+      return { slab: new Slab(this.#copyOf(records), null), start: 0, skippedBytes: 0 }
     let skippedBytes = 0
     if (this.#current === null || this.#usedBytes + records.length > this.#slabBytes) {
       if (this.#current !== null) skippedBytes = this.#slabBytes - this.#usedBytes
@@ -91,12 +93,11 @@ export class TailSlabs {
     this.#usedBytes += records.length
     return { slab: this.#current.retain(), start, skippedBytes }
   }
-}
 
-/** Copies records that would keep a much larger buffer in memory. */
-function tightened(records: Buffer): Buffer {
-  if (records.buffer.byteLength <= records.length * PINNED_FACTOR_MAX) return records
-  const copy = Buffer.allocUnsafeSlow(records.length)
-  records.copy(copy)
-  return copy
+  /** The caller's memory is reused. A run that exceeds the whole cache is evicted at once, and needs no copy. */
+  #copyOf(records: Buffer): Buffer {
+    const copy = Buffer.allocUnsafeSlow(records.length > this.#cacheBytes ? 0 : records.length)
+    records.copy(copy)
+    return copy
+  }
 }
