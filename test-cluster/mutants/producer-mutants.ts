@@ -3,6 +3,22 @@ import type { Mutant } from './mutant.ts'
 
 export const producerMutants: readonly Mutant[] = [
   {
+    name: 'the frame of a Produce request is reused before the log has written it',
+    file: 'packages/broker/src/dispatch/frame-memory.ts',
+    find: '    this.#lent.delete(frame)\n',
+    replace: '    this.#lent.delete(frame)\n    if (this.#overwritesReleased) frame.fill(RELEASED_BYTE)\n',
+    test: 'packages/broker/src/dispatch/frame-memory.test.ts',
+    title: 'a write at the end of the tick sees the frame',
+  },
+  {
+    name: 'the frame of a Produce request is reused while a thread checks it',
+    file: 'packages/broker/src/handlers/records/produce-response.ts',
+    find: 'Promise.allSettled(checks)',
+    replace: 'checks',
+    test: 'packages/broker/src/handlers/records/checked-append.test.ts',
+    title: 'a request keeps its frame while a thread checks a batch that it has rejected',
+  },
+  {
     name: 'a leader with a gap in its log loses the producer state after the gap',
     file: 'packages/storage/src/log/recovery/replay-producers.ts',
     find: 'from = nextValidPosition(end.position, nextOffset, segment, files)',

@@ -14,6 +14,8 @@ import type { BrokerServices } from '../services.ts'
 import { produceHandler } from './produce.ts'
 import { RecordChecks } from './record-checks.ts'
 import { ProduceGate } from './produce-gate.ts'
+import { respond } from './produce-response.ts'
+import type { ProduceState } from './produce-state.ts'
 
 const INLINE_BYTES = 4_000
 const topics = { byId: new Map(), byName: new Map([['orders', { name: 'orders', partitions: [{}] }]]) }
@@ -107,4 +109,18 @@ test('small batches use a thread once the time slice is over', async () => {
   expect(keys()).toEqual(['a', 'b'])
   await finishLastJob()
   expect(keys()).toEqual(['a', 'b', 'c'])
+})
+
+test('a request keeps its frame while a thread checks a batch that it has rejected', async () => {
+  const scheduler = new VirtualScheduler()
+  let finishCheck = (): void => {}
+  const earlyChecks = new Map([[{}, new Promise<void>((resolve) => void (finishCheck = resolve))]])
+  const produce = { request: { acks: 0 }, services: {}, entries: [], rejections: [], results: null, earlyChecks }
+  const responded = jest.fn()
+  void Promise.resolve(respond(produce as unknown as ProduceState)).then(responded)
+  await scheduler.advance(0)
+  expect(responded).not.toHaveBeenCalled()
+  finishCheck()
+  await scheduler.advance(0)
+  expect(responded).toHaveBeenCalledTimes(1)
 })
