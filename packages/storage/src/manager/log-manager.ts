@@ -26,12 +26,13 @@ import { LogMoves } from './moves/log-moves.ts'
 import { createLogPorts } from './log-ports.ts'
 import { LogSpaces } from './log-spaces.ts'
 import { LogTrash } from './log-trash.ts'
+import { createRecordMemory } from './record-memory.ts'
+import type { RecordMemory } from './record-memory.ts'
 import { startUpkeep } from './log-upkeep.ts'
 import type { BatchWorkers } from '../log/batch-workers/batch-workers.ts'
 import { InlineCleaningRunner } from '../log/cleaner/cleaning-runner.ts'
 import type { CleaningRunner } from '../log/cleaner/cleaning-runner.ts'
 import { ReadCache } from '../log/read/read-cache.ts'
-import { TailCache } from '../log/read/tail-cache.ts'
 import type { DiskLog } from '../log/disk-log.ts'
 import type { SyncQueue } from '../log/sync/sync-queue.ts'
 import { TickEnd } from '../log/sync/tick-end.ts'
@@ -97,7 +98,7 @@ export class LogManager {
   readonly space: LogSpaces
   readonly trash: LogTrash
   readonly readCache: ReadCache
-  readonly #tailCache: TailCache
+  readonly #memory: RecordMemory
   /** The moves between log directories. */
   readonly moves: LogMoves
 
@@ -109,7 +110,6 @@ export class LogManager {
     guard: SpaceGuardFileSystem,
   ) {
     const { scheduler, random, logger, tickEnd, batchWorkers } = deps
-    const { tailCacheBytesMax: bytesMax, overwritesReleasedMemory: overwritesReleased } = options
     this.#options = options
     this.#deps = deps
     this.#stores = stores
@@ -121,9 +121,9 @@ export class LogManager {
     room.onShortage(() => this.#files.giveBack())
     this.#removals = new DelayedRemovals({ fs, scheduler, logger })
     this.readCache = new ReadCache(options.readCache, { scheduler })
-    this.#tailCache = new TailCache({ bytesMax, overwritesReleased })
+    this.#memory = createRecordMemory(options)
     const gate = new DeletionGate({ fs, files: this.#files, random, logger })
-    const shared = { files: this.#files, readCache: this.readCache, tailCache: this.#tailCache }
+    const shared = { ...this.#memory, files: this.#files, readCache: this.readCache }
     const ports = createLogPorts(options, stores, { ...shared, gate, fs, scheduler, logger, tickEnd, batchWorkers })
     this.#syncQueues = [...ports].flatMap(([{ journal }, { syncQueue }]) => [syncQueue, journal.syncQueue])
     this.moves = new LogMoves({
@@ -384,7 +384,7 @@ export class LogManager {
     const subjects = {
       stores: this.#stores,
       logs: () => this.#allLogs(),
-      tailCache: this.#tailCache,
+      memory: this.#memory,
       reviewSpace: () => this.space.review(),
       freeSpace: () => this.#freeSpace(),
       verifyDirectory: (path: string) => bound.verify(path),

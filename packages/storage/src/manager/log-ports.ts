@@ -11,7 +11,7 @@ import type { BatchWorkers } from '../log/batch-workers/batch-workers.ts'
 import { IndexMemory } from '../log/index/index-memory.ts'
 import type { DiskLogPorts } from '../log/log-state.ts'
 import type { ReadCache } from '../log/read/read-cache.ts'
-import { ReadMemory } from '../log/read/read-memory.ts'
+import type { ReadMemory } from '../log/read/read-memory.ts'
 import { ReadAhead } from '../log/recovery/read-ahead.ts'
 import { Segment } from '../log/segment/segment.ts'
 import type { SegmentOptions } from '../log/segment/segment.ts'
@@ -22,10 +22,6 @@ import type { DeletionGate } from '../log/deletion/deletion-gate.ts'
 
 /** Concurrent syncs per directory. This exceeds the thread pool size, so no thread is idle. */
 const SYNCS_AT_ONCE = 64
-/** Consumers fetch 1 MiB per partition by default, and a read starts up to one index interval early. */
-const READ_PIECE_BYTES = 1024 * 1024 + 16 * 1024
-/** Enough for sixteen full responses. The garbage collector frees idle buffers, so an idle node keeps none. */
-const IDLE_READ_PIECES_MAX = 128
 
 export interface SharedPorts {
   readonly fs: FileSystem
@@ -36,26 +32,21 @@ export interface SharedPorts {
   readonly gate: DeletionGate
   readonly readCache: ReadCache
   readonly tailCache: TailCache
+  readonly readMemory: ReadMemory
   readonly batchWorkers?: BatchWorkers | undefined
 }
 
 /** Returns the ports for each log directory. */
 export function createLogPorts(
-  options: Pick<LogManagerOptions, 'overwritesReleasedMemory' | 'indexBytesMax'>,
+  options: Pick<LogManagerOptions, 'indexBytesMax'>,
   stores: readonly LogDirectoryStore[],
   base: SharedPorts,
 ): ReadonlyMap<LogDirectoryStore, DiskLogPorts> {
   const { fs, scheduler } = base
   const indexMemory = new IndexMemory({ bytesMax: options.indexBytesMax })
   const segmentPorts = { ...base, clock: scheduler, indexMemory }
-  const overwritesReleased = options.overwritesReleasedMemory
   const shared = {
     ...base,
-    readMemory: new ReadMemory({
-      pieceBytes: READ_PIECE_BYTES,
-      idlePiecesMax: IDLE_READ_PIECES_MAX,
-      overwritesReleased,
-    }),
     nameSyncs: new NameSyncs({ fs }),
     readAhead: new ReadAhead(base),
     segment: (segmentOptions: SegmentOptions) => new Segment(segmentOptions, segmentPorts),

@@ -4,19 +4,19 @@ import type { Scheduler, TimerHandle } from '@kavka/kernel'
 import type { LogDirectoryStore } from './log-directory-store.ts'
 import type { LogManagerOptions } from './log-manager-options.ts'
 import type { DiskLog } from '../log/disk-log.ts'
-import type { TailCache } from '../log/read/tail-cache.ts'
 import { boundProducers } from './producer-bound.ts'
+import type { RecordMemory } from './record-memory.ts'
 
 /** The interval between checkpoint steps, and for checking the number of producers. */
 const BOUNDS_CHECK_INTERVAL_MS = 1_000
-const TAIL_CACHE_IDLE_MS = 15_000
+const MEMORY_IDLE_MS = 15_000
 const FULL_DISK_RETENTION_INTERVAL_MS = 3_000
 
 export interface UpkeepSubjects {
   readonly stores: readonly LogDirectoryStore[]
   /** Each log is open when the iterator returns it. */
   readonly logs: () => Iterable<DiskLog>
-  readonly tailCache: TailCache
+  readonly memory: RecordMemory
   readonly applyRetention: () => void
   readonly reviewSpace: () => void
   /** Applies retention to the partitions that have a replica on a full disk. */
@@ -28,7 +28,7 @@ export interface UpkeepSubjects {
 /** Returns the timers, which the caller must cancel. A failed checkpoint takes its directory offline. */
 export function startUpkeep(
   options: LogManagerOptions,
-  { stores, logs, tailCache, applyRetention, reviewSpace, freeSpace, verifyDirectory }: UpkeepSubjects,
+  { stores, logs, memory, applyRetention, reviewSpace, freeSpace, verifyDirectory }: UpkeepSubjects,
   scheduler: Scheduler,
 ): readonly TimerHandle[] {
   const onLogs = (act: (log: DiskLog) => void) => () => void forEachInSlices(scheduler, logs(), act)
@@ -47,7 +47,10 @@ export function startUpkeep(
   return [
     every(scheduler, options.retentionCheckIntervalMs, applyRetention),
     every(scheduler, FULL_DISK_RETENTION_INTERVAL_MS, freeSpace),
-    every(scheduler, TAIL_CACHE_IDLE_MS, () => tailCache.freeIfIdle()),
+    every(scheduler, MEMORY_IDLE_MS, () => {
+      memory.tailCache.freeIfIdle()
+      memory.readMemory.freeIfIdle()
+    }),
     every(
       scheduler,
       options.flushCheckIntervalMs,

@@ -73,3 +73,13 @@ test('a log reads only into released buffers', async () => {
   expect(third.records[0]!.at(-2)).toBe(3)
   expect(Buffer.concat(second.records)).toEqual(kept)
 })
+
+test('frees its idle buffers after a period without reads, and keeps those in use', () => {
+  const memory = new ReadMemory(options)
+  const [released, inUse] = [memory.lend(900), memory.lend(900)]
+  released.giveBack()
+  memory.freeIfIdle()
+  expect(memory.idlePieces).toBe(1)
+  memory.freeIfIdle()
+  expect([memory.idlePieces, released.bytes.length, inUse.bytes.length]).toEqual([0, 0, 900])
+})

@@ -31,6 +31,7 @@ export class ReadMemory {
   readonly #options: ReadMemoryOptions
   /** The buffers at index `i` consist of `i + 1` pieces. */
   readonly #idle = Array.from({ length: PIECES_PER_BUFFER_MAX }, (): WeakRef<Buffer>[] => [])
+  #wasUsed = false
 
   constructor(options: ReadMemoryOptions) {
     this.#options = options
@@ -46,6 +47,7 @@ export class ReadMemory {
       const own = Buffer.allocUnsafeSlow(sizeBytes)
       return new LentPiece(own, overwritesReleased ? () => void own.fill(RELEASED_BYTE) : null)
     }
+    this.#wasUsed = true
     const pieces = sizeBytes <= pieceBytes ? 1 : Math.ceil(sizeBytes / pieceBytes)
     const idle = this.#idle[pieces - 1]!
     const buffer = takeIdle(idle) ?? Buffer.allocUnsafeSlow(pieces * pieceBytes)
@@ -53,6 +55,12 @@ export class ReadMemory {
       if (overwritesReleased) buffer.fill(RELEASED_BYTE, 0, sizeBytes)
       if ((idle.length + 1) * pieces <= idlePiecesMax) idle.push(new WeakRef(buffer))
     })
+  }
+
+  /** Call this periodically. It frees the idle buffers if none was lent since the last call. */
+  freeIfIdle(): void {
+    if (!this.#wasUsed) this.freeIdle()
+    this.#wasUsed = false
   }
 
   /** Frees the idle buffers now. Detaching a buffer does not wait for a garbage collection. */
