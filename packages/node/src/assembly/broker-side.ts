@@ -103,6 +103,7 @@ export async function openLogs(
       journal: {
         ...logManagerDefaults.journal,
         ...settings.journal,
+        loopActiveMs: () => deps.process.loopActiveMs?.() ?? 0,
         isEnabled: () => formatLevel(dynamicConfig.image) >= FormatLevel.V0_5,
       },
       openFilesMax: config.kavkaOpenFilesMax,

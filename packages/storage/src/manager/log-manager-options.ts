@@ -112,6 +112,7 @@ export const logManagerDefaults = {
     filesMax: 64,
     writeBytesMax: 96 * 1024,
     slowDisk: { syncMs: 4, writeBytesMax: 56 * 1024, backlogBytes: 512 * 1024, backloggedWriteBytesMax: 24 * 1024 },
+    loopActiveMs: () => 0,
     soleWritesMax: 64,
   },
   cleaner: () => cleanerDefaults,

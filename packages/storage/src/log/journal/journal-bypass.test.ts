@@ -30,10 +30,13 @@ test('a write that the next sync of its log covers bypasses the journal', async 
 describe('with the default sizes', () => {
   const valueOf = (name: string, kibibytes: number): string => name.padEnd(kibibytes * KIBIBYTE)
 
-  /** Each sync of the fixture takes 1 ms. */
+  /** Each sync of the fixture takes 1 ms. A disk is seemingly slow if the event loop is busy for most of that time. */
   async function start(disk: string): Promise<JournalFixture> {
-    const slowDisk = { ...logManagerDefaults.journal.slowDisk, syncMs: disk === 'slow' ? 0.5 : 2 }
-    const fixture = await JournalFixture.start({ partitions: 35, journal: { fileBytes: 4 * 2 ** 20, slowDisk } })
+    const slowDisk = { ...logManagerDefaults.journal.slowDisk, syncMs: disk === 'fast' ? 2 : 0.5 }
+    let activeMs = 0
+    const loopActiveMs = (): number => (activeMs += disk === 'seemingly slow' ? 0.9 : 0)
+    const journal = { fileBytes: 4 * 2 ** 20, slowDisk, loopActiveMs }
+    const fixture = await JournalFixture.start({ partitions: 35, journal })
     await fixture.scheduler.advance(1_000)
     await fixture.writeAll('timed')
     return fixture
@@ -42,6 +45,7 @@ describe('with the default sizes', () => {
   test.each([
     ['fast', 'no backlog', [16, 32, 64]],
     ['fast', 'a waiting backlog', [16, 32, 64]],
+    ['seemingly slow', 'a waiting backlog', [16, 32, 64]],
     ['slow', 'no backlog', [16, 32]],
     ['slow', 'a waiting backlog', [16]],
     ['slow', 'a syncing backlog', [16]],

@@ -19,7 +19,7 @@ import type { JournalSpacePorts } from './journal-space.ts'
 
 /** A sync of a segment costs CPU time and operations, but saves the throughput that a slow disk lacks. */
 export interface SlowDiskLimits {
-  /** The disk is slow while the journal's last sync took at least this long. */
+  /** The disk is slow if the event loop was idle for this long during the journal's last sync. */
   readonly syncMs: number
   readonly writeBytesMax: number
   /** With this many unsynced bytes, the journal alone keeps the disk busy, and leaves its operations unused. */
@@ -34,6 +34,8 @@ export interface JournalOptions extends JournalSize {
   /** A larger write costs less with a sync of its own than with a second copy. */
   readonly writeBytesMax: number
   readonly slowDisk: SlowDiskLimits
+  /** The total busy time of the event loop. A busy node notices the end of a sync late, even on a fast disk. */
+  readonly loopActiveMs: () => number
   /** After this many consecutive writes, a log is the only busy one and cannot share a sync. */
   readonly soleWritesMax: number
 }
@@ -202,11 +204,11 @@ export class Journal implements WriterJournal, SyncedLog {
     assert(this.#frame.isEmpty === (this.#syncing.length === 0), 'the frame has the entries of the waiting writers')
     try {
       const synced = space.files.write(this.#frame.finish(space.journalId, space.files.nextFrame)).sync()
-      const startedMs = scheduler.monotonicMs()
+      const idleBeforeMs = this.#loopIdleMs()
       space.startFlushing()
       await synced
-      const endedMs = scheduler.monotonicMs()
-      this.#slowUntilMs = endedMs - startedMs >= this.#options.slowDisk.syncMs ? endedMs + SLOW_MS_MAX : 0
+      const isSlow = this.#loopIdleMs() - idleBeforeMs >= this.#options.slowDisk.syncMs
+      this.#slowUntilMs = isSlow ? scheduler.monotonicMs() + SLOW_MS_MAX : 0
     } catch (error) {
       logDirectory.fail(error)
     }
@@ -226,6 +228,10 @@ export class Journal implements WriterJournal, SyncedLog {
     else this.#onIdle?.()
     if (this.#ports.logDirectory.failure !== null) return
     if (synced.length > 0 && this.#confirmation === null) this.#confirmWhenIdle()
+  }
+
+  #loopIdleMs(): number {
+    return this.#ports.scheduler.monotonicMs() - this.#options.loopActiveMs()
   }
 
   #writeBytesMaxOnSlowDisk(): number {
