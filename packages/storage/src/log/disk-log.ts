@@ -243,7 +243,7 @@ export class DiskLog implements PartitionLog {
     if (isOutOfRange(log, request)) return { kind: 'offset-out-of-range' }
     if (startOffset >= log.logEndOffset || startOffset >= request.endOffsetMax) return emptyRead(startOffset)
     const runs = request.source === 'files' ? null : log.tail.from(startOffset, request.bytesMax)
-    return runs === null ? readStored(log, request) : readFromTail(runs, request)
+    return runs === null ? readStored(log, request) : readFromTail(runs, request, log.ports.tailCache.slabs.mayLend)
   }
 
   assignEpochStart(epoch: LeaderEpoch): void {

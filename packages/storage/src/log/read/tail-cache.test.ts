@@ -122,9 +122,14 @@ function fill(tail: LogTail, from: number, to: number): Set<ArrayBufferLike> {
   return buffers
 }
 
-function readAll(tail: LogTail) {
-  const request = { startOffset: offsetOf(0), endOffsetMax: offsetOf(1_000), bytesMax: 1e9, minimum: 'none' } as const
-  const read = readFromTail(tail.from(0)!, request)
+function readAll(tail: LogTail, from = 0, mayLend = true) {
+  const request = {
+    startOffset: offsetOf(from),
+    endOffsetMax: offsetOf(1_000),
+    bytesMax: 1e9,
+    minimum: 'none',
+  } as const
+  const read = readFromTail(tail.from(from)!, request, mayLend)
   if (read.kind !== 'read') throw new Error(read.kind)
   return read
 }
@@ -166,3 +171,24 @@ test('an idle cache frees its slabs, except those of an unfinished read, and the
   expect(read.records.map((records) => [...new Set(records)])).toEqual([[0], [1]])
   expect(tail.from(6)!.map(({ records }) => [...new Set(records)])).toEqual([[6], [7]])
 })
+
+test.each([1, 3, 6])(
+  'stalled readers of %i batches hold at most twice the cache, and later readers get copies',
+  (count) => {
+    const cache = new TailCache({ bytesMax: 100 * KIBIBYTE, overwritesReleased: true })
+    const tail = cache.tail()
+    const slabs = new Set<ArrayBufferLike>()
+    const reads = Array.from({ length: 20 }, (_, index) => {
+      const end = 10 * (index + 1)
+      for (const slab of fill(tail, end - 10, end)) slabs.add(slab)
+      return readAll(tail, end - count, cache.slabs.mayLend)
+    })
+    expect(pinnedBytes([...slabs].map((slab) => Buffer.from(slab)))).toBeLessThanOrEqual(325 * KIBIBYTE)
+    expect(reads.map(({ records }) => [...new Set(Buffer.concat(records))])).toEqual(
+      reads.map((_, index) => Array.from({ length: count }, (__, at) => 10 * (index + 1) - count + at)),
+    )
+    for (const { memory } of reads) memory!.giveBack()
+    fill(tail, 200, 203)
+    expect(cache.slabs.mayLend).toBe(true)
+  },
+)

@@ -6,8 +6,8 @@ import type { LogReadOutcome, LogReadRequest } from '../../partition-log.ts'
 import type { CachedRun } from './tail-cache.ts'
 import { SlabLease } from './tail-slabs.ts'
 
-/** `runs` begin with the one that contains the start offset. */
-export function readFromTail(runs: readonly CachedRun[], request: LogReadRequest): LogReadOutcome {
+/** `runs` begin with the one that contains the start offset. Without `mayLend`, the reader gets a copy. */
+export function readFromTail(runs: readonly CachedRun[], request: LogReadRequest, mayLend: boolean): LogReadOutcome {
   const { startOffset, endOffsetMax, bytesMax, minimum } = request
   const records: Buffer[] = []
   const memory = new SlabLease()
@@ -23,13 +23,14 @@ export function readFromTail(runs: readonly CachedRun[], request: LogReadRequest
       : cutOff(run, skipped, { bytesMax: bytesMax - sizeBytes, endOffsetMax, isFirst })
     if (end > skipped) {
       records.push(rangeOf(run.records, skipped, end))
-      memory.add(run.slab)
+      if (mayLend) memory.add(run.slab)
       sizeBytes += end - skipped
       nextOffset = end === run.records.length ? run.nextOffset : batchBaseOffset(run.records, end)
     }
     if (end < run.records.length) break
   }
-  return { kind: 'read', records, sizeBytes, nextOffset: nextOffset as Offset, memory }
+  const served = mayLend || sizeBytes === 0 ? records : [Buffer.concat(records)]
+  return { kind: 'read', records: served, sizeBytes, nextOffset: nextOffset as Offset, memory }
 }
 
 function skipBelow(run: CachedRun, offset: number): number {

@@ -10,6 +10,8 @@ import type { LentMemory } from './read-memory.ts'
 /** Holds the largest batch of librdkafka's defaults. */
 const SLAB_BYTES_MAX = 1024 * 1024
 const SLABS_MIN = 4
+/** Reads are lent slabs while all slabs in use are at most this multiple of the cache's size. */
+const LENT_FACTOR_MAX = 2
 
 export class Slab {
   readonly bytes: Buffer
@@ -20,6 +22,10 @@ export class Slab {
   constructor(bytes: Buffer, memory: LentMemory | null) {
     this.bytes = bytes
     this.#memory = memory
+  }
+
+  get isInUse(): boolean {
+    return this.#users > 0
   }
 
   retain(): this {
@@ -63,11 +69,18 @@ export class TailSlabs {
   readonly #memory: ReadMemory
   #current: Slab | null = null
   #usedBytes = 0
+  /** The references are weak, because a closed connection never releases its slabs. */
+  #inUse: WeakRef<Slab>[] = []
 
   constructor(cacheBytes: number, overwritesReleased: boolean) {
     this.#cacheBytes = cacheBytes
     this.#slabBytes = Math.min(SLAB_BYTES_MAX, Math.floor(cacheBytes / SLABS_MIN))
     this.#memory = new ReadMemory({ pieceBytes: this.#slabBytes, idlePiecesMax: Infinity, overwritesReleased })
+  }
+
+  /** False while slow readers hold too many evicted slabs. A small read can hold many, which its size does not show. */
+  get mayLend(): boolean {
+    return this.#inUse.length * this.#slabBytes <= LENT_FACTOR_MAX * this.#cacheBytes
   }
 
   /** Frees every slab that no run or reader uses. */
@@ -87,6 +100,8 @@ export class TailSlabs {
       const piece = this.#memory.lend(this.#slabBytes)
       this.#current = new Slab(piece.bytes, piece)
       this.#usedBytes = 0
+      this.#inUse = this.#inUse.filter((slab) => slab.deref()?.isInUse)
+      this.#inUse.push(new WeakRef(this.#current))
     }
     const start = this.#usedBytes
     this.#current.bytes.set(records, start)
