@@ -31,10 +31,10 @@ describe('with the default sizes', () => {
   const valueOf = (name: string, kibibytes: number): string => name.padEnd(kibibytes * KIBIBYTE)
 
   /** Each sync of the fixture takes 1 ms. A disk is seemingly slow if the event loop is busy for most of that time. */
-  async function start(disk: string): Promise<JournalFixture> {
+  async function start(disk: string, isBusy = (): boolean => disk === 'seemingly slow'): Promise<JournalFixture> {
     const slowDisk = { ...logManagerDefaults.journal.slowDisk, syncMs: disk === 'fast' ? 2 : 0.5 }
     let activeMs = 0
-    const loopActiveMs = (): number => (activeMs += disk === 'seemingly slow' ? 0.9 : 0)
+    const loopActiveMs = (): number => (activeMs += isBusy() ? 0.9 : 0)
     const journal = { fileBytes: 4 * 2 ** 20, slowDisk, loopActiveMs }
     const fixture = await JournalFixture.start({ partitions: 35, journal })
     await fixture.scheduler.advance(1_000)
@@ -64,9 +64,14 @@ describe('with the default sizes', () => {
     expect(sizes.map((_, partition) => fixture.logOf(partition).logEndOffset)).toEqual([4, 4, 4])
   })
 
-  test('a disk counts as slow only for a second after the last sync of the journal', async () => {
-    const fixture = await start('slow')
-    await fixture.scheduler.advance(1_500)
+  test('a disk counts as slow for 250 ms after a slow sync, despite fast ones', async () => {
+    let isBusy = false
+    const fixture = await start('slow', () => isBusy)
+    isBusy = true
+    await fixture.writeAll('fast')
+    await fixture.write(fixture.logOf(1), valueOf('sooner', 64))
+    expect(fixture.findInJournal(valueOf('sooner', 64))).toBeUndefined()
+    await fixture.scheduler.advance(250)
     await fixture.write(fixture.logOf(0), valueOf('later', 64))
     expect(fixture.findInJournal(valueOf('later', 64))).toBeDefined()
   })

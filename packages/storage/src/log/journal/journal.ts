@@ -19,7 +19,7 @@ import type { JournalSpacePorts } from './journal-space.ts'
 
 /** A sync of a segment costs CPU time and operations, but saves the throughput that a slow disk lacks. */
 export interface SlowDiskLimits {
-  /** The disk is slow if the event loop was idle for this long during the journal's last sync. */
+  /** The disk is slow if the event loop was idle for this long during a recent sync of the journal. */
   readonly syncMs: number
   readonly writeBytesMax: number
   /** With this many unsynced bytes, the journal alone keeps the disk busy, and leaves its operations unused. */
@@ -63,8 +63,8 @@ interface Waiter {
 
 /** The journal counts as idle after one to two such intervals without a frame. */
 const IDLE_MS = 100
-/** If all writes bypass the journal, it has no further sync that could show that the disk is fast again. */
-const SLOW_MS_MAX = 1_000
+/** How long a slow sync counts. A throttled volume alternates between fast syncs and pauses. */
+const SLOW_MS = 250
 
 /**
  * The state of the frames. An entry moves from `#waiting` to `#syncing` when its frame is written.
@@ -208,7 +208,7 @@ export class Journal implements WriterJournal, SyncedLog {
       space.startFlushing()
       await synced
       const isSlow = this.#loopIdleMs() - idleBeforeMs >= this.#options.slowDisk.syncMs
-      this.#slowUntilMs = isSlow ? scheduler.monotonicMs() + SLOW_MS_MAX : 0
+      if (isSlow) this.#slowUntilMs = scheduler.monotonicMs() + SLOW_MS
     } catch (error) {
       logDirectory.fail(error)
     }
