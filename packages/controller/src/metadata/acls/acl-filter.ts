@@ -15,7 +15,7 @@ export interface AclFilter {
 }
 
 /** Matches every pattern that applies to the resource name. */
-const PATTERN_MATCH = 2
+export const PATTERN_MATCH = 2
 
 /** Whether all enum codes in the filter are valid. */
 export function isKnownFilter({

@@ -4,47 +4,40 @@ import type { DeleteAclsRequest, DeleteAclsResponse, Encodable, Uuid } from '@ka
 import type { Decision, DecisionContext } from '../decision.ts'
 import { apiError, decided } from '../decision.ts'
 import type { MetadataRecord } from '../records.ts'
-import { filterMatches, isKnownFilter } from './acl-filter.ts'
-import type { AclFilter } from './acl-filter.ts'
-import { PATTERN_LITERAL, PATTERN_PREFIXED, patternKey } from './acls-part.ts'
-import type { AccessControlEntry, Acls } from './acls-part.ts'
+import { isKnownFilter } from './acl-filter.ts'
+import type { AccessControlEntry } from './acls-part.ts'
 import { ACLS_PER_REQUEST_MAX } from './create-acls.ts'
-import { ANY, noAuthorizer } from './operations.ts'
+import { COMPARISONS_MAX, MATCHES_MAX, matchFilters } from './match-filters.ts'
+import { noAuthorizer } from './operations.ts'
+
+const TOO_MANY = `Cannot remove more than ${ACLS_PER_REQUEST_MAX} acls in a single delete operation.`
+const TOO_BROAD = `Cannot delete the ACLs: the filters match more than ${MATCHES_MAX} times, or need more than ${COMPARISONS_MAX} comparisons. Send fewer filters, or name a principal, a host or a resource in each.`
 
 export function decideDeleteAcls(
   { image, settings }: DecisionContext,
   { filters }: DeleteAclsRequest,
 ): Decision<Encodable<DeleteAclsResponse>> {
   if (settings.config.authorizerClassName === '') return decided([], { filterResults: filters.map(() => noAuthorizer) })
+  const matches = matchFilters(filters.filter(isKnownFilter), image.acls)
+  if (matches === null) return rejected(filters, TOO_BROAD)
   const gone = new Set<Uuid>()
-  const all = [...image.acls.byId.values()]
+  let next = 0
   const filterResults = filters.map((filter) => {
     if (!isKnownFilter(filter)) return apiError(ErrorCode.INVALID_REQUEST, 'Unknown patternFilter or entryFilter.')
-    const matching = (entriesOfPattern(filter, image.acls) ?? all).filter((entry) => filterMatches(filter, entry))
+    const matching = matches[next++]!
     for (const { id } of matching) gone.add(id)
     return { ...apiError(ErrorCode.NONE), matchingAcls: matching.map(described) }
   })
-  if (gone.size > ACLS_PER_REQUEST_MAX) {
-    const error = apiError(
-      ErrorCode.INVALID_REQUEST,
-      `Cannot remove more than ${ACLS_PER_REQUEST_MAX} acls in a single delete operation.`,
-    )
-    return decided([], { filterResults: filters.map(() => error) })
-  }
+  if (gone.size > ACLS_PER_REQUEST_MAX) return rejected(filters, TOO_MANY)
   const removals = Array.from(gone, (id): MetadataRecord => ({ kind: 'remove-access-control-entry', id }))
   for (const id of gone)
     if (image.aclAddressRanges.has(id)) removals.push({ kind: 'acl-address-range', id, isRemoved: true })
   return decided(removals, { filterResults })
 }
 
-/** Returns null unless the filter selects exactly one resource pattern. */
-function entriesOfPattern(
-  { resourceTypeFilter: type, patternTypeFilter: patternType, resourceNameFilter: name }: AclFilter,
-  { byPattern }: Acls,
-): readonly AccessControlEntry[] | null {
-  if (type === ANY || name === null || (patternType !== PATTERN_LITERAL && patternType !== PATTERN_PREFIXED))
-    return null
-  return [...(byPattern.get(patternKey(type, patternType, name))?.values() ?? [])].flat()
+function rejected(filters: DeleteAclsRequest['filters'], message: string): Decision<Encodable<DeleteAclsResponse>> {
+  const error = apiError(ErrorCode.INVALID_REQUEST, message)
+  return decided([], { filterResults: filters.map(() => error) })
 }
 
 function described({
