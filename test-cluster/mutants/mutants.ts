@@ -3,6 +3,7 @@ import { directoryMutants } from './directory-mutants.ts'
 import { featureMutants } from './feature-mutants.ts'
 import { groupMutants } from './group-mutants.ts'
 import type { Mutant } from './mutant.ts'
+import { networkMutants } from './network-mutants.ts'
 import { producerMutants } from './producer-mutants.ts'
 import { quorumMutants } from './quorum-mutants.ts'
 import { replicationMutants } from './replication-mutants.ts'
@@ -15,6 +16,7 @@ export const mutants: readonly Mutant[] = [
   ...replicationMutants,
   ...storageMutants,
   ...directoryMutants,
+  ...networkMutants,
   ...producerMutants,
   ...groupMutants,
   ...featureMutants,
