@@ -17,6 +17,8 @@ export type LogOccasion =
 export interface LineageRules {
   /** Can truncate the log, or append to it. */
   prepareLog(replica: PartitionView, occasion: LogOccasion): void
+  /** Whether `prepareLog` would remove records for a new leader epoch. */
+  mustRewind(replica: PartitionView, replicaCount: number): boolean
   /** Whether a consumer's position is valid, whatever the local log shows. */
   acceptsPosition(replica: PartitionView, offset: number, lastEpoch: number): boolean
   /** Returns null if the local log has the result. */
@@ -27,6 +29,7 @@ export interface LineageRules {
 
 export const NO_LINEAGE_RULES: LineageRules = {
   prepareLog: () => {},
+  mustRewind: () => false,
   acceptsPosition: () => false,
   epochEnd: () => null,
   duplicateError: () => null,

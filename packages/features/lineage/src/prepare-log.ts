@@ -34,6 +34,19 @@ export function prepareLog(replica: Replica, occasion: LogOccasion, ports: Linea
     }
 }
 
+export function mustRewind({ log, lineage, store }: Replica, replicaCount: number): boolean {
+  if (lineage.rewind === null) return false
+  const start = {
+    occasion: { kind: 'new-epoch', replicaCount },
+    log,
+    lineage,
+    uploaded: store.uploaded,
+    done: {},
+  } as const
+  const steps = [...planLogStart('lost-successors', start), ...planLogStart('rewind', start)]
+  return steps.some(({ kind, offset }) => kind === 'restart' || offset < log.logEndOffset)
+}
+
 function assertStep({ kind, offset }: Step, { log }: Replica, occasion: LogOccasion): void {
   const { logStartOffset, logEndOffset } = log
   const details = { partition: topicPartitionName(log.topicPartition), kind, offset, logStartOffset, logEndOffset }

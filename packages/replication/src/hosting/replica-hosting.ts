@@ -25,12 +25,20 @@ import type { PartitionKey } from '../ports.ts'
 import { LogRemovals } from './log-removals.ts'
 import { missingDirectories } from './missing-directories.ts'
 import type { ReassignmentChecks } from './reassignment-checks.ts'
-import { ReplicaCreations } from './replica-creations.ts'
 import { isReassigned, isRebuildRequested } from './replica-departures.ts'
 import type { ReplicaChange } from './replica-departures.ts'
+import { TickQuota } from './tick-quota.ts'
 import { TopicDeletions } from './topic-deletions.ts'
 import type { DeletedTopic } from './topic-deletions.ts'
 import { assignedDirectory, isCatchingUp } from '../partition/replica-health.ts'
+
+/**
+ * Creating a log takes 0.5 ms, or several ms on a busy disk. A queued replica returns the same retriable error as one
+ * that is not yet in the broker's metadata.
+ */
+const CREATIONS_PER_TICK_MAX = 8
+/** A rewind waits for dozens of syncs, and the reversal of a link rewinds all its partitions. */
+const REWINDS_PER_TICK_MAX = 1
 
 export interface ReplicaHostingOptions {
   readonly nodeId: NodeId
@@ -67,7 +75,8 @@ export class ReplicaHosting {
   readonly #listeners: LeadershipListeners
   readonly #assignments: DirectoryAssignments
   readonly #elections: LegacyElections
-  readonly #creations: ReplicaCreations
+  readonly #creations: TickQuota
+  readonly #rewinds: TickQuota
   readonly #deletions: TopicDeletions
   readonly #removals: LogRemovals
   /** The replicas of failed disks whose new logs are not created yet, by `moveKey`. */
@@ -87,7 +96,8 @@ export class ReplicaHosting {
     this.#listeners = dependencies.listeners
     this.#assignments = dependencies.assignments
     this.#elections = dependencies.elections
-    this.#creations = new ReplicaCreations((key) => this.#createLate(key), dependencies)
+    this.#creations = new TickQuota(CREATIONS_PER_TICK_MAX, (key) => this.#createLate(key), dependencies)
+    this.#rewinds = new TickQuota(REWINDS_PER_TICK_MAX, (key) => this.#rewindLate(key), dependencies)
     this.#removals = new LogRemovals(dependencies)
     this.#deletions = new TopicDeletions((topics) => this.#removals.removeTopics(topics, this.#image!), dependencies)
     dependencies.logs.moves?.onMoved((topicPartition) => this.#moved(topicPartition))
@@ -123,6 +133,7 @@ export class ReplicaHosting {
   stop(): void {
     this.#isStopped = true
     this.#creations.stop()
+    this.#rewinds.stop()
     this.#deletions.stop()
   }
 
@@ -218,7 +229,7 @@ export class ReplicaHosting {
       if (isUnchanged && known !== null) continue
       if (isAssigned) {
         const kept = known !== null && this.#dropForRebuild(known, registration) ? null : known
-        if (kept === null && this.#mustWait(topic, registration)) continue
+        if (kept === null ? this.#mustWait(topic, registration) : this.#awaitsRewind(kept, registration)) continue
         this.#applyPartition(kept ?? this.#host(topic, registration, image), registration)
       } else if (known !== null) {
         this.#drop(known)
@@ -284,6 +295,25 @@ export class ReplicaHosting {
     if (this.#hosted.findById(key) !== null || this.#awaitsKeptLog(topic, key.partition)) return
     if (this.#awaitsSpace(topic, registration)) return
     this.#applyPartition(this.#host(topic, registration, image), registration)
+    this.#dependencies.onDeferredReplica?.()
+  }
+
+  /** A queued replica keeps its old registration, and neither leads nor follows. */
+  #awaitsRewind(partition: Partition, { leaderEpoch, replicas }: PartitionRegistration): boolean {
+    if (!partition.hasLog || leaderEpoch <= partition.leaderEpoch) return false
+    if (!this.#dependencies.partition.lineageRules.mustRewind(partition, replicas.length)) return false
+    if (this.#rewinds.admit({ topicId: partition.topicId, partition: partition.partition })) return false
+    this.#fetchers.unfollow(partition)
+    const change = partition.standBy()
+    this.#streams.partitionChanged(partition)
+    this.#listeners.tell(partition, change)
+    return true
+  }
+
+  #rewindLate(key: PartitionKey): void {
+    const partition = this.#hosted.findById(key)
+    if (partition === null) return
+    this.#applyPartition(partition, this.#image!.topics.byId.get(key.topicId)!.partitions[key.partition]!)
     this.#dependencies.onDeferredReplica?.()
   }
 

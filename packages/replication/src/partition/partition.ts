@@ -136,6 +136,15 @@ export class Partition extends PartitionStatus implements PartitionView {
     return change
   }
 
+  /** Ends the role in the current leader epoch. The next call of `follow` starts a new one. */
+  standBy(): RoleChange {
+    if (this.role === 'offline') return NO_CHANGE
+    const resigned = this.leaderState?.leaderEpoch ?? null
+    this.setRole({ kind: 'follower', state: null })
+    this.waiters.failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER, null)
+    return { elected: null, resigned }
+  }
+
   /** Called if the log failed or could not be opened, or the replica is removed from this broker. */
   takeOffline(errorCode: number): RoleChange {
     const resigned = this.leaderState?.leaderEpoch ?? null

@@ -7,6 +7,8 @@ import type { NodeId } from '@kavka/protocol'
 import type { LogManager } from '@kavka/storage'
 import type { ReadReplica, ReplicationTransport } from '../../ports.ts'
 import { ReplicaManagerShell } from '../../replica-manager.ts'
+import { NO_LINEAGE_RULES } from '../../feature-ports.ts'
+import type { LineageRules } from '../../feature-ports.ts'
 import type { ReplicationThrottles } from '../../streams/replication-throttle.ts'
 import { changesBetween, LISTENER } from './model-controller.ts'
 import type { LogsOptions, SimulatedDisk } from './simulated-disk.ts'
@@ -14,6 +16,7 @@ import type { LogsOptions, SimulatedDisk } from './simulated-disk.ts'
 export interface SimulatedBrokerOptions extends LogsOptions {
   readonly replicaLagTimeMsMax: number
   readonly replicaSelector?: 'leader' | 'rack-aware'
+  readonly lineageRules?: LineageRules | undefined
   readonly throttles?: ReplicationThrottles
 }
 
@@ -80,6 +83,7 @@ export class SimulatedBroker {
         logger: silentLogger,
         brokerEpoch: () => brokerEpoch,
         logConfigOf: () => options.logConfig,
+        lineageRules: options.lineageRules ?? NO_LINEAGE_RULES,
         ...(options.throttles === undefined ? {} : { throttles: options.throttles }),
       },
     )

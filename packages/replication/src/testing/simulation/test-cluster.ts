@@ -6,6 +6,7 @@ import type { AlterPartitionRequest, NodeId } from '@kavka/protocol'
 import type { LogConfig, LogManagerOptions, PartitionLog } from '@kavka/storage'
 import { topicDefaults } from '@kavka/testkit'
 import type { VirtualScheduler } from '@kavka/testkit'
+import type { LineageRules } from '../../feature-ports.ts'
 import type { ReadReplica } from '../../ports.ts'
 import { ModelController, TOPIC } from './model-controller.ts'
 import { SimulatedBroker } from './simulated-broker.ts'
@@ -23,6 +24,7 @@ export interface TestClusterOptions {
   /** Whether a corrupt leader can read batches from the other replicas. */
   readonly repairsLogs?: boolean
   readonly replicaSelector?: 'leader' | 'rack-aware'
+  readonly lineageRules?: LineageRules
   readonly throttles?: (id: NodeId) => ReplicationThrottles
 }
 
@@ -92,6 +94,7 @@ export class TestCluster {
         id,
         logConfig: { ...topicDefaults, ...options.config },
         manager: options.manager,
+        lineageRules: options.lineageRules,
         replicaLagTimeMsMax: 30_000,
         replicaSelector: options.replicaSelector ?? 'leader',
         ...(options.throttles === undefined ? {} : { throttles: options.throttles(id) }),

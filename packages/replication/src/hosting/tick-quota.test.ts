@@ -3,7 +3,9 @@ import { ErrorCode } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import type { Scheduler } from '@kavka/kernel'
 import { VirtualScheduler } from '@kavka/testkit'
-import { ReplicaCreations } from './replica-creations.ts'
+import { NO_LINEAGE_RULES } from '../feature-ports.ts'
+import type { LineageRules } from '../feature-ports.ts'
+import { TickQuota } from './tick-quota.ts'
 import { encodeBatch } from '../testing/simulation/model-batch.ts'
 import { TOPIC } from '../testing/simulation/model-controller.ts'
 import { TestCluster } from '../testing/simulation/test-cluster.ts'
@@ -22,7 +24,7 @@ const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ' as Uuid
 test('creates eight replicas per tick, in order, and queues duplicates once', async () => {
   const scheduler = new VirtualScheduler()
   const late: number[] = []
-  const creations = new ReplicaCreations(({ partition }) => late.push(partition), { scheduler })
+  const creations = new TickQuota(8, ({ partition }) => late.push(partition), { scheduler })
   const admitted = Array.from({ length: 20 }, (_, partition) => creations.admit({ topicId: TOPIC_ID, partition }))
   expect(admitted.filter(Boolean)).toHaveLength(8)
   expect(creations.admit({ topicId: TOPIC_ID, partition: 19 })).toBe(false)
@@ -38,7 +40,8 @@ test('creates fewer replicas per tick on a slow disk', async () => {
   const late: number[] = []
   const perTurn: number[] = []
   const slow = { ...dependenciesOf(scheduler), monotonicMs: () => nowMs }
-  const creations = new ReplicaCreations(
+  const creations = new TickQuota(
+    8,
     ({ partition }) => {
       late.push(partition)
       nowMs += 1.5
@@ -63,7 +66,7 @@ test('creates fewer replicas per tick on a slow disk', async () => {
 test('keeps FIFO order and creates nothing after stop', async () => {
   const scheduler = new VirtualScheduler()
   const late: number[] = []
-  const creations = new ReplicaCreations(({ partition }) => late.push(partition), { scheduler })
+  const creations = new TickQuota(8, ({ partition }) => late.push(partition), { scheduler })
   for (let partition = 0; partition < 9; partition++) creations.admit({ topicId: TOPIC_ID, partition })
   expect(creations.admit({ topicId: TOPIC_ID, partition: 9 })).toBe(false)
   creations.stop()
@@ -125,5 +128,57 @@ describe('a topic of many partitions', () => {
     cluster.publish()
     await scheduler.advance(50)
     expect([...two!.manager.partitions()].map(({ role }) => role)).toEqual(Array.from({ length: 100 }, () => 'leader'))
+  })
+})
+
+describe('a rewind of many partitions', () => {
+  /** Broker 2 takes over five partitions, and must rewind each of them first. */
+  async function rewinding() {
+    const scheduler = new VirtualScheduler()
+    const pending = new Set<number>()
+    const lineageRules: LineageRules = {
+      ...NO_LINEAGE_RULES,
+      mustRewind: ({ topicPartition: { partition } }) => pending.has(partition),
+      prepareLog: ({ topicPartition: { partition } }, { kind }) =>
+        void (kind === 'new-epoch' && pending.delete(partition)),
+    }
+    const cluster = await TestCluster.open({ brokers: 2, partitions: 5, lineageRules }, { scheduler })
+    cluster.publish()
+    await scheduler.advance(50)
+    for (let partition = 0; partition < 5; partition++) pending.add(partition)
+    cluster.controller.fence(cluster.broker(1).id)
+    const roles = (id: number): string[] => Array.from(cluster.broker(id).manager.partitions(), ({ role }) => role)
+    const publish = (id: number): void => cluster.publish(cluster.controller.image, [cluster.broker(id).id])
+    return { scheduler, cluster, pending, roles, publish }
+  }
+
+  test('takes one tick for each, and no replica leads before its rewind', async () => {
+    const { scheduler, pending, roles, publish } = await rewinding()
+    publish(2)
+    expect([[...pending], roles(2)]).toEqual([
+      [1, 2, 3, 4],
+      ['leader', 'follower', 'follower', 'follower', 'follower'],
+    ])
+    await scheduler.advance(5)
+    expect([[...pending], roles(2)]).toEqual([[], Array.from({ length: 5 }, () => 'leader')])
+  })
+
+  test('ends the leadership of the queued replicas immediately', async () => {
+    const { scheduler, cluster, pending, roles, publish } = await rewinding()
+    const entries = [{ topicPartition: { topic: TOPIC, partition: 4 }, topicId: null, records: encodeBatch(1, 1) }]
+    const answer = cluster.broker(1).manager.append({ acks: -1, timeoutMs: 1000, origin: 'client', entries })
+    publish(1)
+    expect([pending.size, roles(1).includes('leader')]).toEqual([4, false])
+    await scheduler.advance(5)
+    expect(await answer).toMatchObject([{ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER }])
+  })
+
+  test('skips the partitions that are deleted while queued', async () => {
+    const { scheduler, cluster, pending, roles, publish } = await rewinding()
+    publish(2)
+    const { image } = cluster.controller
+    cluster.publish({ ...image, offset: image.offset + 1, topics: emptyImage.topics }, [cluster.broker(2).id])
+    await scheduler.advance(5)
+    expect([pending.size, roles(2)]).toEqual([4, []])
   })
 })

@@ -1,30 +1,27 @@
-/**
- * Limits the logs created per event-loop tick. Creating a log takes 0.5 ms, or several ms on a busy disk, so a large
- * topic is spread over many ticks and requests are served in between. A queued replica returns the same retriable error
- * as one that is not yet in the broker's metadata.
- */
+/** Spreads blocking work on many partitions over event-loop ticks, so that requests are served in between. */
 import type { Scheduler } from '@kavka/kernel'
 import { FifoQueue } from '../core/fifo-queue.ts'
 import { PartitionTable } from '../core/partition-table.ts'
 import { OncePerTick } from '../once-per-tick.ts'
 import type { PartitionKey } from '../ports.ts'
 
-const CREATIONS_PER_TICK_MAX = 8
-/** After this much time has been spent in an event-loop tick, no more logs are created in that tick. */
+/** After this much time has been spent in an event-loop tick, the queued partitions wait for the next one. */
 const TICK_MS_MAX = 2
 
-export class ReplicaCreations {
-  readonly #create: (key: PartitionKey) => void
+export class TickQuota {
+  readonly #countMax: number
+  readonly #work: (key: PartitionKey) => void
   readonly #queue = new FifoQueue<PartitionKey>()
   /** The queued partitions, for deduplication. */
   readonly #waiting = new PartitionTable<PartitionKey>()
   readonly #scheduler: Scheduler
   readonly #turn: OncePerTick
-  #left = CREATIONS_PER_TICK_MAX
+  #left: number
 
-  /** `create` is called later for queued partitions. Newer metadata may have made the call unnecessary by then. */
-  constructor(create: (key: PartitionKey) => void, dependencies: { readonly scheduler: Scheduler }) {
-    this.#create = create
+  /** `work` is called later for queued partitions. Newer metadata may have made the call unnecessary by then. */
+  constructor(countMax: number, work: (key: PartitionKey) => void, dependencies: { readonly scheduler: Scheduler }) {
+    this.#countMax = this.#left = countMax
+    this.#work = work
     this.#scheduler = dependencies.scheduler
     this.#turn = new OncePerTick(() => this.#continue(), dependencies)
   }
@@ -33,7 +30,7 @@ export class ReplicaCreations {
     return this.#waiting.size
   }
 
-  /** Returns true if the caller can create the log immediately. Otherwise the partition is queued. */
+  /** Returns true if the caller can do the work immediately. Otherwise the partition is queued. */
   admit(key: PartitionKey): boolean {
     if (this.#waiting.get(key) !== undefined) return false
     this.#turn.request()
@@ -52,13 +49,13 @@ export class ReplicaCreations {
 
   #continue(): void {
     const startedMs = this.#scheduler.monotonicMs()
-    for (this.#left = CREATIONS_PER_TICK_MAX; this.#left > 0 && this.#queue.length > 0; this.#left--) {
+    for (this.#left = this.#countMax; this.#left > 0 && this.#queue.length > 0; this.#left--) {
       if (this.#scheduler.monotonicMs() - startedMs >= TICK_MS_MAX) break
       const key = this.#queue.shift()!
       this.#waiting.delete(key)
-      this.#create(key)
+      this.#work(key)
     }
     if (this.#queue.length > 0) this.#turn.request()
-    else this.#left = CREATIONS_PER_TICK_MAX
+    else this.#left = this.#countMax
   }
 }
