@@ -33,7 +33,7 @@ export function isReadError(error: unknown): error is NodeJS.ErrnoException {
 
 /** Whether the disk still returns the data of any file near `path`. */
 export function isDiskReadable(fs: FileSystem, path: string): boolean {
-  return runSync(probeOtherFiles(fs, path))
+  return runSync(probeOtherFiles(fs, path, true))
 }
 
 /** Like `FileSystem.readFile`, with filler bytes in place of unreadable blocks. */
@@ -173,7 +173,7 @@ export class BadBlockFile implements File {
       const isOther = position < block || position >= block + BLOCK_BYTES
       if (isOther && !this.#hasUnreadable(position, 1) && (yield* probe(this.#file, position))) return true
     }
-    return yield* probeOtherFiles(this.#fs, this.path)
+    return yield* probeOtherFiles(this.#fs, this.path, this.sizeBytes() > BLOCK_BYTES)
   }
 }
 
@@ -182,9 +182,11 @@ function* probe(file: File, position: number): Reads<boolean> {
   return length > 0 && (yield { file, target: Buffer.alloc(length), position }) === length
 }
 
-function* probeOtherFiles(fs: FileSystem, path: string): Reads<boolean> {
+function* probeOtherFiles(fs: FileSystem, path: string, hasOtherBlocks: boolean): Reads<boolean> {
   let probed = 0
-  for (const other of path.endsWith('.log') ? segmentsNear(fs, path) : filesNear(fs, path)) {
+  // The small files are usually in the page cache, so they count only if no other block of a segment exists.
+  const hasSegmentBlocks = path.endsWith('.log') && (hasOtherBlocks || segmentsNear(fs, path).next().done !== true)
+  for (const other of hasSegmentBlocks ? segmentsNear(fs, path) : filesNear(fs, path)) {
     const file = fs.open(other, 'read')
     try {
       if (yield* probe(file, 0)) return true
@@ -210,8 +212,8 @@ function* segmentsNear(fs: FileSystem, path: string): Generator<string> {
 }
 
 /**
- * For a file that is not a segment, because its log directory may have no records. Yields the other non-empty files of
- * its directory, of its log directory, and of the partitions there. The lock files are always in the page cache.
+ * For a log directory that may have no other records. Yields the other non-empty files of the file's directory, of its
+ * log directory, and of the partitions there. The lock files are always in the page cache.
  */
 function* filesNear(fs: FileSystem, path: string): Generator<string> {
   const own = dirname(path)

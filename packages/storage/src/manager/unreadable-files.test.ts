@@ -103,6 +103,18 @@ test('an unreadable checkpoint does not fail a log directory without records', a
   expect((await fixture.open()).directories).toMatchObject([{ state: 'online' }])
 })
 
+test.each(['closed', 'killed'])('the only block of a log directory that was %s can be unreadable', async (end) => {
+  const fixture = new LogFixture({ config: { flushMessages: 1 }, manager: { tailCacheBytesMax: 0 } })
+  const batch = buildBatch([{ timestamp: fixture.scheduler.wallMs(), key: null, value: Buffer.alloc(100) }])
+  ;(await fixture.log()).appendAsLeader(batch, 3 as LeaderEpoch, 'client')
+  await fixture.scheduler.advance(62_000)
+  if (end === 'closed') await fixture.close()
+  else fixture.kill()
+  fixture.fs.makeUnreadable(`${LOG_DIR}/golden-0/00000000000000000000.log`, 70)
+  await (await fixture.log()).offsetForTimestamp(0)
+  expect(fixture.manager.directories).toMatchObject([{ state: 'online' }])
+})
+
 test('the error for an unreadable meta.properties without a backup names the file', async () => {
   const { fixture } = await written()
   await fixture.close()

@@ -83,7 +83,8 @@ test.each([
 ])('a read error in the lookup of %s takes the directory offline', async (_what, lookUp) => {
   const fixture = new LogFixture({ manager: { tailCacheBytesMax: 0 } })
   const log = await fixture.log()
-  log.appendAsLeader(batch(), EPOCH, 'client')
+  // One unreadable block alone would not show that the disk has failed.
+  log.appendAsLeader(batch(5_000), EPOCH, 'client')
   await fixture.settle()
   fixture.fs.inject({ operation: 'read', code: 'EIO', pathIncludes: '.log' })
   expect(await lookUp(log)).toBeNull()
