@@ -109,7 +109,8 @@ function isRespected({ cluster, hosts, load }: Scene, id: NodeId, swapped: Swapp
   const startsWithoutDisk =
     substitute === 'mount point' && !settings!.layout.isController && load.dataDirectories.length > 1
   if (!startsWithoutDisk || directory !== hosts.metadataDirectory) return swapped.isUntouched()
-  return disk.list(directory).every((name) => name.startsWith(METADATA_FOLDER) || name.startsWith('meta.properties'))
+  const metadataFiles = [METADATA_FOLDER, 'meta.properties', 'metadata-reserve', '.metadata-reserve.']
+  return disk.list(directory).every((name) => metadataFiles.some((prefix) => name.startsWith(prefix)))
 }
 
 /** A controlled shutdown never completes if the node exits by itself in the meantime. */

@@ -17,7 +17,7 @@ export class BlockingCalls {
   readonly #watched = new WeakSet<PartitionLog>()
   #tick = { callbacks: 0, atMs: 0, calls: 0, syncs: 0 }
   /** Non-null during an append. */
-  #append: { calls: number; readonly synced: string[] } | null = null
+  #append: { calls: number; readonly synced: string[]; evictsTrash: boolean } | null = null
 
   /** Startup and shutdown may block, because the node serves nobody then. */
   constructor(world: World, process: SimulatedProcess, isServing: () => boolean) {
@@ -33,6 +33,7 @@ export class BlockingCalls {
     if (this.#tick.callbacks !== callbacks || this.#tick.atMs !== atMs)
       this.#tick = { callbacks, atMs, calls: 0, syncs: 0 }
     const tick = this.#tick
+    if (this.#append !== null && path.endsWith('-delete')) this.#append.evictsTrash = true
     if (kind === 'sync') {
       tick.syncs++
       this.#append?.synced.push(path)
@@ -63,7 +64,7 @@ export class BlockingCalls {
   #appending<Outcome>(log: PartitionLog, records: Buffer, append: () => Outcome): Outcome {
     if (this.#append !== null) return append()
     const { corruption, logEndOffset, directory } = log
-    const seen = (this.#append = { calls: 0, synced: [] as string[] })
+    const seen = (this.#append = { calls: 0, synced: [] as string[], evictsTrash: false })
     try {
       return append()
     } finally {
@@ -72,7 +73,8 @@ export class BlockingCalls {
       // These appends also repair or truncate the log.
       const isRestarted = log.logStartOffset === logEndOffset && batches > 0 && records.readBigInt64BE() < logEndOffset
       const hasLoss = seen.synced.some((path) => path.includes('lost-offsets-checkpoint'))
-      const isExempt = corruption !== null || isRestarted || hasLoss
+      // On a full disk, the append would fail unless it waited for the trash to release its space.
+      const isExempt = corruption !== null || isRestarted || hasLoss || seen.evictsTrash
       const isQuick = seen.synced.length === 0 && seen.calls <= CALLS_PER_BATCH_MAX * batches
       this.#world.judge('S17 AppendsNeverSync', isQuick || isExempt, () => ({ directory, batches, ...seen }))
     }
