@@ -1,4 +1,3 @@
-import type { MetadataImage } from '@kavka/controller'
 import type { AssignedGroupDefaults, AssignedGroupSettings } from '../assigned-group-settings.ts'
 import type { StreamsGroupDefaults, StreamsGroupSettings } from '../streams-group-settings.ts'
 import type { ClassicContext } from './classic/classic-context.ts'
@@ -14,7 +13,6 @@ export interface GroupContext extends ClassicContext {
   readonly table: GroupTable
   readonly removals: GroupRemovals
   readonly writes: GroupWriteQueue
-  image(): MetadataImage
   /** Returns null if this broker has no replica of the partition. */
   isEmptyLog(topic: string, partition: number): boolean | null
   settingsOf(groupId: string): AssignedGroupSettings

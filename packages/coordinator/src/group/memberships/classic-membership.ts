@@ -158,7 +158,8 @@ export class ClassicMembership implements Membership {
     this.#phase = 'joined'
     const assigns = leader === memberId && !skipAssignment
     this.#assignments = assigns ? this.#assign(members) : []
-    this.#sharedOut = assigns ? this.#topicSizes : null
+    // A restarted static leader skips the assignment, but watches for new partitions (KIP-814).
+    this.#sharedOut = leader === memberId ? this.#topicSizes : null
     this.nextAtMs = 0
   }
 

@@ -1,3 +1,4 @@
+import type { MetadataImage } from '@kavka/controller'
 import type { EffectOutbox, Now } from '../../../runtime/coordinator-core.ts'
 import type { DeadlineQueue } from '../../../runtime/deadline-queue.ts'
 import type { NewGroups } from './new-groups.ts'
@@ -20,6 +21,7 @@ export interface ClassicContext {
   readonly timers: DeadlineQueue<GroupTimer>
   readonly newGroups: NewGroups
   readonly events: GroupEvents
+  image(): MetadataImage
   /** A UUID in Kafka's hyphenated form; the random part of member ids. */
   newUuid(): string
 }

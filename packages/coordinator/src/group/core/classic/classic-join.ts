@@ -18,6 +18,7 @@ import type { ClassicMember } from './classic-member.ts'
 import { maybeCompleteJoin, prepareRebalance, rebalanceOrCompleteJoin } from './classic-rebalance.ts'
 import type { JoinGroupResult, JoinGroupInput } from '../../group-coordinator-api.ts'
 import { assignmentsOf, groupMetadataRecord } from './classic-records.ts'
+import { hasUnassignedPartition } from './unassigned-partitions.ts'
 import type { GroupCall } from '../operation.ts'
 import { causedBy } from '../rebalance-cause.ts'
 import type { RebalanceCause } from '../rebalance-cause.ts'
@@ -256,7 +257,9 @@ function replaceStaticMember(context: ClassicContext, group: ClassicGroup, join:
   context.events.staticMemberReplaced(group, ids.oldMemberId, cause)
   const undo = { ids, leaderBefore, generationId: group.generationId }
   const isSettled = group.state.kind === 'Stable' && group.selectProtocol() === group.protocolName
-  if (isSettled) storeReplacement(context, group, join, undo)
+  // Only the leader watches for new partitions, and it skips the assignment after a restart.
+  if (isSettled && !(group.isLeader(ids.newMemberId) && hasUnassignedPartition(group, context.image())))
+    storeReplacement(context, group, join, undo)
   else rebalanceForReplacement(context, group, join, cause)
 }
 
