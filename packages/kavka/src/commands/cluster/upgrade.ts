@@ -2,6 +2,7 @@ import type { Command } from 'commander'
 import type { KafkaClient } from '@kavka/client'
 import { describeUpgrade, finalizeUpgrade } from '@kavka/operations'
 import type { UpgradeState } from '@kavka/operations'
+import { releaseOfFormatLevel } from '@kavka/protocol'
 import { confirm } from '../../output/confirm.ts'
 import type { ConfirmOptions } from '../../output/confirm.ts'
 import { table } from '../../output/table.ts'
@@ -27,13 +28,18 @@ export function addUpgradeCommand(cluster: Command): void {
           )
         }
         const state = options.finalize ? await finalize(client, found, options) : found
-        const rows = state.nodes.map((node) => [node.id, node.roles.join(','), node.version, node.formatLevelMax])
-        return {
-          json: state,
-          text: `${table(['NODE', 'ROLES', 'VERSION', 'NEWEST FORMAT'], rows)}\n${summary(state)}\n`,
-        }
+        return { json: state, text: upgradeText(state) }
       }),
     )
+}
+
+export function upgradeText(state: UpgradeState): string {
+  const rows = state.nodes.map(({ id, roles, version, isVersionReported, formatLevelMax }) => {
+    // Several releases share the newest format level.
+    const isOpen = !isVersionReported && formatLevelMax === state.targetFormatLevel
+    return [id, roles.join(','), isOpen ? `${version} or later (not reported)` : version, formatLevelMax]
+  })
+  return `${table(['NODE', 'ROLES', 'VERSION', 'NEWEST FORMAT'], rows)}\n${summary(state)}\n`
 }
 
 async function finalize(client: KafkaClient, state: UpgradeState, options: ConfirmOptions): Promise<UpgradeState> {
@@ -52,7 +58,7 @@ async function finalize(client: KafkaClient, state: UpgradeState, options: Confi
 
 function summary({ formatLevel, rollbackTo, outdatedNodes }: UpgradeState): string {
   if (rollbackTo === null)
-    return `Format level ${formatLevel} is finalized. A rollback to an older format is not possible.`
+    return `Format level ${formatLevel} is finalized. A rollback to a release before ${releaseOfFormatLevel(formatLevel)} is not possible.`
   const next =
     outdatedNodes.length > 0
       ? `Nodes left to upgrade: ${outdatedNodes.join(', ')}.`

@@ -17,6 +17,8 @@ export interface UpgradeState {
     readonly roles: readonly string[]
     /** The exact build of a broker that reports it, and otherwise the release that the node has registered with. */
     readonly version: string
+    /** False if `version` is only the first release with the node's format level. */
+    readonly isVersionReported: boolean
     readonly formatLevelMax: number
   }[]
 }
@@ -30,10 +32,10 @@ export function diagnoseUpgrade({ upgrade, brokers }: ClusterEvidence): UpgradeS
     targetFormatLevel,
     rollbackTo: formatLevel < targetFormatLevel ? releaseOfFormatLevel(formatLevel) : null,
     outdatedNodes: nodes.filter(({ formatLevelMax }) => formatLevelMax < targetFormatLevel).map(({ id }) => id),
-    nodes: nodes.map((node) => ({
-      ...node,
-      version: brokers.find(({ id }) => id === node.id)?.self?.build ?? releaseOfFormatLevel(node.formatLevelMax),
-    })),
+    nodes: nodes.map((node) => {
+      const build = brokers.find(({ id }) => id === node.id)?.self?.build ?? null
+      return { ...node, version: build ?? releaseOfFormatLevel(node.formatLevelMax), isVersionReported: build !== null }
+    }),
   }
 }
 
