@@ -68,7 +68,7 @@ function runOn(program) {
 exports.versionError = isNewEnough(process.versions.node)
   ? null
   : 'kavka needs Node.js ' + NEEDED + ' or newer, but this is ' + process.versions.node +
-    '. Upgrade Node.js, or run `npm install node` in the directory where kavka is installed.'
+    '. Upgrade Node.js, or install kavka without -g and run `npm install node` in the same directory.'
 
 /**
  * Returns true if this Node.js version is supported. Otherwise runs the command with a newer version installed next to
