@@ -1,10 +1,16 @@
 import { success } from '@kavka/kernel'
 import { buildBatch } from '@kavka/protocol'
-import type { LeaderEpoch } from '@kavka/protocol'
+import type { LeaderEpoch, Offset } from '@kavka/protocol'
 import type { LogManager, PartitionLog } from '@kavka/storage'
 import { SimulatedProcess } from '@kavka/testkit'
 import { World } from '../../world/world.ts'
-import { BlockingCalls, CALLS_PER_BATCH_MAX, CALLS_PER_TICK_MAX, SYNCS_PER_TICK_MAX } from './blocking-calls.ts'
+import {
+  BlockingCalls,
+  CALLS_PER_BATCH_MAX,
+  CALLS_PER_TICK_MAX,
+  SYNCS_PER_TICK_MAX,
+  SYNCS_PER_TRUNCATION_COUNTED,
+} from './blocking-calls.ts'
 
 function servingNode() {
   const world = new World({ seed: 1 })
@@ -36,5 +42,16 @@ test.each([
   for (let tick = 0; tick < 2; tick++) process.run(() => block(kind, countMax))
   expect(world.violation).toBeNull()
   process.run(() => block(kind, countMax + 1))
+  expect(world.violation?.name).toBe('S18 TicksAreShort')
+})
+
+test('a tick may truncate a log of many segments, but not many logs', () => {
+  const { world, calls, block } = servingNode()
+  const log = { truncateTo: () => block('sync', 2 * SYNCS_PER_TICK_MAX) } as unknown as PartitionLog
+  calls.watch({ logs: () => [log], getOrCreate: () => success(log) } as unknown as LogManager)
+  for (let count = 0; count < SYNCS_PER_TICK_MAX / SYNCS_PER_TRUNCATION_COUNTED; count++)
+    log.truncateTo(0 as Offset, 'link-rewind')
+  expect(world.violation).toBeNull()
+  log.truncateTo(0 as Offset, 'link-rewind')
   expect(world.violation?.name).toBe('S18 TicksAreShort')
 })

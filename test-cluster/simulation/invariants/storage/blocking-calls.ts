@@ -7,6 +7,11 @@ import type { World } from '../../world/world.ts'
 export const CALLS_PER_BATCH_MAX = 200
 /** Time slices do not end in virtual time, so these limits hold for all partitions of a simulated node together. */
 export const SYNCS_PER_TICK_MAX = 200
+/**
+ * A truncation removes its segments durably and in order, so that a crash leaves no gap. Simulated segments are tiny,
+ * so only this many syncs of one truncation count.
+ */
+export const SYNCS_PER_TRUNCATION_COUNTED = 50
 /** Without the calls of appends, which have their own limit. */
 export const CALLS_PER_TICK_MAX = 4_000
 
@@ -18,6 +23,8 @@ export class BlockingCalls {
   #tick = { callbacks: 0, atMs: 0, calls: 0, syncs: 0 }
   /** Non-null during an append. */
   #append: { calls: number; readonly synced: string[]; evictsTrash: boolean } | null = null
+  /** Non-null during a truncation. */
+  #truncation: { syncs: number } | null = null
 
   /** Startup and shutdown may block, because the node serves nobody then. */
   constructor(world: World, process: SimulatedProcess, isServing: () => boolean) {
@@ -35,7 +42,7 @@ export class BlockingCalls {
     const tick = this.#tick
     if (this.#append !== null && path.endsWith('-delete')) this.#append.evictsTrash = true
     if (kind === 'sync') {
-      tick.syncs++
+      if (this.#truncation === null || ++this.#truncation.syncs <= SYNCS_PER_TRUNCATION_COUNTED) tick.syncs++
       this.#append?.synced.push(path)
     } else (this.#append ?? tick).calls++
     const isBounded = tick.syncs <= SYNCS_PER_TICK_MAX && tick.calls <= CALLS_PER_TICK_MAX
@@ -56,9 +63,21 @@ export class BlockingCalls {
   #watchLog(log: PartitionLog): void {
     if (this.#watched.has(log)) return
     this.#watched.add(log)
-    const { appendAsLeader, appendAsFollower } = log
+    const { appendAsLeader, appendAsFollower, truncateTo, truncateFullyAndStartAt } = log
     log.appendAsLeader = (...args) => this.#appending(log, args[0], () => appendAsLeader.apply(log, args))
     log.appendAsFollower = (...args) => this.#appending(log, args[0], () => appendAsFollower.apply(log, args))
+    log.truncateTo = (...args) => this.#truncating(() => truncateTo.apply(log, args))
+    log.truncateFullyAndStartAt = (...args) => this.#truncating(() => truncateFullyAndStartAt.apply(log, args))
+  }
+
+  #truncating(truncate: () => void): void {
+    const outer = this.#truncation
+    this.#truncation ??= { syncs: 0 }
+    try {
+      truncate()
+    } finally {
+      this.#truncation = outer
+    }
   }
 
   #appending<Outcome>(log: PartitionLog, records: Buffer, append: () => Outcome): Outcome {
