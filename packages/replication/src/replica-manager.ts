@@ -237,7 +237,8 @@ export class ReplicaManagerShell implements ReplicaManager {
   /** Serves a leader that repairs its log. */
   readBatches(request: ReplicaBatchesRequest): Promise<ReplicaBatches> {
     const partition = this.#hosted.findById(request)
-    return readReplicaBatches(partition === null || partition.role === 'offline' ? null : partition.log, request)
+    const isReadable = partition !== null && partition.role !== 'offline' && !partition.isStandingBy
+    return readReplicaBatches(isReadable ? partition.log : null, request)
   }
 
   /** Includes offline replicas whose log was opened. */

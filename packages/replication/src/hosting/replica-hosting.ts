@@ -298,7 +298,7 @@ export class ReplicaHosting {
     this.#dependencies.onDeferredReplica?.()
   }
 
-  /** A queued replica keeps its old registration, and neither leads nor follows. */
+  /** A queued replica keeps its old registration, and neither leads, follows nor serves reads. */
   #awaitsRewind(partition: Partition, { leaderEpoch, replicas }: PartitionRegistration): boolean {
     if (!partition.hasLog || leaderEpoch <= partition.leaderEpoch) return false
     if (!this.#dependencies.partition.lineageRules.mustRewind(partition, replicas.length)) return false

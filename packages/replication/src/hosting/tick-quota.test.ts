@@ -9,6 +9,7 @@ import { TickQuota } from './tick-quota.ts'
 import { encodeBatch } from '../testing/simulation/model-batch.ts'
 import { TOPIC } from '../testing/simulation/model-controller.ts'
 import { TestCluster } from '../testing/simulation/test-cluster.ts'
+import { fetchOf } from '../testing/test-requests.ts'
 
 function dependenciesOf(scheduler: VirtualScheduler): Scheduler {
   return {
@@ -171,6 +172,16 @@ describe('a rewind of many partitions', () => {
     expect([pending.size, roles(1).includes('leader')]).toEqual([4, false])
     await scheduler.advance(5)
     expect(await answer).toMatchObject([{ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER }])
+  })
+
+  test.each([1, 2])('serves no reads on broker %i until the rewind, even without a leader epoch', async (id) => {
+    const { scheduler, cluster, publish } = await rewinding()
+    const { manager } = cluster.broker(id)
+    const fetch = () => manager.fetch(fetchOf({}, { topicPartition: { topic: TOPIC, partition: 4 } }))
+    publish(id)
+    expect(await fetch()).toMatchObject([{ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER }])
+    await scheduler.advance(5)
+    expect(await fetch()).toMatchObject([{ errorCode: ErrorCode.NONE }])
   })
 
   test('skips the partitions that are deleted while queued', async () => {

@@ -39,6 +39,7 @@ export class Partition extends PartitionStatus implements PartitionView {
   readonly #tombstones: TombstoneGuard
   #log: PartitionLog | null = null
   #localStore: RecordStore | null = null
+  #isStandingBy = false
 
   constructor(
     options: PartitionOptions,
@@ -50,6 +51,11 @@ export class Partition extends PartitionStatus implements PartitionView {
     this.#dependencies = dependencies
     this.integrity = new ReplicaIntegrity<Partition>(this, options, dependencies)
     this.#tombstones = new TombstoneGuard({ localId: options.localId, partition: this.name }, dependencies.logger)
+  }
+
+  /** True from `standBy` until the next `follow`. The log has records that a rewind removes, so nobody may read it. */
+  get isStandingBy(): boolean {
+    return this.#isStandingBy
   }
 
   get hasLog(): boolean {
@@ -124,6 +130,7 @@ export class Partition extends PartitionStatus implements PartitionView {
 
   /** Applies a partition registration. Stale or repeated metadata does not undo newer state. */
   follow(registration: PartitionRegistration): RoleChange {
+    this.#isStandingBy = false
     this.setRegistration(registration)
     this.integrity.follow(registration)
     if (this.current.kind === 'offline') {
@@ -138,6 +145,7 @@ export class Partition extends PartitionStatus implements PartitionView {
 
   /** Ends the role in the current leader epoch. The next call of `follow` starts a new one. */
   standBy(): RoleChange {
+    this.#isStandingBy = true
     if (this.role === 'offline') return NO_CHANGE
     const resigned = this.leaderState?.leaderEpoch ?? null
     this.setRole({ kind: 'follower', state: null })

@@ -301,8 +301,9 @@ function limitOf({ bytesMax }: FetchPartition): number {
   return Math.max(0, bytesMax)
 }
 
-function offlineFailure({ current }: Partition): FetchPartitionResult | null {
-  return current.kind === 'offline' ? failure(current.errorCode, null) : null
+function offlineFailure({ current, isStandingBy }: Partition): FetchPartitionResult | null {
+  if (current.kind === 'offline') return failure(current.errorCode, null)
+  return isStandingBy ? failure(ErrorCode.NOT_LEADER_OR_FOLLOWER, null) : null
 }
 
 function nothingRead(nextOffset: Offset): LogReadOutcome {

@@ -31,7 +31,8 @@ export function findHosted(directory: PartitionDirectory, topicPartition: TopicP
     return lookupError(ErrorCode.NOT_LEADER_OR_FOLLOWER, leader)
   }
   if (partition.current.kind === 'offline') return lookupError(partition.current.errorCode, null)
-  if (partition.lineage.access === 'loading') return lookupError(ErrorCode.NOT_LEADER_OR_FOLLOWER, null)
+  if (partition.lineage.access === 'loading' || partition.isStandingBy)
+    return lookupError(ErrorCode.NOT_LEADER_OR_FOLLOWER, null)
   return { kind: 'found', partition }
 }
 
