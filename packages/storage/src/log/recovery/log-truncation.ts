@@ -17,10 +17,15 @@ export class LogTruncation {
     this.#log = log
   }
 
+  /** A crash can lose the high watermark, so all records from before an unclean election count too. */
+  get #acknowledgedEndOffset(): number {
+    return Math.max(this.#log.bounds.committedEndOffset, this.#log.replica?.uncleanEndOffset() ?? 0)
+  }
+
   /** Drops everything at and above `endOffset`. */
   truncateTo(endOffset: number, reason: TruncationReason): void {
     const log = this.#log
-    const dropsCommitted = reason === 'link-rewind' || endOffset < log.bounds.committedEndOffset
+    const dropsCommitted = reason === 'link-rewind' || endOffset < this.#acknowledgedEndOffset
     if (dropsCommitted && endOffset < log.logEndOffset)
       log.guarded(() => log.compaction.boundInheritedEnd(log.logEndOffset))
     // Only committed records replace others, and the inherited end can be above them.
@@ -156,8 +161,7 @@ export class LogTruncation {
   /** Committed records at and above `startOffset` are set aside, except in a repair. */
   #begin(reason: TruncationReason, startOffset: number, endOffset: number = this.#log.logEndOffset): Truncation {
     const log = this.#log
-    const acknowledgedEndOffset = Math.max(log.bounds.committedEndOffset, log.replica?.uncleanEndOffset() ?? 0)
-    const committedEndOffset = reason === 'link-rewind' ? endOffset : Math.min(acknowledgedEndOffset, endOffset)
+    const committedEndOffset = reason === 'link-rewind' ? endOffset : Math.min(this.#acknowledgedEndOffset, endOffset)
     return log.ports.gate.truncation(log, reason, {
       segments: log.segments.all,
       startOffset,
