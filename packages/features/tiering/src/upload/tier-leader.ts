@@ -224,7 +224,7 @@ export class TierLeader {
       const listed = await listManifests(stored.bucket, stored.prefix)
       if (!listed.ok) return listed
       const newest = listed.value[0]?.attempt.manifestVersion ?? 0
-      if (newest > 1) this.#firstVersion = newest + ADOPTION_VERSION_STEP
+      if (newest > 0) this.#firstVersion = newest + ADOPTION_VERSION_STEP
     }
     const read = await stored.manifest(tier)
     // Deleting all uploaded records is the way out for a partition whose manifest is lost.
