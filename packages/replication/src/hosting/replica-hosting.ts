@@ -3,7 +3,7 @@
  * notifies fetchers, streams and listeners.
  */
 import { forEachInSlices } from '@kavka/kernel'
-import type { Logger, Scheduler } from '@kavka/kernel'
+import type { Logger } from '@kavka/kernel'
 import { changedLineages, directoryOf, formerTopicIds, lineageOf, moveKey } from '@kavka/controller'
 import type { MetadataChanges, MetadataImage, PartitionRegistration, TopicImage } from '@kavka/controller'
 import { ErrorCode, errorName } from '@kavka/protocol'
@@ -17,28 +17,17 @@ import type { FollowerFetchers } from '../streams/follower-fetchers.ts'
 import type { HostedPartitions } from './hosted-partitions.ts'
 import type { LeaderStreams } from '../streams/leader-streams.ts'
 import type { LeadershipListeners } from './leadership-listeners.ts'
-import type { LogKeeper } from '../feature-ports.ts'
-import type { LogStore } from '../log-store.ts'
 import { Partition } from '../partition/partition.ts'
-import type { PartitionDependencies } from '../partition/partition-dependencies.ts'
-import type { PartitionKey } from '../ports.ts'
+import { DeferredReplicas } from './deferred-replicas.ts'
+import type { DeferredReplicasDependencies } from './deferred-replicas.ts'
 import { LogRemovals } from './log-removals.ts'
 import { missingDirectories } from './missing-directories.ts'
 import type { ReassignmentChecks } from './reassignment-checks.ts'
 import { isReassigned, isRebuildRequested } from './replica-departures.ts'
 import type { ReplicaChange } from './replica-departures.ts'
-import { TickQuota } from './tick-quota.ts'
 import { TopicDeletions } from './topic-deletions.ts'
 import type { DeletedTopic } from './topic-deletions.ts'
 import { assignedDirectory, isCatchingUp } from '../partition/replica-health.ts'
-
-/**
- * Creating a log takes 0.5 ms, or several ms on a busy disk. A queued replica returns the same retriable error as one
- * that is not yet in the broker's metadata.
- */
-const CREATIONS_PER_TICK_MAX = 8
-/** A rewind waits for dozens of syncs, and the reversal of a link rewinds all its partitions. */
-const REWINDS_PER_TICK_MAX = 1
 
 export interface ReplicaHostingOptions {
   readonly nodeId: NodeId
@@ -46,13 +35,9 @@ export interface ReplicaHostingOptions {
   readonly replicaLagTimeMsMax: number
 }
 
-export interface ReplicaHostingDependencies {
-  readonly logs: LogStore
-  readonly keeper?: LogKeeper
-  readonly scheduler: Scheduler
+export interface ReplicaHostingDependencies extends DeferredReplicasDependencies {
   readonly logger: Logger
   readonly logConfigOf: (topic: string, image: MetadataImage) => LogConfig
-  readonly hosted: HostedPartitions
   readonly brokers: BrokerDirectory
   readonly fetchers: FollowerFetchers
   readonly streams: LeaderStreams
@@ -61,9 +46,6 @@ export interface ReplicaHostingDependencies {
   readonly reports: LogReports
   readonly checks: ReassignmentChecks
   readonly elections: LegacyElections
-  /** The dependencies passed to each replica. */
-  readonly partition: PartitionDependencies<Partition>
-  readonly onDeferredReplica?: () => void
 }
 
 export class ReplicaHosting {
@@ -75,14 +57,11 @@ export class ReplicaHosting {
   readonly #listeners: LeadershipListeners
   readonly #assignments: DirectoryAssignments
   readonly #elections: LegacyElections
-  readonly #creations: TickQuota
-  readonly #rewinds: TickQuota
+  readonly #deferred: DeferredReplicas
   readonly #deletions: TopicDeletions
   readonly #removals: LogRemovals
   /** The replicas of failed disks whose new logs are not created yet, by `moveKey`. */
   readonly #rebuilds = new Set<string>()
-  /** The topics with replicas whose logs are created when a log directory has space again. */
-  readonly #awaitingSpace = new Set<Uuid>()
   #isStopped = false
   /** The most recently published image. */
   #image: MetadataImage | null = null
@@ -96,9 +75,18 @@ export class ReplicaHosting {
     this.#listeners = dependencies.listeners
     this.#assignments = dependencies.assignments
     this.#elections = dependencies.elections
-    this.#creations = new TickQuota(CREATIONS_PER_TICK_MAX, (key) => this.#createLate(key), dependencies)
-    this.#rewinds = new TickQuota(REWINDS_PER_TICK_MAX, (key) => this.#rewindLate(key), dependencies)
     this.#removals = new LogRemovals(dependencies)
+    this.#deferred = new DeferredReplicas(
+      {
+        nodeId: options.nodeId,
+        removals: this.#removals,
+        image: () => this.#image!,
+        hostTopic: (topic) => this.#applyTopic(topic, topic, this.#image!),
+        open: (topic, registration) => this.#host(topic, registration, this.#image!),
+        apply: (partition, registration) => this.#applyPartition(partition, registration),
+      },
+      dependencies,
+    )
     this.#deletions = new TopicDeletions((topics) => this.#removals.removeTopics(topics, this.#image!), dependencies)
     dependencies.logs.moves?.onMoved((topicPartition) => this.#moved(topicPartition))
     dependencies.logs.space?.onChanged(() => this.#spaceChanged())
@@ -132,8 +120,7 @@ export class ReplicaHosting {
 
   stop(): void {
     this.#isStopped = true
-    this.#creations.stop()
-    this.#rewinds.stop()
+    this.#deferred.stop()
     this.#deletions.stop()
   }
 
@@ -192,13 +179,9 @@ export class ReplicaHosting {
   }
 
   #spaceChanged(): void {
-    const image = this.#image
-    if (image === null || this.#isStopped) return
+    if (this.#image === null || this.#isStopped) return
     void forEachInSlices(this.#dependencies.scheduler, this.#hosted.all(), (partition) => this.#reportSpace(partition))
-    const waiting = [...this.#awaitingSpace]
-    this.#awaitingSpace.clear()
-    for (const topic of waiting.flatMap((id) => image.topics.byId.get(id) ?? [])) this.#applyTopic(topic, topic, image)
-    if (waiting.length > 0) this.#dependencies.onDeferredReplica?.()
+    this.#deferred.spaceChanged()
   }
 
   #reportSpace(partition: Partition): void {
@@ -229,8 +212,9 @@ export class ReplicaHosting {
       if (isUnchanged && known !== null) continue
       if (isAssigned) {
         const kept = known !== null && this.#dropForRebuild(known, registration) ? null : known
-        if (kept === null ? this.#mustWait(topic, registration) : this.#awaitsRewind(kept, registration)) continue
-        this.#applyPartition(kept ?? this.#host(topic, registration, image), registration)
+        if (kept !== null && this.#deferred.defersRewind(kept, registration)) this.#standBy(kept)
+        else if (kept !== null || !this.#deferred.defersOpening(topic, registration))
+          this.#applyPartition(kept ?? this.#host(topic, registration, image), registration)
       } else if (known !== null) {
         this.#drop(known)
         if (isReassigned(this.#changeOf(known, registration)))
@@ -258,63 +242,12 @@ export class ReplicaHosting {
     return true
   }
 
-  /** Only the creation of new logs is rate-limited. Logs that were loaded at startup are used immediately. */
-  #mustWait(topic: TopicImage, registration: PartitionRegistration): boolean {
-    const { partition } = registration
-    if (this.#awaitsKeptLog(topic, partition)) return true
-    if (this.#dependencies.logs.get({ topic: topic.name, partition }) !== null) return false
-    return this.#awaitsSpace(topic, registration) || !this.#creations.admit({ topicId: topic.id, partition })
-  }
-
-  #awaitsSpace({ id, name }: TopicImage, registration: PartitionRegistration): boolean {
-    const assigned = assignedDirectory(registration, this.#options.nodeId)
-    if (this.#dependencies.logs.space?.hasRoomFor(name, assigned) !== false) return false
-    this.#awaitingSpace.add(id)
-    return true
-  }
-
-  #awaitsKeptLog(topic: TopicImage, partition: number): boolean {
-    const mustWait = this.#dependencies.keeper?.mustWait(this.#image!, topic, partition, {
-      image: () => (this.#isStopped ? null : this.#image),
-      makeWay: (one, index) =>
-        this.#removals.markPredecessorStray({ topic: one.name, partition: index }, one, this.#image!),
-      host: (topics) => {
-        for (const one of topics) this.#applyTopic(one, one, this.#image!)
-        this.#dependencies.onDeferredReplica?.()
-      },
-    })
-    return mustWait === true
-  }
-
-  /** Uses the latest metadata, because the topic may have been deleted or the replica reassigned. */
-  #createLate(key: PartitionKey): void {
-    const image = this.#image!
-    const topic = image.topics.byId.get(key.topicId)
-    const registration = topic?.partitions[key.partition]
-    if (topic === undefined || registration?.replicas.includes(this.#options.nodeId) !== true) return
-    if (this.#hosted.findById(key) !== null || this.#awaitsKeptLog(topic, key.partition)) return
-    if (this.#awaitsSpace(topic, registration)) return
-    this.#applyPartition(this.#host(topic, registration, image), registration)
-    this.#dependencies.onDeferredReplica?.()
-  }
-
-  /** A queued replica keeps its old registration, and neither leads, follows nor serves reads. */
-  #awaitsRewind(partition: Partition, { leaderEpoch, replicas }: PartitionRegistration): boolean {
-    if (!partition.hasLog || leaderEpoch <= partition.leaderEpoch) return false
-    if (!this.#dependencies.partition.lineageRules.mustRewind(partition, replicas.length)) return false
-    if (this.#rewinds.admit({ topicId: partition.topicId, partition: partition.partition })) return false
+  /** A replica that waits for its rewind keeps its old registration, and neither leads, follows nor serves reads. */
+  #standBy(partition: Partition): void {
     this.#fetchers.unfollow(partition)
     const change = partition.standBy()
     this.#streams.partitionChanged(partition)
     this.#listeners.tell(partition, change)
-    return true
-  }
-
-  #rewindLate(key: PartitionKey): void {
-    const partition = this.#hosted.findById(key)
-    if (partition === null) return
-    this.#applyPartition(partition, this.#image!.topics.byId.get(key.topicId)!.partitions[key.partition]!)
-    this.#dependencies.onDeferredReplica?.()
   }
 
   #applyPartition(partition: Partition, registration: PartitionRegistration): void {
