@@ -195,6 +195,7 @@ describe('a whole cluster', () => {
       await untilCopying(second)
       second.hosts.crashAll('power')
       const objects = first.bucket.keys()
+      // The test empties the bucket under this cluster, so it must not keep a backup there.
       const third = await second.successor({ properties: { 'kavka.backup.enable': 'false' } })
       await third.restore({ backupId })
       for (const key of objects) third.bucket.remove(key)

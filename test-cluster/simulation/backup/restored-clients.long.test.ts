@@ -21,7 +21,7 @@ test.each([
   }),
 )
 
-test('the health of a cluster that waits for its restore says so', () =>
+test('the health of a cluster that waits for its restore says so, even if it makes no backups itself', () =>
   withBackedUpCluster(
     { properties: { 'kavka.restore.required': 'true', 'kavka.backup.enable': 'false' } },
     async (cluster) => expect(await healthOf(cluster)).toContain('restore-required'),

@@ -53,7 +53,7 @@ export class Partition extends PartitionStatus implements PartitionView {
     this.#tombstones = new TombstoneGuard({ localId: options.localId, partition: this.name }, dependencies.logger)
   }
 
-  /** True from `standBy` until the next `follow`. The log has records that a rewind removes, so nobody may read it. */
+  /** True from `standBy` until the next `follow`. The replica serves no reads, because its log awaits a rewind. */
   get isStandingBy(): boolean {
     return this.#isStandingBy
   }
