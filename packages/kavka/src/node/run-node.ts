@@ -1,7 +1,7 @@
 import { flushCompileCache } from 'node:module'
 import { getHeapStatistics } from 'node:v8'
 import { createMetrics, nodeFileSystem, systemScheduler } from '@kavka/kernel'
-import { machineWorld, newClusterWarning, startNode, unmountedMetadataError } from '@kavka/node'
+import { machineWorld, newClusterWarning, returnFreedMemory, startNode, unmountedMetadataError } from '@kavka/node'
 import type { Monitoring, ProcessMonitoring, RunningNode } from '@kavka/node'
 import type { Serving } from '../supervisor/messages.ts'
 import { UsageError } from '../usage-error.ts'
@@ -84,10 +84,12 @@ export async function runNode(settings: LoadedNodeSettings, host: HostChannel | 
     bufferBytes: () => getHeapStatistics().external_memory,
     collect: () => collectGarbage('minor'),
   })
+  const trimming = returnFreedMemory(systemScheduler)
   const failure = await Promise.race([stopRequested, node.failed])
   if (failure instanceof Error) halt(failure)
   collecting.cancel()
   collectingYoung.cancel()
+  trimming?.cancel()
   await node.stop()
 }
 

@@ -5,11 +5,12 @@
  */
 import type * as Sqlite from 'node:sqlite'
 import type { LockFile } from '@kavka/storage'
+import { loadExperimentalModule } from './experimental-module.ts'
 
 const SQLITE_BUSY = 5
 
 export const lockFile: LockFile = (path) => {
-  const { DatabaseSync } = loadSqlite()
+  const { DatabaseSync } = loadExperimentalModule('node:sqlite') as typeof Sqlite
   let database: Sqlite.DatabaseSync | null = null
   try {
     database = new DatabaseSync(path)
@@ -20,15 +21,4 @@ export const lockFile: LockFile = (path) => {
     return (error as { readonly errcode?: number }).errcode === SQLITE_BUSY ? null : 'unavailable'
   }
   return () => database.close()
-}
-
-/** Node 22 and 24 print an ExperimentalWarning when the module is loaded, which would break the JSON log. */
-function loadSqlite(): typeof Sqlite {
-  const original = Object.getOwnPropertyDescriptor(process, 'emitWarning')!
-  process.emitWarning = () => {}
-  try {
-    return process.getBuiltinModule('node:sqlite')
-  } finally {
-    Object.defineProperty(process, 'emitWarning', original)
-  }
 }
