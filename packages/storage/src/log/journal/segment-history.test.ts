@@ -1,5 +1,5 @@
 /** A journal entry applies only to the history that it was written for. */
-import { buildBatch, setBaseOffsetAndLeaderEpoch } from '@kavka/protocol'
+import { batchSizeBytes, buildBatch, setBaseOffsetAndLeaderEpoch } from '@kavka/protocol'
 import { offsetFileName } from '../../files/log-directory-names.ts'
 import { JournalFixture } from '../../testing/journal-fixture.ts'
 import { LOG_DIR } from '../../testing/log-fixture.ts'
@@ -49,6 +49,10 @@ test.each<[string, (written: Buffer) => Buffer]>([
   ['a torn batch', (written) => written.subarray(0, 30)],
   ['zeros before an intact batch', (written) => written.fill(0, 0, written.length / 2)],
   ['zeros in the offset of an intact batch', (written) => written.fill(0, 0, 8)],
+  ['a flipped high bit in the offset of an intact batch', (written) => written.fill(0x10, 2, 3)],
+  ['a flipped sign in the offset of an intact batch', (written) => written.fill(0x80, 0, 1)],
+  ['a flipped low bit in the offset of an intact batch', (written) => written.fill(0x03, 7, 8)],
+  ['a flipped offset before a torn batch', (written) => written.fill(0x01, 6, 7).subarray(0, -30)],
   ['garbage', (written) => written.fill(0x5a)],
 ])('a replay fills a gap in its own history: %s', async (_, damage) => {
   const fixture = await JournalFixture.start()
@@ -59,4 +63,13 @@ test.each<[string, (written: Buffer) => Buffer]>([
   fixture.fs.writeFile(SEGMENT, Buffer.concat([synced, damage(Buffer.from(whole.subarray(synced.length)))]))
   await fixture.open()
   expect([fixture.fs.peek(SEGMENT), fixture.logOf(0).corruption, fixture.errors]).toEqual([whole, null, []])
+})
+
+test('a replay continues after a synced batch with an offset that no segment can hold', async () => {
+  const fixture = await crashed()
+  const synced = Buffer.from(fixture.fs.peek(SEGMENT))
+  synced[batchSizeBytes(synced, 0) + 2] = 0x10
+  fixture.fs.writeFile(SEGMENT, synced)
+  await fixture.open()
+  expect([fixture.logOf(0).logEndOffset, fixture.fs.peek(SEGMENT).includes('never 2')]).toEqual([4, true])
 })

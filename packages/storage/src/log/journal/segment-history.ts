@@ -7,8 +7,11 @@ import type { File } from '@kavka/kernel'
 import { BATCH_HEADER_BYTES, batchesIn, batchSizeBytes, LOG_OVERHEAD_BYTES, verifyBatchCrc } from '@kavka/protocol'
 import { BatchView } from '../batches/batch-view.ts'
 import { walkBatches } from '../batches/walk-batches.ts'
+import { RELATIVE_OFFSET_MAX } from '../index/offset-index.ts'
 import type { OffsetIndex } from '../index/offset-index.ts'
 import type { JournalEntry } from './journal-frame.ts'
+
+const BASE_OFFSET_BYTES = 8
 
 export interface SegmentFacts {
   /** Unverified. Its last entries can be garbage after a power failure. */
@@ -54,6 +57,8 @@ function conflictBefore(file: SegmentFile, { position, records, isIntact }: Entr
   const previous = previousAt < 0 ? null : intactBatchAt(file, previousAt)
   if (previous === null) return null
   const first = new BatchView(records, 0)
+  // No history has such an offset in this segment, so the base offset is corrupt. The checksum does not cover it.
+  if (isIntact && previous.lastOffset - first.baseOffset > RELATIVE_OFFSET_MAX) return null
   const isLater =
     previous.lastOffset >= first.baseOffset || (first.leaderEpoch >= 0 && previous.leaderEpoch > first.leaderEpoch)
   return (isIntact && isLater) || previousAt + previous.sizeBytes > position ? describe(previous, previousAt) : null
@@ -65,11 +70,20 @@ function conflictWithin(file: SegmentFile, { position, records }: Entry): string
   if (found.compare(records, 0, foundBytes, 0, foundBytes) === 0) return null
   for (const step of batchesIn(records)) {
     const other = intactBatchAt(file, position + step.at)
-    // The checksum does not cover the offset and the leader epoch, so a torn write can leave zeros in an intact batch.
-    const differs = other?.buffer.some((byte, at) => byte !== 0 && byte !== records[step.at + at])
-    if (differs === true) return describe(other!, position + step.at)
+    if (other !== null && isAnotherBatch(other.buffer, records.subarray(step.at)))
+      return describe(other, position + step.at)
   }
   return null
+}
+
+/**
+ * The checksum does not cover the base offset and the leader epoch. A torn write can leave zeros in them, and one byte
+ * of the offset can flip. Another epoch is evidence, because a producer's retry writes the same records again.
+ */
+function isAnotherBatch(found: Buffer, expected: Buffer): boolean {
+  const differs = (byte: number, at: number): boolean => byte !== 0 && byte !== expected[at]
+  const firstAt = found.findIndex(differs)
+  return firstAt >= BASE_OFFSET_BYTES || found.findLastIndex(differs) !== firstAt
 }
 
 function intactBatchAt(file: SegmentFile, position: number): BatchView | null {
