@@ -118,3 +118,23 @@ test('a purge deletes all objects of a restored topic, also with a manifest in f
     await kavka(cluster, 'topic delete orders --yes --purge')
     await cluster.until(() => cluster.bucket.keys().length === 0)
   }))
+
+test.each([1, 2, 3])('a purge deletes all objects after %i first uploads that were never committed', (attempts) =>
+  withTieredCluster(OPTIONS, async (cluster) => {
+    const { hosts, bucket } = cluster
+    const manifests = (): string[] => bucket.keys().filter((key) => key.endsWith('manifest.json'))
+    bucket.faults.latencyMs = 2_000
+    await cluster.createTopic('orders', TIERED)
+    await cluster.produce('orders', 1)
+    for (let attempt = 1; attempt <= attempts; attempt++) {
+      await cluster.heal()
+      await cluster.until(() => manifests().length === attempt)
+      await hosts.stop(NODE, 'kill')
+    }
+    bucket.faults.outage = true
+    await cluster.heal()
+    await kavka(cluster, 'topic delete orders --yes --purge')
+    bucket.faults.outage = false
+    await cluster.until(() => bucket.keys().length === 0)
+  }),
+)

@@ -7,7 +7,7 @@ import { BUCKET_FEATURE, currentTopicId, nodeRequest } from '@kavka/controller'
 import type { Tier } from '@kavka/controller'
 import { ApiKey } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
-import { OUTDATED_VERSION_GAP, tierPrefix } from './bucket/layout.ts'
+import { ADOPTION_VERSION_STEP, OUTDATED_VERSION_GAP, tierPrefix } from './bucket/layout.ts'
 import { listManifests } from './manifest/newest-manifest.ts'
 import type { ListedManifest } from './manifest/newest-manifest.ts'
 import type { TieringContext } from './tiering-context.ts'
@@ -86,8 +86,10 @@ export class TierEraser {
   }
 
   #isUnknown(tierId: Uuid, { partition, attempt }: ListedManifest): boolean {
-    const known = this.#context.image().tiers.byId.get(tierId)?.partitions.get(partition)
-    return attempt.manifestVersion >= (known?.manifestVersion ?? 0) + OUTDATED_VERSION_GAP
+    const known = this.#context.image().tiers.byId.get(tierId)?.partitions.get(partition)?.manifestVersion ?? 0
+    // Each retry of a first upload adds a step to the version (`tier-leader.ts`). Only commits raise the remainder.
+    const version = known === 0 ? attempt.manifestVersion % ADOPTION_VERSION_STEP : attempt.manifestVersion
+    return version >= known + OUTDATED_VERSION_GAP
   }
 
   #isResponsible(): boolean {
