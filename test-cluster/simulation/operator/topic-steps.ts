@@ -51,7 +51,7 @@ export async function deleteTopic(scene: Scene, topic: LiveTopic, isPurged = fal
   const targets = partitions.flatMap((one) => one.replicas.filter((id) => !one.removingReplicas.includes(id)))
   lineage.holders = hasTrash ? targets : []
   lineage.isDeleted = true
-  if (isPurged) lineage.purge = 'requested'
+  if (isPurged) requestPurge(scene, lineage)
   const output = await scene.commands.kavka(`topic delete ${name} --yes${isPurged ? ' --purge' : ''}`)
   if (output !== null && isPurged) confirmPurge(scene, lineage)
   // An interrupted request must not delete the next topic with this name.
@@ -145,7 +145,7 @@ export const purge: Step = async (scene, random) => {
   const trashed = pickIfAny(random, (await listTrash(scene)) ?? [])
   const live = scene.anyTopic(random)
   if (trashed !== undefined && trashed.restore === null) {
-    trashed.lineage.purge = 'requested'
+    requestPurge(scene, trashed.lineage)
     const output = await scene.commands.kavka(`topic purge ${trashed.name} --id=${trashed.topicId} --yes`)
     if (output !== null) confirmPurge(scene, trashed.lineage)
   } else if (live !== null) {
@@ -231,9 +231,19 @@ export async function trimTopic(scene: Scene, { name, lineage }: LiveTopic, rand
   lineage.trims.set(partition, { offset, atMs: world.nowMs, exemption })
 }
 
-function confirmPurge({ world, hosts }: Scene, lineage: Lineage): void {
+function requestPurge(scene: Scene, lineage: Lineage): void {
+  noteUnawareNodes(scene, lineage)
+  lineage.purge = 'requested'
+}
+
+function confirmPurge(scene: Scene, lineage: Lineage): void {
+  noteUnawareNodes(scene, lineage)
+  lineage.purge = 'confirmed'
+  scene.world.probes.hit('topic purged')
+}
+
+/** Runs before and after the command, because a node can miss the purge and serve by the time the command returns. */
+function noteUnawareNodes({ hosts }: Scene, lineage: Lineage): void {
   for (const id of hosts.members)
     if (!hosts.isServing(id) && !lineage.holders.includes(id)) lineage.unawareNodes.add(id)
-  lineage.purge = 'confirmed'
-  world.probes.hit('topic purged')
 }
