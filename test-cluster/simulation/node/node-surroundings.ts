@@ -75,7 +75,7 @@ export class NodeSurroundings {
       diskEvents: this.#diskEvents(machine, process),
       rot: {
         isIn: (directory) => [...rottenFiles].some((path) => path.startsWith(`${directory}/`)),
-        isOnHost: () => replication.disks.hasRotten(id),
+        isOnHost: () => replication.disks.wasEverDamaged(id),
         before: (topicPartition) => replication.disks.before(id, topicPartition),
       },
       journalCorrupt: () =>
