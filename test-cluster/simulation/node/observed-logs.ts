@@ -50,7 +50,7 @@ interface ManagedLog extends PartitionLog {
 /** The corruption injected into this host's files. */
 export interface Rot {
   isIn(directory: string): boolean
-  /** True if any file was corrupted or lost writes. A corrupt journal leaves holes in segments that no fault has touched. */
+  /** True if any file was corrupted or lost writes. Journal damage leaves holes in segments that no fault touched. */
   isOnHost(): boolean
   /** Returns the batches of a partition at the time the last process stopped. */
   before(topicPartition: TopicPartition): readonly ShadowBatch[]
