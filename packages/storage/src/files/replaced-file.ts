@@ -1,6 +1,6 @@
 /** A small file that is replaced atomically. A crash leaves either the old or the new content. */
 import { replaceFileDurably } from '@kavka/kernel'
-import type { FileSystem } from '@kavka/kernel'
+import type { File, FileSystem } from '@kavka/kernel'
 
 export class ReplacedFile {
   readonly path: string
@@ -9,6 +9,8 @@ export class ReplacedFile {
   #version = 0
   /** The content last written by this process. Writing the same content again is skipped. */
   #content: string | null = null
+  /** The running syncs of the temporary file. Each replacement closes its file as soon as its sync has ended. */
+  readonly #syncs = new Map<File, Promise<void>>()
 
   constructor(path: string, dependencies: { readonly fs: FileSystem }) {
     this.path = path
@@ -45,10 +47,15 @@ export class ReplacedFile {
     this.#fs.writeFile(temporary, content)
     const file = this.#fs.open(temporary, 'read-write')
     try {
-      await file.sync()
+      const synced = file.sync()
+      this.#syncs.set(file, synced)
+      await synced
     } finally {
+      this.#syncs.delete(file)
       file.close()
     }
+    // A superseded replacement may still sync the same file, and a Windows drive cannot replace an open file.
+    if (version === this.#version && this.#syncs.size > 0) await Promise.allSettled(this.#syncs.values())
     if (version !== this.#version) return
     this.#content = null
     this.#fs.rename(temporary, this.path, 'replace')
