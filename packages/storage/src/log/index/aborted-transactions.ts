@@ -103,6 +103,11 @@ export class AbortedTransactions {
     return written
   }
 
+  /** Removes the files of an index that recovery has emptied. */
+  removeIfEmpty(): void {
+    if (this.#entries?.length === 0) this.write()
+  }
+
   #updateFiles(index: Buffer): string[] {
     const [indexPath, checksumsPath] = [this.#files.path('.txnindex'), this.#files.path('.txncheck')]
     updateFile(this.#fs, indexPath, index, this.#heldBytes)

@@ -43,3 +43,15 @@ test.each([
   const again = await fixture.log()
   expect([again.logEndOffset, again.abortedTransactions(0 as Offset, 300 as Offset)]).toEqual([300, []])
 })
+
+test('startup removes a stale index, so that the next roll does not wait for a sync', async () => {
+  const fixture = new LogFixture()
+  const records = [{ timestamp: 1_700_000_400_000, key: null, value: null }]
+  ;(await fixture.log()).appendAsLeader(buildBatch(records), EPOCH, 'client')
+  await fixture.scheduler.advance(CHECKPOINTED_MS)
+  const path = `${LOG_DIR}/golden-0/00000000000000000000.txnindex`
+  const stale = { producerId: PRODUCER.producerId, firstOffset: 1, lastOffset: 2, lastStableOffset: 3 }
+  fixture.fs.writeFile(path, encodeAbortedTransactions([stale]))
+  fixture.kill()
+  expect([(await fixture.log()).logEndOffset, fixture.fs.exists(path)]).toEqual([1, false])
+})

@@ -94,8 +94,9 @@ export async function loadLog(options: LoadOptions, ports: LoadPorts): Promise<L
   lostOffsets.dropFrom(logEndOffset)
   const recoveryPoint = Math.min(trustedBelow === TRUST_ALL ? logEndOffset : options.recoveryPoint, logEndOffset)
   if (recoveryPoint < logEndOffset) writeTailAgain(segments, recoveryPoint, ports.files, verified)
-  // This blocks, so it is not left to the next roll.
+  // These calls block, so they are not left to the next roll.
   segments.active.writeRebuiltIndexes()
+  segments.active.removeEmptyAborted()
   return {
     segments,
     listedSegments,

@@ -276,6 +276,10 @@ export class Segment {
     if (this.#indexes !== null && Math.min(this.#heldOffsetBytes, this.#heldTimeBytes) === UNKNOWN) this.writeIndexes()
   }
 
+  removeEmptyAborted(): void {
+    this.#aborted.removeIfEmpty()
+  }
+
   /** Index files that exist. */
   indexPaths(): string[] {
     return this.#files.indexPaths()
