@@ -109,6 +109,16 @@ export class BadBlockFile implements File {
     return false
   }
 
+  /** Throws if a block that was read as filler bytes is readable now. The disk then had an outage, not a bad block. */
+  confirmUnreadable(): void {
+    const { path } = this
+    for (const position of this.#unreadable ?? []) {
+      if (!runSync(probe(this.#file, position))) continue
+      const message = `EIO: the block at byte ${position} of ${path} failed, but is readable again. Check the disk`
+      throw Object.assign(new Error(message), { code: 'EIO', syscall: 'read', path })
+    }
+  }
+
   sizeBytes(): number {
     return this.#file.sizeBytes()
   }

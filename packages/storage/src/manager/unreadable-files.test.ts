@@ -115,6 +115,23 @@ test.each(['closed', 'killed'])('the only block of a log directory that was %s c
   expect(fixture.manager.directories).toMatchObject([{ state: 'online' }])
 })
 
+test('startup truncates nothing if the disk reads the block again once it can sync', async () => {
+  const fixture = new LogFixture({ config: { flushMessages: 1 } })
+  const log = await fixture.log()
+  for (let count = 0; count < 3; count++) {
+    const batch = buildBatch([{ timestamp: fixture.scheduler.wallMs(), key: null, value: Buffer.alloc(100) }])
+    log.appendAsLeader(batch, 3 as LeaderEpoch, 'client')
+  }
+  await fixture.scheduler.advance(62_000)
+  fixture.kill()
+  const isOutage = (): boolean => !fixture.fs.list(LOG_DIR).some((name) => name.endsWith('-aside'))
+  fixture.fs.inject({ operation: 'read', code: 'EIO', pathIncludes: '.log', appliesWhile: isOutage })
+  const opened = await fixture.tryOpen()
+  expect(opened).toMatchObject({ error: { message: expect.stringContaining('is readable again') } })
+  fixture.kill()
+  expect(await fixture.log()).toMatchObject({ logEndOffset: 3, corruption: null })
+})
+
 test('the error for an unreadable meta.properties without a backup names the file', async () => {
   const { fixture } = await written()
   await fixture.close()

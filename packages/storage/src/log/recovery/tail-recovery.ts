@@ -180,6 +180,8 @@ class TailRecovery {
       (tail !== null && (tail.hasIntactBatches || nextOffset < durableEndOf(this.#options)))
     const reason = isKept ? 'set-aside' : 'torn-tail'
     const aside = isKept ? gate.setAside(this.#options, 'corruption', `the bytes after offset ${nextOffset - 1}`) : null
+    // The syncs of the new directory have shown that the disk works now, so an outage does not cost records.
+    if (isUnreadable) this.#ports.files.file(segment.logPath).confirmUnreadable()
     if (tail !== null) aside?.copyRange(segment.logPath, { start: tail.start, end: sizeBytes }, nextOffset)
     while (segments.active !== segment) {
       const dropped = segments.takeLast()
