@@ -3,7 +3,7 @@ import type { NodeId } from '@kavka/protocol'
 import { findStraggler } from './find-straggler.ts'
 import type { LateShare } from './late-shares.ts'
 import type { Finding, ObservedBroker, Vitals } from './observed-broker.ts'
-import { causeOfLateness, hasSymptom, hungDisk, LATE_LOOP, SLOW_DISK } from './symptoms.ts'
+import { causeOfLateness, hasSymptom, hungDisk, isOverloaded, LATE_LOOP, SLOW_DISK } from './symptoms.ts'
 import type { Meter } from './symptoms.ts'
 import { LATE_PERCENT, OUTLIER_RATIO } from './thresholds.ts'
 
@@ -46,6 +46,8 @@ export function sharesSlowness(id: NodeId, brokers: readonly ObservedBroker[], s
   const delayMs = (one?: ObservedBroker): number => causeOfLateness(one?.vitals ?? null, stallMsMin)?.value ?? 0
   const own = brokers.find((one) => one.id === id)
   if (hasQueuedSyncs(own?.vitals ?? null, stallMsMin)) return true
+  const peers = brokers.flatMap((one) => (one.id === id ? [] : (one.vitals ?? [])))
+  if (hasBusiestDisk(own?.vitals ?? null, peers)) return true
   return brokers.every((one) => one.id === id || 2 * delayMs(one) > delayMs(own))
 }
 
@@ -53,6 +55,16 @@ export function sharesSlowness(id: NodeId, brokers: readonly ObservedBroker[], s
 function hasQueuedSyncs(vitals: Vitals | null, stallMsMin: number): boolean {
   if (vitals?.work?.isSaturated !== true || hasSymptom(SLOW_DISK, vitals)) return false
   return causeOfLateness(vitals, stallMsMin)?.cause === 'disk-slow' && vitals.diskPauseMs < REPORTED_DELAY_MS
+}
+
+/** If most disks have a queue, the one that completes the most syncs has the longest queue without being faulty. */
+function hasBusiestDisk(own: Vitals | null, peers: readonly Vitals[]): boolean {
+  if (own === null || !isOverloaded(own, [SLOW_DISK])) return false
+  const syncsOf = ({ work }: Vitals): number => work?.syncsPerSecond ?? Infinity
+  const alike = peers.filter(
+    (peer) => OUTLIER_RATIO * peer.diskDelayMs > own.diskDelayMs && syncsOf(peer) <= syncsOf(own),
+  )
+  return own.work !== undefined && 2 * alike.length > peers.length
 }
 
 /** The largest number of hosts that is less than half. */

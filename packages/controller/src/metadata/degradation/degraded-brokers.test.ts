@@ -33,6 +33,11 @@ const BULK = { diskDelayMs: 800, diskPauseMs: 900, ...work({ diskBytesPerSecond:
 const IDLE = work({ diskBytesPerSecond: 0, syncsPerSecond: 1 })
 const STARVED = { loopDelayMs: 400, diskDelayMs: 500, cpuMsPerSecond: 40 }
 const QUEUED = { diskDelayMs: 57, diskPauseMs: 100, ...work({ isSaturated: true }) }
+const busy = (diskDelayMs: number, syncsPerSecond: number): Partial<Vitals> => ({
+  diskDelayMs,
+  diskPauseMs: 3 * diskDelayMs,
+  ...work({ syncsPerSecond }),
+})
 const AT_QUOTA = { loopDelayMs: 80, loopPauseMs: 90, cpuMsPerSecond: 200 }
 
 function work(changes: Partial<typeof WORK>): Partial<Vitals> {
@@ -101,6 +106,17 @@ test.each<[string, Reports, string]>([
   ['short disk delays without saturation', agreed([0, 22, 0], { 2: { ...QUEUED, work: WORK } }), '2 disk-slow demoted'],
   ['disk pauses under saturation', agreed([0, 22, 0], { 2: { ...QUEUED, diskPauseMs: 900 } }), '2 disk-slow demoted'],
   ['a slow disk under saturation', agreed([0, 22, 0], { 2: { ...QUEUED, diskDelayMs: 100 } }), '2 disk-slow demoted'],
+  ['the busiest of three full disks', agreed([0, 50, 0], { 1: busy(65, 47), 2: busy(220, 50), 3: busy(72, 48) }), ''],
+  [
+    'a slow disk that completes fewer syncs than its busy peers',
+    agreed([0, 50, 0], { 1: busy(65, 47), 2: busy(220, 30), 3: busy(72, 48) }),
+    '2 disk-slow demoted',
+  ],
+  [
+    'a slow disk that completes as many syncs as its fast peers',
+    agreed([0, 50, 0], { 1: busy(5, 47), 2: busy(220, 50), 3: busy(5, 48) }),
+    '2 disk-slow demoted',
+  ],
   ['a broker that copies a backlog', agreed([0, 90, 0], { 2: { ...BULK, isCatchingUp: true } }), ''],
   ['a slow disk that delays no write', agreed([0, 1, 0], { 2: SLOW }), '2 disk-slow'],
   ['a starved process', { 2: STARVED }, '2 event-loop demoted'],
