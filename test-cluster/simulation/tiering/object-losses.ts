@@ -2,7 +2,7 @@
  * Removes some objects from the bucket at the moment of their commit, when the leader still has their records.
  * A later fault can destroy those records on every disk, so the objects that still count are put back at the end.
  */
-import type { NodeId, TopicPartition } from '@kavka/protocol'
+import type { NodeId, TopicPartition, Uuid } from '@kavka/protocol'
 import type { Cluster } from '../cluster.ts'
 import type { CommittedTier } from './bucket-checks.ts'
 import type { StoredChunk } from './stored-tier.ts'
@@ -13,6 +13,7 @@ const POLL_MS = 100
 interface Loss {
   readonly chunk: StoredChunk
   readonly state: CommittedTier['state']
+  readonly topicId: Uuid
   readonly topicPartition: TopicPartition
   readonly leader: NodeId
   readonly leaderEpoch: number
@@ -30,9 +31,10 @@ export function startObjectLosses(cluster: Cluster): () => void {
     world.scheduler.after(POLL_MS, () => watch(loss))
   }
   bucket.onUploaded = (topic, state, chunk) => {
-    const { leader, leaderEpoch } = bucket.image.topics.byName.get(topic)!.partitions[state.partition]!
+    const { id: topicId, partitions } = bucket.image.topics.byName.get(topic)!
+    const { leader, leaderEpoch } = partitions[state.partition]!
     if (leader === null || chunk.sizeBytes === 0 || random.unit() >= LOSS_RATE) return
-    const loss = { chunk, state, topicPartition: { topic, partition: state.partition }, leader, leaderEpoch }
+    const loss = { chunk, state, topicId, topicPartition: { topic, partition: state.partition }, leader, leaderEpoch }
     if ((localStartOf(cluster, loss) ?? Infinity) > chunk.startOffset) return
     world.note(`bucket loses ${chunk.key}`)
     world.probes.hit('bucket lost an object')
@@ -57,8 +59,9 @@ function judgeLocalStart(cluster: Cluster, loss: Loss): void {
   cluster.world.judge('B6 RecordIsInOneTier', isKept, { lost: chunk.key, localStart, deletedBelow })
 }
 
-/** Returns null once the leadership has ended. */
-function localStartOf(cluster: Cluster, { topicPartition, leader, leaderEpoch }: Loss): number | null {
+/** Returns null once the leadership has ended. A re-created topic can have the same leader and leader epoch. */
+function localStartOf(cluster: Cluster, { topicId, topicPartition, leader, leaderEpoch }: Loss): number | null {
   const view = cluster.node(leader)?.replicas?.partition(topicPartition)
-  return view?.role === 'leader' && view.leaderEpoch === leaderEpoch ? view.log.logStartOffset : null
+  const isLeader = view?.role === 'leader' && view.leaderEpoch === leaderEpoch && view.log.topicId === topicId
+  return isLeader ? view.log.logStartOffset : null
 }
