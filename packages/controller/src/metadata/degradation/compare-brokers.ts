@@ -59,12 +59,12 @@ function hasQueuedSyncs(vitals: Vitals | null, stallMsMin: number): boolean {
 
 /** If most disks have a queue, the one that completes the most syncs has the longest queue without being faulty. */
 function hasBusiestDisk(own: Vitals | null, peers: readonly Vitals[]): boolean {
-  if (own === null || !isOverloaded(own, [SLOW_DISK])) return false
+  if (own === null || own.work === null || !isOverloaded(own, [SLOW_DISK])) return false
   const syncsOf = ({ work }: Vitals): number => work?.syncsPerSecond ?? Infinity
   const alike = peers.filter(
     (peer) => OUTLIER_RATIO * peer.diskDelayMs > own.diskDelayMs && syncsOf(peer) <= syncsOf(own),
   )
-  return own.work !== undefined && 2 * alike.length > peers.length
+  return 2 * alike.length > peers.length
 }
 
 /** The largest number of hosts that is less than half. */
