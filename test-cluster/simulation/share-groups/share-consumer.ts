@@ -35,6 +35,8 @@ export class ShareConsumer {
   #sessions!: ShareSessions
   /** Acknowledgments to send with the next fetch. */
   #untold: Acknowledgments | null = null
+  /** The partition that last had records while stopping. A fetch from an empty one would delay its backlog. */
+  #draining: number | null = null
   /** If true, the consumer stays in the group and accepts every record immediately. */
   isStopping = false
 
@@ -112,7 +114,9 @@ export class ShareConsumer {
     for (;;) {
       const pauseMs = 50 + client.random.unit() * 100
       await (this.isStopping ? client.process.sleep(pauseMs) : client.pause(pauseMs))
-      const partition = this.#assigned[client.random.below(Math.max(1, this.#assigned.length))]
+      const drawn = this.#assigned[client.random.below(Math.max(1, this.#assigned.length))]
+      const partition = this.#assigned.find((one) => one === this.#draining) ?? drawn
+      this.#draining = null
       if (partition === undefined) continue
       const topicPartition = { topic: SHARED_TOPIC, partition }
       const info = await client.infoOf(topicPartition)
@@ -138,6 +142,7 @@ export class ShareConsumer {
           deliveryCount,
         })),
       )
+      if (records.length > 0 && this.isStopping) this.#draining = partitionIndex
       if (records.length > 0) await this.#settle(sessions, { ...at, partition: partitionIndex }, records)
     }
     return partitions.every(({ errorCode }) => errorCode === ErrorCode.NONE)
