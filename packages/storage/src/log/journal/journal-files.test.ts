@@ -35,3 +35,21 @@ test.each([
 test('the zeros do not extend the file', async () => {
   expect(await contentAfter([5000], 6000)).toHaveLength(6000)
 })
+
+test('a reused file is not left before its first frame, which would postpone the erasure of its stale frames', async () => {
+  const fs = new MemoryFileSystem()
+  fs.makeDirectory('/data')
+  const files = new JournalFiles('/data', { fileBytes: 16_384, filesMax: 2 }, fs)
+  for (let count = 0; count < 2; count++)
+    files.offer(assertPresent(await files.create(Buffer.alloc(JOURNAL_ID_BYTES, 1), () => true), 'the disk has room'))
+  files.reserve(10_000)
+  files.write([Buffer.alloc(10_000, STALE)])
+  files.leaveEarly()
+  files.freeBelow(1)
+  files.reserve(100)
+  files.leaveEarly()
+  files.write([Buffer.alloc(100, 1)])
+  files.leaveEarly()
+  files.eraseTails()
+  expect(fs.peek(PATH).includes(STALE)).toBe(false)
+})

@@ -149,6 +149,8 @@ export class JournalFiles {
 
   /** Stops writing to the current file before it is full, so that it can become free. */
   leaveEarly(): void {
+    // A file without a new frame holds nothing to flush. Leaving it would keep its stale frames for another flush.
+    if (this.#current?.framesEnd === JOURNAL_ID_BYTES) return
     const reservedBytes = this.#reservedBytes
     if (reservedBytes > 0 && this.#free.length === 0) {
       this.#isLeaving = true
