@@ -115,3 +115,15 @@ test('detects duplicates after a restart, a compaction and another restart', asy
     'duplicate',
   ])
 })
+
+test.each([1, 2, 4])('the search ends at the first of the %i batches of an epoch', async (count) => {
+  const { fixture, log } = await written()
+  for (let sequence = 0; sequence < count; sequence++) log.appendAsLeader(batchOf(sequence, 1), EPOCH, 'client')
+  await fixture.close()
+  const reopened = await fixture.log()
+  let reads = 0
+  const appliesWhile = (): boolean => ++reads < 0
+  fixture.fs.inject({ operation: 'read', code: 'EIO', pathIncludes: '00000000000000000000.log', appliesWhile })
+  const outcomes = [count + 1, 0].map((sequence) => reopened.appendAsLeader(batchOf(sequence, 1), EPOCH, 'client').kind)
+  expect([outcomes, reads]).toEqual([['refused', 'duplicate'], 0])
+})

@@ -31,6 +31,7 @@ function batchesBefore(log: LogState, entry: ProducerEntry, before: number): Rem
   let found: RememberedBatch[] = []
   let bytesLeft = LOOK_BACK_BYTES_MAX
   for (let index = segments.indexFor(before); index >= 0 && bytesLeft > 0 && found.length < wanted; index--) {
+    if (startsEpoch(found[0] ?? entry.batches[0]!)) break
     const segment = segments.all[index]!
     const start = placeBefore(segment, before, bytesLeft)
     const here: RememberedBatch[] = []
@@ -45,6 +46,11 @@ function batchesBefore(log: LogState, entry: ProducerEntry, before: number): Rem
     found = [...here, ...found].slice(-wanted)
   }
   return found
+}
+
+/** Sequence 0 recurs only when the sequence numbers wrap around, which takes 2^31 records. */
+function startsEpoch({ lastSequence, offsetDelta, lastOffset }: RememberedBatch): boolean {
+  return lastSequence === offsetDelta && lastOffset < 2 ** 31
 }
 
 /** Returns the position of a batch about `bytes` before `offset`, or 0. */
