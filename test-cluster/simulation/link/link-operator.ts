@@ -24,6 +24,7 @@ const REVOKED = /^The link deletes \d+/
 const DIFFERENT = /^These topics failed a verification/
 const UNCHECKED = /^These followers in the source are out of sync/
 const IDLE = /^These groups may have been idle during an unclean election in this cluster/
+const LIKE_A_DRILL = /^This cluster has failed over from the source/
 const REPEATED = /^From an earlier attempt/
 const MOVED_SHARE_GROUP = new RegExp(`may keep their own offsets and settings: [^.]*${SHARE_GROUP}`)
 /** The consumers of the workload keep running in the source, and move at any time. */
@@ -40,6 +41,8 @@ export class LinkOperator {
   #reversals = 0
   /** A promotion without a response can still take effect, and then owes only the changes of access before it. */
   #unansweredPromotion: (() => string | undefined) | null = null
+  /** The topics that the latest reversal has skipped. The next one can be refused, because it would end a drill. */
+  #skippedTopics: readonly string[] = []
   #error = ''
 
   constructor(source: Site, target: Site) {
@@ -125,15 +128,19 @@ export class LinkOperator {
     this.#unansweredPromotion = null
     this.target.isStandby = true
     this.hasMovedShareGroup = false
+    const skippedBefore = this.#skippedTopics
+    let kept: readonly string[] = []
     let isDone = false
     await this.#insist(
       () => isDone,
       async () => {
         // An attempt that has timed out can create the link after a later one has chosen another pattern.
-        const excludePattern = this.#link?.excludePattern ?? this.#absentTopics().join('|')
+        const excludePattern = this.#link?.excludePattern ?? [...this.#absentTopics(), ...kept].join('|')
         // The producers keep running, which only the quiet period would refuse.
         const result = await this.#run('reverse', { ...this.#scope(), excludePattern, quietMs: 0 })
         this.#error = result?.warnings.join() ?? this.#error
+        if (result === null && LIKE_A_DRILL.test(this.#error)) kept = skippedBefore
+        this.#skippedTopics = result?.skippedTopics ?? this.#skippedTopics
         this.hasMovedShareGroup ||= result?.warnings.some((text) => MOVED_SHARE_GROUP.test(text)) ?? false
         isDone = (result?.warnings ?? [this.#error]).every((text) =>
           [IRREVERSIBLE, ABORTED, REVOKED, DIFFERENT, REPEATED, UNCHECKED, IDLE].some((one) => one.test(text)),
