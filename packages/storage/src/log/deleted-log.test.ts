@@ -3,6 +3,7 @@ import { seededRandom } from '@kavka/kernel'
 import { buildBatch } from '@kavka/protocol'
 import type { LeaderEpoch, Offset, Uuid } from '@kavka/protocol'
 import { chosenSeeds } from '@kavka/testkit'
+import type { TrashSpace } from '../manager/trash-space.ts'
 import { LogFixture, PARTITION } from '../testing/log-fixture.ts'
 import type { DiskLog } from './disk-log.ts'
 
@@ -152,5 +153,19 @@ test.each(chosenSeeds(30))(
     await Promise.all(under)
     expect(fixture.manager.directories).toMatchObject([{ state: 'online' }])
     expect(log.durableEndOffset).toBe(log.logEndOffset)
+  },
+)
+
+test.each([0, 1])(
+  'a log with %i batches enters the trash, and only its bytes cause a search for room',
+  async (count) => {
+    const fixture = new LogFixture()
+    const log = await fixture.log()
+    if (count > 0) log.appendAsLeader(batch(), EPOCH, 'client')
+    await fixture.settle()
+    const { trash } = fixture.manager
+    const makeRoom = jest.spyOn(trash.space as TrashSpace, 'makeRoom')
+    trash.put(new Set([log.topicId]))
+    expect([trash.topicIds.size, makeRoom.mock.calls.length]).toEqual([1, count])
   },
 )

@@ -128,7 +128,8 @@ export class LogTrash {
         if (kept.size > 0) bin.guarded(() => this.#moveIn(bin, topicId, entries))
       }
     }
-    this.#deps.guard.check()
+    // The check can visit the whole trash, and empty logs give it nothing more to reclaim.
+    if ([...topicIds].some((id) => this.#bins.some((bin) => bin.sizeOf(id) > 0))) this.#deps.guard.check()
   }
 
   /** `entries` is keyed by the directory of each log. */
