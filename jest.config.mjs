@@ -1,3 +1,6 @@
+/** These packages have only ES modules, which Jest's own loader does not take. */
+const ES_MODULES = 'commander|fast-check|hono|hysnappy|jose|pure-rand'
+
 /** Unit tests run from source across packages. Scenarios start the built command: `npm test` builds it first. */
 export default {
   // Jest would leave a core to the editor, which is half of a small machine.
@@ -11,13 +14,12 @@ export default {
   // `npm run test:long` runs the long tests.
   testPathIgnorePatterns: ['/node_modules/', '/dist/', '\\.long\\.test\\.ts$'],
   modulePathIgnorePatterns: ['<rootDir>/.cache/', '/dist/'],
-  // commander, hysnappy and jose come as modules, which Jest's own loader does not take.
-  transformIgnorePatterns: ['/node_modules/(?!(commander|hysnappy|jose)/)'],
+  transformIgnorePatterns: [`/node_modules/(?!(${ES_MODULES})/)`],
   setupFilesAfterEnv: ['<rootDir>/packages/testkit/src/secrets/watched-commands.ts'],
   transform: {
-    '(\\.ts|/(commander|hysnappy|jose)/.+\\.js)$': [
+    [`(\\.ts|/(${ES_MODULES})/.+\\.js)$`]: [
       '@swc/jest',
-      { jsc: { target: 'es2023', parser: { syntax: 'typescript' } }, module: { type: 'commonjs' } },
+      { jsc: { target: 'esnext', parser: { syntax: 'typescript' } }, module: { type: 'commonjs' } },
     ],
   },
   testEnvironmentOptions: { customExportConditions: ['@kavka/source', 'node', 'node-addons', 'require', 'default'] },
