@@ -1,7 +1,6 @@
 // `npm run bench -- NAME [OPTION…]` and `npm run scenario -- NAME [OPTION…]`: runs one entry of programs.mjs.
-import { join } from 'node:path'
 import { programs } from './programs.mjs'
-import { build, ensureInstalled, node, root, run } from './toolchain.mjs'
+import { build, ensureInstalled, runNode } from './toolchain.mjs'
 
 const [kind, ...args] = process.argv.slice(2)
 const entries = programs[kind]
@@ -23,5 +22,5 @@ if (['--list', '--help', '-h'].includes(args[0])) {
   }
   ensureInstalled()
   build()
-  run(node, [join(root, 'test-cluster', path), ...args])
+  runNode(`test-cluster/${path}`, ...args)
 }

@@ -2,12 +2,12 @@
 // Ctrl-C.
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
-import { build, ensureInstalled, node, root } from './toolchain.mjs'
+import { build, ensureInstalled, root } from './toolchain.mjs'
 
 ensureInstalled()
 build()
 const cluster = spawn(
-  node,
+  process.execPath,
   [join(root, 'packages/kavka/bin/kavka.cjs'), 'cluster', 'deploy/local', ...process.argv.slice(2)],
   { cwd: root, stdio: 'inherit' },
 )

@@ -1,52 +1,31 @@
-// Bootstraps the toolchain: dependencies (including the pinned Node.js) and the build. Runs on the system Node.js.
+// Bootstraps the toolchain: checks the version of Node.js, installs the dependencies, and builds.
 import { spawnSync } from 'node:child_process'
-import { statSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { noUsableNodeError, versionError, whyNodeCannotRun } from '../packages/kavka/bin/suitable-node.cjs'
+import { existsSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { exitIfTooOld } from '../packages/kavka/bin/node-version.cjs'
 
-export const root = dirname(dirname(fileURLToPath(import.meta.url)))
-export const pinnedNode = join(root, 'node_modules', 'node', 'bin', process.platform === 'win32' ? 'node.exe' : 'node')
-/** The Node.js that runs Kavka and its tests. `ensureInstalled` and `build` choose it. */
-export let node = null
+exitIfTooOld()
 
-const stamp = join(root, 'node_modules', '.kavka-installed')
+export const root = join(import.meta.dirname, '..')
+/** npm writes this file at the end of an install. */
+export const installStamp = join(root, 'node_modules', '.package-lock.json')
+
 const modifiedMs = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0
 
-/** Installs dependencies if the lockfile has changed since the last install. */
+/** Installs dependencies if the lockfile has changed since the last install, or if that install omitted the compiler. */
 export function ensureInstalled() {
-  // npm's own stamp counts only with the pinned Node.js, which `--omit=dev` and `--ignore-scripts` leave out.
-  const byNpmMs = modifiedMs(pinnedNode) > 0 ? modifiedMs(join(root, 'node_modules', '.package-lock.json')) : 0
-  if (Math.max(modifiedMs(stamp), byNpmMs) < modifiedMs(join(root, 'package-lock.json'))) {
-    run(process.execPath, [join(root, 'scripts', 'install.mjs')])
-    writeFileSync(stamp, '')
-  }
-  node ??= chooseNode()
-}
-
-function chooseNode() {
-  const reason = process.execPath === pinnedNode ? null : whyNodeCannotRun(pinnedNode)
-  if (reason === null) return pinnedNode
-  if (versionError !== null) {
-    console.error(noUsableNodeError(pinnedNode, reason))
-    process.exit(1)
-  }
-  console.error(`Using the system's Node.js ${process.versions.node}, because the pinned one cannot run: ${reason}`)
-  // Before 22.18, Node.js runs TypeScript files only with this option.
-  if (!process.features.typescript)
-    process.env.NODE_OPTIONS = `--experimental-strip-types --disable-warning=ExperimentalWarning ${process.env.NODE_OPTIONS ?? ''}`
-  return process.execPath
+  const isCurrent = modifiedMs(installStamp) >= modifiedMs(join(root, 'package-lock.json'))
+  if (!isCurrent || !existsSync(join(root, 'node_modules', 'typescript'))) runNode('scripts/install.mjs')
 }
 
 /** Compiles incrementally and bundles the CLI. `args` are projects (default: all) and options of `tsc -b`. */
 export function build(...args) {
-  node ??= chooseNode()
-  run(node, [join(root, 'scripts', 'build.mjs'), ...args])
+  runNode('scripts/build.mjs', ...args)
 }
 
-/** Runs a program with inherited output. If it fails, this process exits with the same code. */
-export function run(command, args, options = {}) {
-  const { status, error } = spawnSync(command, args, { cwd: root, stdio: 'inherit', ...options })
+/** Runs Node.js in the checkout, with inherited output. If it fails, this process exits with the same code. */
+export function runNode(...args) {
+  const { status, error } = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit' })
   if (error) throw error
   if (status !== 0) process.exit(status ?? 1)
 }

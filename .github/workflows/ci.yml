@@ -22,7 +22,7 @@ jobs:
     timeout-minutes: 50
     # .ci/run installs Debian packages, mounts file systems on loop devices, and creates network namespaces.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init --privileged --volume /dev:/dev
     steps:
       - uses: actions/checkout@v4
@@ -46,7 +46,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       # PowerShell would remove the `--`.
       - run: npm run scenario -- platforms --only native
         shell: bash
@@ -73,7 +73,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 45
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       # The musl test needs a mount namespace.
       options: --init ${{ matrix.part == 'platform-musl' && '--privileged' || '' }}
     steps:

@@ -17,7 +17,7 @@ export async function writeBundle({ isLibrary, plugins, ...options }) {
   const { metafile } = await build({
     bundle: true,
     platform: 'node',
-    target: 'node22',
+    target: 'node26',
     format: 'cjs',
     sourcemap: true,
     sourcesContent: false,

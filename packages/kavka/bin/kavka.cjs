@@ -1,8 +1,7 @@
 #!/usr/bin/env node
-// The `kavka` command. This file and suitable-node.cjs must run on any Node.js version, so that they can report that it
-// is too old.
+// The `kavka` command. Use only old syntax here: see node-version.cjs.
 'use strict'
-if (require('./suitable-node.cjs').isSuitable()) {
-  var word = process.argv.slice(2).find(function (one) { return one[0] !== '-' })
-  void require('./launch.cjs').launchKavka(word, process.argv)
-}
+require('./node-version.cjs').exitIfTooOld()
+
+var word = process.argv.slice(2).find(function (one) { return one[0] !== '-' })
+void require('./launch.cjs').launchKavka(word, process.argv)

@@ -1,6 +1,6 @@
 // Loads bundles on first use for programs that import the package.
 'use strict'
-const { versionError } = require('../bin/suitable-node.cjs')
+const { versionError } = require('../bin/node-version.cjs')
 
 if (versionError !== null) throw new Error(versionError)
 

@@ -33,7 +33,7 @@ export async function newestBundle(entry: string): Promise<string> {
     bundle: true,
     platform: 'node',
     format: 'esm',
-    target: 'node22',
+    target: 'node26',
     external,
     banner: { js: banner },
     // For the stack traces of failures.

@@ -92,7 +92,7 @@ export class RegistryHttp {
   }
 }
 
-function errorOf(error: unknown): NodeJS.ErrnoException {
+function errorOf(error: unknown): Error & { readonly code: string | undefined } {
   const { message = String(error), code } = (error ?? {}) as Partial<NodeJS.ErrnoException>
   return Object.assign(new Error(message, { cause: error }), { code })
 }
