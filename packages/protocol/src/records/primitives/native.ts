@@ -2,7 +2,6 @@
  * The build of the client package replaces this file with `portable.ts`. Nothing chooses at run time, so a broker whose
  * native modules are missing fails to start instead of running slowly.
  */
-// Measure before you upgrade: the CRC-32C of 1.10.8 calls a function for every 8 bytes, and is 3 to 5 times slower.
 import { crc32, crc32c } from '@node-rs/crc32'
 import { compressSync as lz4Compress, uncompressSync as lz4Uncompress } from 'lz4-napi'
 import { compressSync as snappyCompress, uncompressSync as snappyUncompress } from 'snappy'
