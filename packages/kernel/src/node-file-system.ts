@@ -43,11 +43,7 @@ export const nodeFileSystem: FileSystem = {
   sizeBytes: (path) => fs.statSync(path).size,
   sizeBytesInBackground: async (path) => (await fs.promises.stat(path)).size,
   modifiedMs: (path) => Math.floor(fs.statSync(path).mtimeMs),
-  setModifiedMs(path, modifiedMs) {
-    // Node.js 22 truncates the inexact fraction, which could yield the previous millisecond.
-    const seconds = (modifiedMs + 0.5) / 1_000
-    fs.utimesSync(path, seconds, seconds)
-  },
+  setModifiedMs: (path, modifiedMs) => fs.utimesSync(path, modifiedMs / 1_000, modifiedMs / 1_000),
   syncDirectory,
   syncDirectoryInBackground,
   space: (path) => ({ ...spaceOf(fs.statfsSync(path)), device: String(fs.statSync(path).dev) }),
@@ -81,10 +77,7 @@ function rename(from: string, to: string, existing: RenameMode = 'keep'): void {
   fs.renameSync(from, to)
 }
 
-/**
- * Block counts are in units of `frsize`; `bsize` is the preferred size of a write. Older Node.js versions lack
- * `frsize`.
- */
+/** Block counts are in units of `frsize`, which Node.js 26.0 lacks. `bsize` is the preferred size of a write. */
 export function spaceOf(
   stats: Pick<fs.StatsFs, 'bsize' | 'blocks' | 'bavail'> & Partial<Record<'frsize' | 'files' | 'ffree', number>>,
 ): ReturnType<FileSystem['space']> {

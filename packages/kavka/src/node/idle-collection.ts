@@ -31,8 +31,7 @@ export interface IdleCollectionDependencies {
 }
 
 /**
- * Starts checking for idle periods. Startup garbage is left to V8, which runs a collection within 30 s regardless
- * (Node.js 22 to 26).
+ * Starts checking for idle periods. Startup garbage is left to V8, which runs a collection within 30 s regardless.
  */
 export function collectWhenIdle(dependencies: IdleCollectionDependencies): TimerHandle {
   const { scheduler, utilization, usedBytes, collect } = dependencies

@@ -20,8 +20,6 @@ export class TextEncodingError extends Error {
 export const UTF8_BOM = Buffer.from('\uFEFF')
 /** Enough for a few keys. */
 const SAMPLE_BYTES = 1024
-/** The bytes 0x80 to 0x9f. The `TextDecoder` of some Node.js versions reads them as control characters. */
-const WINDOWS_1252 = '€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ'
 
 /** Throws the error of the file system, or a `TextEncodingError`. */
 export function readTextFile(path: string): string {
@@ -35,10 +33,7 @@ export function decodeText(content: Uint8Array, source: string): string {
   const encoding = encodingOf(bytes)
   if (encoding === 'UTF-16LE' || encoding === 'UTF-16BE') return decodeUtf16(bytes, encoding, source)
   const body = bytes.subarray(UTF8_BOM.equals(bytes.subarray(0, 3)) ? 3 : 0)
-  const text =
-    encoding === 'UTF-8'
-      ? body.toString()
-      : body.toString('latin1').replaceAll(/[\x80-\x9f]/g, (byte) => WINDOWS_1252[byte.charCodeAt(0) - 0x80]!)
+  const text = new TextDecoder(encoding, { ignoreBOM: true }).decode(body)
   // The `>>` of Windows PowerShell appends UTF-16 to any file.
   const appended = text.includes('\0') ? text.replaceAll('\0', '\uFFFF').search(/(?:[ -~]\uFFFF){4}/) : -1
   if (appended >= 0) throw new TextEncodingError(source, `changes to UTF-16 in line ${lineAt(text, appended)}`)

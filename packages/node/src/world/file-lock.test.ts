@@ -45,16 +45,3 @@ test('the lock is unavailable if the file is read-only, because two processes co
   const { stdout } = spawnSync(process.execPath, ['--input-type=module', '--eval', script], { encoding: 'utf8' })
   expect(stdout.trim()).toBe('unavailable')
 })
-
-test('the ExperimentalWarning of Node 22 about SQLite is suppressed, and later warnings are not', () => {
-  const sqlite = process.getBuiltinModule('node:sqlite')
-  const emitted = jest.spyOn(process, 'emitWarning').mockReturnValue()
-  const loaded = jest.spyOn(process, 'getBuiltinModule').mockImplementation(() => {
-    process.emitWarning('SQLite is an experimental feature', 'ExperimentalWarning')
-    return sqlite
-  })
-  lock()()
-  process.emitWarning('later')
-  expect([loaded.mock.calls.length, emitted.mock.calls]).toEqual([1, [['later']]])
-  jest.restoreAllMocks()
-})

@@ -3,15 +3,13 @@
  * Node.js has no API for file locks, but its bundled SQLite takes such a lock for an exclusive transaction. The file
  * stays empty.
  */
-import type * as Sqlite from 'node:sqlite'
+import { DatabaseSync } from 'node:sqlite'
 import type { LockFile } from '@kavka/storage'
-import { loadExperimentalModule } from './experimental-module.ts'
 
 const SQLITE_BUSY = 5
 
 export const lockFile: LockFile = (path) => {
-  const { DatabaseSync } = loadExperimentalModule('node:sqlite') as typeof Sqlite
-  let database: Sqlite.DatabaseSync | null = null
+  let database: DatabaseSync | null = null
   try {
     database = new DatabaseSync(path)
     // SQLite opens a read-only file without an error, but takes no exclusive lock. The uncommitted write reveals that.

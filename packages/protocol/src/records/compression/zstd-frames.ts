@@ -1,6 +1,6 @@
 /**
- * Walks the frame and block headers of a zstd stream (RFC 8878) without decompressing it. The decoder of some Node.js
- * versions returns the content of an unfinished frame without an error, but consumers fail on that frame.
+ * Walks the frame and block headers of a zstd stream (RFC 8878) without decompressing it. The decoder of Node.js 26.0
+ * returns the content of an unfinished frame without an error, but consumers fail on that frame.
  */
 import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
