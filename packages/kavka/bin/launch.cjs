@@ -2,6 +2,7 @@
 'use strict'
 const { setDefaultResultOrder } = require('node:dns')
 const { enableCompileCache } = require('node:module')
+const { setFlagsFromString } = require('node:v8')
 const { bundleFile, isBundleNewest } = require('./newest-build.cjs')
 
 const NODE_COMMANDS = ['dev', 'server']
@@ -21,5 +22,8 @@ async function launch(bundle, modules, ...args) {
   setDefaultResultOrder('ipv4first')
   enableCompileCache()
   const { main } = isBundleNewest(bundle) ? require(bundleFile(bundle)) : await modules()
+  // Maglev's on-stack replacement miscompiles loops in Node.js 26 (docs/contribute/optimizations.md). The flag applies
+  // to all threads. It is set after loading, because V8 rejects the compile caches once a flag has changed.
+  setFlagsFromString('--no-maglev-osr')
   await main(...args)
 }

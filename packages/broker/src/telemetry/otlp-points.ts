@@ -67,23 +67,23 @@ function* messagesIn(message: Buffer, wanted: number): Iterable<Buffer> {
 }
 
 function* fieldsOf(message: Buffer): Iterable<Field> {
-  let position = 0
+  const input = { at: 0 }
   const varint = (): number => {
-    const start = position
+    const start = input.at
     let value = 0
-    for (let shift = 0; shift < 70 && position < message.length; shift += 7) {
-      const byte = message[position++]!
+    for (let shift = 0; shift < 70 && input.at < message.length; shift += 7) {
+      const byte = message[input.at++]!
       value += (byte & 0x7f) * 2 ** shift
-      if (byte < 0x80) return shift === 63 ? signedOf(message.subarray(start, position)) : value
+      if (byte < 0x80) return shift === 63 ? signedOf(message.subarray(start, input.at)) : value
     }
     throw new MalformedMetricsError('a varint is truncated or too long')
   }
   const bytes = (length: number): Buffer => {
-    if (length < 0 || length > message.length - position) throw new MalformedMetricsError('a field is truncated')
-    position += length
-    return message.subarray(position - length, position)
+    if (length < 0 || length > message.length - input.at) throw new MalformedMetricsError('a field is truncated')
+    input.at += length
+    return message.subarray(input.at - length, input.at)
   }
-  while (position < message.length) {
+  while (input.at < message.length) {
     const key = varint()
     const [number, wireType] = [Math.floor(key / 8), key % 8]
     if (wireType === VARINT) yield [number, varint()]

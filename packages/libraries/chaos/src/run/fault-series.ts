@@ -74,7 +74,7 @@ export class FaultSeries {
       return [...(await nodeProblems(access.monitor, profile)), ...((await cluster.notReady?.()) ?? [])]
     }
     /** The time for the recovery starts again while a broker is demoted. */
-    let demotedMs = sinceMs
+    const recovery = { startMs: sinceMs }
     const check = async (): Promise<readonly string[]> => {
       workload.assertAlive()
       // If the fault is allowed to crash a node, that node can still exit shortly after the fault is healed.
@@ -83,16 +83,16 @@ export class FaultSeries {
       if (found.length > 0 && performance.now() >= noticeDueMs) {
         noticeDueMs = performance.now() + NOTICE_EVERY_MS
         const isDemoted = await hasDemotedBroker(workload.context.access.monitor)
-        if (isDemoted) demotedMs = Math.min(performance.now(), sinceMs + DEMOTION_MS_MAX)
+        if (isDemoted) recovery.startMs = Math.min(performance.now(), sinceMs + DEMOTION_MS_MAX)
         log(`   waiting: ${isDemoted ? 'a broker is demoted until it has been stable; ' : ''}${found[0]}`)
       }
       return found
     }
     let problems: readonly string[]
     do {
-      const withinMs = demotedMs + recoveryMsMax - performance.now()
+      const withinMs = recovery.startMs + recoveryMsMax - performance.now()
       problems = await untilNone(check, { withinMs, everyMs: cluster.isManaged ? 50 : 250, signal })
-    } while (problems.length > 0 && performance.now() < demotedMs + recoveryMsMax)
+    } while (problems.length > 0 && performance.now() < recovery.startMs + recoveryMsMax)
     await this.#restartExited(when, [])
     if (problems.length > 0)
       throw new Error(

@@ -19,24 +19,25 @@ export function zstdDecompress(data: Buffer, options: DecompressOptions): Decomp
   return verified.ok ? success(verified.value.plain) : verified
 }
 
-/** The loop is needed because Node.js silently stops after the first frame. */
+/** The loop is needed because Node.js 26.0 silently stops after the first frame. */
 function decompressFrames(data: Buffer, options: DecompressOptions): Decompressed {
   const pieces: Buffer[] = []
   let left = options.decompressedBytesMax
-  for (let at = 0; at < data.length;) {
-    const from = at
+  const input = { at: 0 }
+  while (input.at < data.length) {
+    const from = input.at
     const frame = zlibOutcome('zstd', () => {
-      const result = zstdDecompressSync(data.subarray(at), {
+      const result = zstdDecompressSync(data.subarray(from), {
         maxOutputLength: left,
         // Later frames use the default, because each of many small frames would retain a large buffer.
         ...(from === 0 ? { chunkSize: chunkSizeFor(data) } : {}),
         info: true,
       }) as unknown as WithEngine
-      at += result.engine.bytesWritten
+      input.at += result.engine.bytesWritten
       return result.buffer
     })
     if (!frame.ok) return frame
-    assert(at > from, 'zstd used no input', { at })
+    assert(input.at > from, 'zstd used no input', { from })
     pieces.push(frame.value)
     // zlib requires a positive limit. An empty frame after the limit has been reached is harmless.
     left = Math.max(left - frame.value.length, 1)

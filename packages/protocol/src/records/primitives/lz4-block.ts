@@ -68,30 +68,22 @@ function writeExtension(block: Buffer, start: number, length: number): number {
 
 export function decompressLz4Block(block: Buffer, bytesMax: number): Buffer {
   const plain = Buffer.allocUnsafe(bytesMax)
+  const input: Input = { block, at: 0 }
   let size = 0
-  let at = 0
-  const readByte = (): number => {
-    if (at >= block.length) throw new Error('the block is truncated')
-    return block[at++]!
-  }
-  const readLength = (inToken: number, minimum: number): number => {
-    let length = minimum + inToken
-    for (let byte = inToken === EXTENDED ? 255 : 0; byte === 255; length += byte) byte = readByte()
-    if (length > bytesMax - size) throw new Error(`the block has more than ${bytesMax} bytes`)
-    return length
-  }
   for (;;) {
-    const token = readByte()
-    const literals = readLength(token >> 4, 0)
-    if (literals > block.length - at) throw new Error('the block is truncated')
-    copy(block, at, plain, size, literals)
-    at += literals
+    const token = readByte(input)
+    const literals = readLength(input, token >> 4)
+    if (literals > bytesMax - size) throw tooLong(bytesMax)
+    if (literals > block.length - input.at) throw new Error('the block is truncated')
+    copy(block, input.at, plain, size, literals)
+    input.at += literals
     size += literals
     // A view would retain the unused memory, which the caller's size limit does not count.
-    if (at === block.length) return size === bytesMax ? plain : Buffer.from(plain.subarray(0, size))
-    const distance = readByte() | (readByte() << 8)
+    if (input.at === block.length) return size === bytesMax ? plain : Buffer.from(plain.subarray(0, size))
+    const distance = readByte(input) | (readByte(input) << 8)
     if (distance === 0 || distance > size) throw new Error('a match starts outside the block')
-    const end = size + readLength(token & EXTENDED, MATCH_BYTES_MIN)
+    const end = size + MATCH_BYTES_MIN + readLength(input, token & EXTENDED)
+    if (end > bytesMax) throw tooLong(bytesMax)
     // A match can overlap its own output, so each step copies only the bytes that exist already.
     for (const from = size - distance; size < end;) {
       const length = Math.min(size - from, end - size)
@@ -99,6 +91,26 @@ export function decompressLz4Block(block: Buffer, bytesMax: number): Buffer {
       size += length
     }
   }
+}
+
+interface Input {
+  readonly block: Buffer
+  at: number
+}
+
+function readByte(input: Input): number {
+  if (input.at >= input.block.length) throw new Error('the block is truncated')
+  return input.block[input.at++]!
+}
+
+function readLength(input: Input, inToken: number): number {
+  let length = inToken
+  for (let byte = inToken === EXTENDED ? 255 : 0; byte === 255; length += byte) byte = readByte(input)
+  return length
+}
+
+function tooLong(bytesMax: number): Error {
+  return new Error(`the block has more than ${bytesMax} bytes`)
 }
 
 function copy(source: Buffer, from: number, target: Buffer, to: number, length: number): void {

@@ -69,7 +69,7 @@ export function* surveySegment(file: File, scope: SurveyScope): Generator<void, 
       if (!verifyBatchCrc(batch.buffer, batch.position)) return { bad: 'batch checksum mismatch' }
       if (!fits(batch, cursor.nextOffset, scope)) {
         // The checksum does not cover the base offset. If this batch fits without the gap, the previous one is corrupt.
-        if (gap !== null && fits(batch, gap.denseEnd, scope)) cursor = gap.before
+        if (gap !== null && fits(batch, gap.denseEnd, scope)) cursor = { ...gap.before }
         return { bad: 'a batch has offsets outside the expected range' }
       }
       const denseEnd = cursor.nextOffset + batch.lastOffsetDelta + 1

@@ -70,22 +70,22 @@ function walkPastCorruption(
   visit: BatchVisitor,
 ): ReplayCorruption | null {
   let corruption: ReplayCorruption | null = null
-  let nextOffset = segment.baseOffset
+  const next = { offset: segment.baseOffset }
   const check = batchChecker(segment.baseOffset)
   let from: number | null = start
   while (from !== null && from < segment.sizeBytes) {
     const end = walkBatches(files.file(segment.logPath), { start: from, end: segment.sizeBytes }, (batch, position) => {
       const message = check(batch)
       if (message !== null) {
-        corruption ??= { segment, position, offset: nextOffset, message }
+        corruption ??= { segment, position, offset: next.offset, message }
         return null
       }
-      nextOffset = batch.lastOffset + 1
+      next.offset = batch.lastOffset + 1
       return visit(batch, position)
     })
     if (end.kind === 'end') break
-    corruption ??= { segment, position: end.position, offset: nextOffset, message: end.message }
-    from = nextValidPosition(end.position, nextOffset, segment, files)
+    corruption ??= { segment, position: end.position, offset: next.offset, message: end.message }
+    from = nextValidPosition(end.position, next.offset, segment, files)
   }
   return corruption
 }

@@ -46,8 +46,8 @@ export function resumeSegment(segment: Segment, file: File, options: ResumeOptio
   const entry = trustedEntry(segment, file, options)
   const start = entry?.position ?? 0
   if (entry === null) segment.clear()
-  let nextOffset = entry?.baseOffset ?? segment.baseOffset
-  const startOffset = nextOffset
+  const startOffset = entry?.baseOffset ?? segment.baseOffset
+  const next = { offset: startOffset }
   const visit: BatchVisitor = (batch, position) => {
     const problem = options.check(batch)
     if (problem !== null) return { bad: problem }
@@ -57,7 +57,7 @@ export function resumeSegment(segment: Segment, file: File, options: ResumeOptio
     if (entry !== null && position === start) segment.resumeBehindEntry(entry.index, batch)
     else segment.note(batch, batch.sizeBytes, options.indexIntervalBytes)
     options.onBatch(batch)
-    nextOffset = batch.lastOffset + 1
+    next.offset = batch.lastOffset + 1
     return null
   }
   let from = start
@@ -65,13 +65,13 @@ export function resumeSegment(segment: Segment, file: File, options: ResumeOptio
     walkBatches(file, { start: from, end: range.start }, visit)
     segment.noteCorrupt(range.end, range.endOffset, range.indexesNext)
     from = range.end
-    nextOffset = range.endOffset
+    next.offset = range.endOffset
   }
   const end = (options.walk ?? walkBatches)(file, { start: from, end: options.endPosition }, visit)
   // The indexed batch is invalid, so the earlier index entries cannot be trusted either.
   if (entry !== null && end.position === start) return resumeSegment(segment, file, { ...options, trustBelowOffset: 0 })
-  segment.dropSealFrom(Math.min(nextOffset, options.trustBelowOffset))
-  return { start: { position: start, offset: startOffset }, end, nextOffset }
+  segment.dropSealFrom(Math.min(next.offset, options.trustBelowOffset))
+  return { start: { position: start, offset: startOffset }, end, nextOffset: next.offset }
 }
 
 interface TrustedEntry {

@@ -163,19 +163,19 @@ export class SegmentSplit {
   async #copyBatches(start: number, output: CleanedSegment): Promise<boolean> {
     const { ports, integrity } = this.#log
     const { sizeBytes: end, logPath } = this.#segment
-    let nextOffset = this.#segment.baseOffset
+    const next = { offset: this.#segment.baseOffset }
     for (let position = start; position < end;) {
       const sliceEnd = position + SLICE_BYTES
       const walked = walkBatches(ports.files.file(logPath), { start: position, end }, (batch, at) => {
         if (at >= sliceEnd) return 'stop'
         if (!verifyBatchCrc(batch.buffer, batch.position)) return { bad: 'batch checksum mismatch' }
-        if (batch.baseOffset < nextOffset || batch.lastOffset >= this.#log.segments.all[1]!.baseOffset)
+        if (batch.baseOffset < next.offset || batch.lastOffset >= this.#log.segments.all[1]!.baseOffset)
           return { bad: `offsets ${batch.baseOffset} to ${batch.lastOffset} are out of order` }
         output.add(batch.bytes)
-        nextOffset = batch.lastOffset + 1
+        next.offset = batch.lastOffset + 1
         return null
       })
-      if (walked.kind === 'bad') integrity.markCorrupt(this.#segment, walked.position, nextOffset, walked.message)
+      if (walked.kind === 'bad') integrity.markCorrupt(this.#segment, walked.position, next.offset, walked.message)
       position = walked.position
       await output.syncIfDue()
       await new Promise<void>((resolve) => ports.scheduler.soon(resolve))

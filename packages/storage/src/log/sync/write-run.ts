@@ -16,20 +16,18 @@ function writeInPieces(file: File, run: StagedRun): void {
   let { position } = run
   let piece: Buffer[] = []
   let pieceBytes = 0
-  const flush = (): void => {
-    if (pieceBytes > 0) file.writevSync(piece, position)
-    position += pieceBytes
-    piece = []
-    pieceBytes = 0
-  }
   for (const buffer of run.buffers) {
     for (let at = 0; at < buffer.length;) {
       const part = buffer.subarray(at, at + WRITE_BYTES_MAX - pieceBytes)
       piece.push(part)
       pieceBytes += part.length
       at += part.length
-      if (pieceBytes >= WRITE_BYTES_MAX || piece.length >= WRITE_BUFFERS_MAX) flush()
+      if (pieceBytes < WRITE_BYTES_MAX && piece.length < WRITE_BUFFERS_MAX) continue
+      file.writevSync(piece, position)
+      position += pieceBytes
+      piece = []
+      pieceBytes = 0
     }
   }
-  flush()
+  if (pieceBytes > 0) file.writevSync(piece, position)
 }

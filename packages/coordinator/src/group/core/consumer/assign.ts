@@ -56,10 +56,8 @@ function* targetOf(
 
 /** A member's assignment must fit into one record. Excess partitions stay unassigned until more members join. */
 function withinRecord(share: PartitionSet): PartitionSet {
+  if (share.values().reduce((count, { length }) => count + length, 0) <= MEMBER_PARTITIONS_MAX) return share
   let left = MEMBER_PARTITIONS_MAX
-  for (const partitions of share.values()) left -= partitions.length
-  if (left >= 0) return share
-  left = MEMBER_PARTITIONS_MAX
   return new Map(
     Array.from(share, ([topicId, partitions]): [Uuid, readonly number[]] => {
       const taken = partitions.slice(0, left)
