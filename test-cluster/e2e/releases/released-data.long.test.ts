@@ -420,6 +420,7 @@ describe('format 4 (c79fe36f)', () => {
 describe.each([
   [5, '999d13e7'],
   [6, '75d7986a'],
+  [7, '366f0049'],
 ])('format %i (%s)', (_format, commit) => {
   beforeAll(() => openWithDynamicQuorum(commit), 60_000)
   afterAll(close, 30_000)

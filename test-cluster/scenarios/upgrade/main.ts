@@ -1,10 +1,6 @@
 // `npm run scenario -- upgrade [--from COMMIT|DIRECTORY] [--rest-seconds N]`: upgrades, rolls back, upgrades again and
 // finalizes under load, from an earlier commit or a built checkout.
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { quickBuild } from '../../support/process/quick-build.ts'
 import { buildOf, commandIn, LATEST_RELEASE } from '../../support/process/released-build.ts'
 import { rollingUpgrade } from './rolling-upgrade.ts'
 
@@ -12,9 +8,7 @@ const { values } = parseArgs({
   options: { from: { type: 'string', default: LATEST_RELEASE }, 'rest-seconds': { type: 'string', default: '5' } },
 })
 const log = (line: string): void => console.log(line)
-const folder = mkdtempSync(join(tmpdir(), 'kavka-release-'))
-process.on('exit', () => rmSync(folder, { recursive: true }))
-const from = (values.from === LATEST_RELEASE ? quickBuild(folder) : commandIn(values.from)) ?? buildOf(values.from, log)
+const from = commandIn(values.from) ?? buildOf(values.from, log)
 const report = await rollingUpgrade({ from, restMs: Number(values['rest-seconds']) * 1000, log })
 console.log(JSON.stringify(report))
 const {

@@ -7,9 +7,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
 spec:
   podSelector:
     matchLabels:
@@ -36,9 +36,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
 spec:
   maxUnavailable: 1
   selector:
@@ -54,8 +54,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-record
 ---
 # Source: kavka/templates/service-account.yaml
@@ -66,9 +66,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
 automountServiceAccountToken: false
 ---
 # Source: kavka/templates/configmap.yaml
@@ -79,9 +79,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     checksum/values: 79545e4c9c7e8cf4c6451697a8eb4b56f91f32afda4473e584d121d0ce53ea5d
 data:
@@ -205,8 +205,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-record
 data:
   scale.mjs: |
@@ -564,9 +564,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
 rules:
   - apiGroups: [""]
     resources: [nodes]
@@ -580,9 +580,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -600,8 +600,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-record
 rules:
   - apiGroups: [apps]
@@ -631,8 +631,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-record
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-record}
 subjects:
@@ -647,9 +647,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
     app.kubernetes.io/component: nodes
 spec:
   clusterIP: None
@@ -671,9 +671,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
 spec:
   selector:
     app.kubernetes.io/name: kavka
@@ -689,9 +689,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     kavka/nodes: "3"
     kavka/controllers: "3"
@@ -749,7 +749,7 @@ spec:
           type: RuntimeDefault
       initContainers:
         - name: properties
-          image: kavka:0.7.0
+          image: kavka:0.8.0
           imagePullPolicy: IfNotPresent
           command: [node, /etc/kavka/cluster/node-properties.mjs, /etc/kavka/cluster/server.properties, /etc/kavka/node/server.properties]
           env:
@@ -778,7 +778,7 @@ spec:
             - {name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount}
       containers:
         - name: kavka
-          image: kavka:0.7.0
+          image: kavka:0.8.0
           imagePullPolicy: IfNotPresent
           command: [kavka, server, /etc/kavka/node/server.properties]
           ports:
@@ -852,9 +852,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
 spec:
   template:
     metadata:
@@ -877,7 +877,7 @@ spec:
       serviceAccountName: shop-kavka-record
       containers:
         - name: scale
-          image: kavka:0.7.0
+          image: kavka:0.8.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -922,8 +922,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-prepare
 ---
 # Source: kavka/templates/rollout.yaml
@@ -941,8 +941,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-restart
 ---
 # Source: kavka/templates/scaling.yaml
@@ -960,8 +960,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-scale
 ---
 # Source: kavka/templates/rollout.yaml
@@ -979,8 +979,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-prepare
 data:
   rollout.mjs: |
@@ -1240,8 +1240,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-restart
 data:
   rollout.mjs: |
@@ -1501,8 +1501,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-scale
 data:
   scale.mjs: |
@@ -1859,9 +1859,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-weight: "-3"
@@ -2017,8 +2017,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-prepare
 rules:
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [shop-kavka], verbs: [get, patch]}
@@ -2040,8 +2040,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-restart
 rules:
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [shop-kavka], verbs: [get, patch]}
@@ -2065,8 +2065,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-scale
 rules:
   - apiGroups: [apps]
@@ -2103,8 +2103,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-prepare
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-prepare}
 subjects:
@@ -2125,8 +2125,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-restart
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-restart}
 subjects:
@@ -2147,8 +2147,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-scale
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-scale}
 subjects:
@@ -2161,7 +2161,7 @@ kind: Pod
 metadata:
   name: shop-kavka-test
   labels:
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -2177,7 +2177,7 @@ spec:
       type: RuntimeDefault
   containers:
     - name: test
-      image: kavka:0.7.0
+      image: kavka:0.8.0
       imagePullPolicy: IfNotPresent
       command:
         - sh
@@ -2202,9 +2202,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-weight: "2"
@@ -2238,7 +2238,7 @@ spec:
       serviceAccountName: shop-kavka-prepare
       containers:
         - name: prepare
-          image: kavka:0.7.0
+          image: kavka:0.8.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -2272,9 +2272,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     helm.sh/hook: post-upgrade,post-rollback
     helm.sh/hook-weight: "-2"
@@ -2308,7 +2308,7 @@ spec:
       serviceAccountName: shop-kavka-restart
       containers:
         - name: restart
-          image: kavka:0.7.0
+          image: kavka:0.8.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -2343,9 +2343,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     helm.sh/hook: post-upgrade,post-rollback
     helm.sh/hook-weight: "0"
@@ -2378,7 +2378,7 @@ spec:
       serviceAccountName: shop-kavka-scale
       containers:
         - name: scale
-          image: kavka:0.7.0
+          image: kavka:0.8.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -2421,9 +2421,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-weight: "0"
@@ -2456,7 +2456,7 @@ spec:
       serviceAccountName: shop-kavka-scale
       containers:
         - name: scale
-          image: kavka:0.7.0
+          image: kavka:0.8.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -2501,9 +2501,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-weight: "-2"
@@ -2537,7 +2537,7 @@ spec:
       # The state is not mounted, because it lists the former voters until the scaling Job has run.
       initContainers:
         - name: properties-0
-          image: kavka:0.7.0
+          image: kavka:0.8.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -2566,7 +2566,7 @@ spec:
             - {name: node, mountPath: /etc/kavka/node}
       containers:
         - name: validate
-          image: kavka:0.7.0
+          image: kavka:0.8.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:

@@ -7,9 +7,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
 spec:
   podSelector:
     matchLabels:
@@ -41,9 +41,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
 spec:
   maxUnavailable: 1
   selector:
@@ -59,8 +59,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-chaos
 ---
 # Source: kavka/templates/scaling.yaml
@@ -71,8 +71,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-record
 ---
 # Source: kavka/templates/service-account.yaml
@@ -83,9 +83,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     eks.amazonaws.com/role-arn: arn:aws:iam::123456789012:role/kavka
 automountServiceAccountToken: false
@@ -98,9 +98,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     checksum/values: 86726a81134b768d351c5ec0df79882119866b83b2145c318b14e4689bb56dc9
 data:
@@ -245,8 +245,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-record
 data:
   scale.mjs: |
@@ -604,9 +604,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
 rules:
   - apiGroups: [""]
     resources: [nodes]
@@ -620,9 +620,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -640,8 +640,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-chaos
 rules:
   # Kubernetes cannot restrict a list by labels.
@@ -657,8 +657,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-record
 rules:
   - apiGroups: [apps]
@@ -688,8 +688,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-chaos
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-chaos}
 subjects:
@@ -703,8 +703,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-record
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-record}
 subjects:
@@ -718,9 +718,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
 spec:
   selector:
     app.kubernetes.io/name: kavka
@@ -738,9 +738,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
 spec:
   selector:
     app.kubernetes.io/name: kavka
@@ -756,9 +756,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
 spec:
   selector:
     app.kubernetes.io/name: kavka
@@ -775,9 +775,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
     app.kubernetes.io/component: nodes
 spec:
   clusterIP: None
@@ -800,9 +800,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
 spec:
   selector:
     app.kubernetes.io/name: kavka
@@ -818,9 +818,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     example.com/owner: shop
 spec:
@@ -849,9 +849,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     example.com/owner: shop
 spec:
@@ -880,9 +880,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     example.com/owner: shop
 spec:
@@ -911,9 +911,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     example.com/owner: shop
 spec:
@@ -942,9 +942,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     example.com/owner: shop
 spec:
@@ -973,9 +973,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     kavka/nodes: "5"
     kavka/controllers: "3"
@@ -1177,9 +1177,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
 spec:
   template:
     metadata:
@@ -1250,9 +1250,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
 spec:
   suspend: true
   schedule: "@yearly"
@@ -1329,9 +1329,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
     release: prometheus
 spec:
   # Sets the label `job` to the release name. Dashboards and alerts identify the cluster by `namespace` and `job`.
@@ -1366,8 +1366,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-prepare
 ---
 # Source: kavka/templates/rollout.yaml
@@ -1385,8 +1385,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-restart
 ---
 # Source: kavka/templates/scaling.yaml
@@ -1404,8 +1404,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-scale
 ---
 # Source: kavka/templates/rollout.yaml
@@ -1423,8 +1423,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-prepare
 data:
   rollout.mjs: |
@@ -1684,8 +1684,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-restart
 data:
   rollout.mjs: |
@@ -1945,8 +1945,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-scale
 data:
   scale.mjs: |
@@ -2303,9 +2303,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-weight: "-3"
@@ -2482,8 +2482,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-prepare
 rules:
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [shop-kavka], verbs: [get, patch]}
@@ -2505,8 +2505,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-restart
 rules:
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [shop-kavka], verbs: [get, patch]}
@@ -2530,8 +2530,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-scale
 rules:
   - apiGroups: [apps]
@@ -2568,8 +2568,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-prepare
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-prepare}
 subjects:
@@ -2590,8 +2590,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-restart
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-restart}
 subjects:
@@ -2612,8 +2612,8 @@ metadata:
     app.kubernetes.io/instance: shop
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: kavka
-    app.kubernetes.io/version: 0.7.0
-    helm.sh/chart: kavka-0.7.0
+    app.kubernetes.io/version: 0.8.0
+    helm.sh/chart: kavka-0.8.0
   name: shop-kavka-scale
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: shop-kavka-scale}
 subjects:
@@ -2626,7 +2626,7 @@ kind: Pod
 metadata:
   name: shop-kavka-test
   labels:
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -2687,9 +2687,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-weight: "2"
@@ -2766,9 +2766,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     helm.sh/hook: post-upgrade,post-rollback
     helm.sh/hook-weight: "-2"
@@ -2846,9 +2846,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     helm.sh/hook: post-upgrade,post-rollback
     helm.sh/hook-weight: "0"
@@ -2945,9 +2945,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-weight: "0"
@@ -3046,9 +3046,9 @@ metadata:
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: kavka-0.7.0
+    helm.sh/chart: kavka-0.8.0
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-weight: "-2"
