@@ -5,9 +5,8 @@
  */
 import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
 import { availableParallelism } from 'node:os'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { ensureDebianPackages } from '../compat/debian.ts'
 import { userEnvironment } from './installation.ts'
 
@@ -20,7 +19,7 @@ const RUNTIME = [PACKAGE, 'bindings', 'file-uri-to-path']
 export function builtKafkaJavascript(root: string, { optimized = false } = {}): string {
   const name = `kafka-javascript-${VERSION}-${process.versions.modules}${optimized ? '-optimized' : ''}`
   const built = join(root, '.cache', name)
-  if (!existsSync(join(built, 'built'))) build(built, root, optimized)
+  if (!existsSync(join(built, 'built'))) build(built, optimized)
   return built
 }
 
@@ -36,7 +35,7 @@ export function addKafkaJavascript(folder: string, root: string): void {
   }
 }
 
-function build(home: string, root: string, optimized: boolean): void {
+function build(home: string, optimized: boolean): void {
   ensureDebianPackages(
     ['g++', 'make', 'python3', 'libssl-dev', 'zlib1g-dev'],
     ['g++', '-E', '-include', 'openssl/ssl.h', '-include', 'zlib.h', '-x', 'c++', '/dev/null'],
@@ -64,7 +63,8 @@ function build(home: string, root: string, optimized: boolean): void {
   run('make', ['--silent', '-j', jobs, 'libs', 'install-subdirs'], sources)
   run('npm', ['rebuild', '--loglevel=error', PACKAGE], home, {
     npm_config_build_from_source: 'true',
-    npm_config_nodedir: headersOfNode(root),
+    // The installation of Node.js includes its headers, which node-gyp would otherwise download.
+    npm_config_nodedir: join(process.execPath, '../..'),
     JOBS: jobs,
     BUILD_LIBRDKAFKA: '0',
     // These paths must precede those of a librdkafka that is installed on the host.
@@ -73,10 +73,4 @@ function build(home: string, root: string, optimized: boolean): void {
     ...(optimized ? {} : { CFLAGS: '-O0', CXXFLAGS: '-O0' }),
   })
   writeFileSync(join(home, 'built'), '')
-}
-
-/** The headers ship with the project's pinned Node.js. */
-function headersOfNode(root: string): string {
-  const { resolve } = createRequire(join(root, 'node_modules/node/package.json'))
-  return dirname(resolve(`node-${process.platform}-${process.arch}/package.json`))
 }

@@ -64,7 +64,7 @@ export function tryLibrary(folder: string, root: string): void {
 
 /** Compiles files of the directory with the project's compiler and its declarations of Node.js. */
 export function typeCheck(folder: string, root: string, files: readonly string[]): void {
-  const options = '--noEmit --strict --target es2023 --module nodenext --types node'.split(' ')
+  const options = '--noEmit --strict --target esnext --module nodenext --types node'.split(' ')
   const typeRoots = ['--typeRoots', join(root, 'node_modules/@types')]
   run(folder, [join(root, 'node_modules/typescript/bin/tsc'), ...options, ...typeRoots, ...files])
 }

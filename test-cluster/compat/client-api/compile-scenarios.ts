@@ -14,7 +14,7 @@ export async function compileScenarios(): Promise<void> {
   const project = {
     extends: inRepository('tsconfig.json'),
     compilerOptions: {
-      lib: ['es2024'],
+      lib: ['esnext'],
       noEmit: true,
       composite: false,
       rootDir: inRepository(''),

@@ -42,7 +42,7 @@ function hasRejection(frames: Buffer): boolean {
   return false
 }
 
-/** Resolves when the node rejects the bytes. On Node.js 22, it closes the connection only when its ping times out. */
+/** Resolves when the node rejects the bytes. */
 function send(port: number, bytes: Buffer): Promise<void> {
   return new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1', () => socket.write(bytes))

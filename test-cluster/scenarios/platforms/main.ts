@@ -1,7 +1,7 @@
 /**
  * Packs Kavka, installs the package for each platform, and runs `checks/` with that platform's Node.js.
  *
- *   --only NAME,…    native, node-22, musl, arm64, windows or full-flush (default: all on Linux x64, otherwise native)
+ *   --only NAME,…    native, oldest-node, musl, arm64, windows or full-flush (default: all on Linux x64, otherwise native)
  *   --package FILE   tests this tarball instead of the checkout
  *
  * All platforms but `native` need Debian on x64. As root, the scenario installs the Debian packages that are missing.

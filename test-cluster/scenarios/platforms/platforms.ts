@@ -15,28 +15,19 @@ export interface Runtime {
   readonly stop?: () => void
 }
 
-const OLDEST_NODE = '22.15.0'
-const MUSL_NODE = '24.19.0'
-const ARM64_NODE = '26.10.0'
+const OLDEST_NODE = '26.0.0'
+/** The version of a Python wheel, whose suffix does not mean a pre-release of Node.js. */
+const MUSL_NODE = '26.7.0rc0'
+const ARM64_NODE = '26.15.1'
 
 /** Each function installs what its platform needs. */
 export const platforms: Readonly<Record<string, () => Runtime>> = {
   native: () => ({ command: [process.execPath] }),
-  'node-22': () => ({ command: [oldestNode()] }),
+  'oldest-node': () => ({ command: [join(nodeFromNpm('linux-x64', OLDEST_NODE), 'node')] }),
   musl,
   arm64,
   windows,
   'full-flush': fullFlush,
-}
-
-/** Returns the executable of the oldest supported Node.js for this host. */
-export function oldestNode(): string {
-  const isWindows = process.platform === 'win32'
-  const system = process.platform === 'darwin' && process.arch === 'arm64' ? 'bin-darwin' : process.platform
-  return join(
-    nodeFromNpm(`${isWindows ? 'win' : system}-${process.arch}`, OLDEST_NODE),
-    isWindows ? 'node.exe' : 'node',
-  )
 }
 
 function musl(): Runtime {

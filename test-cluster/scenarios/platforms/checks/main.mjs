@@ -1,5 +1,4 @@
-// Runs on the platform under test, in a directory where the package is installed. It is JavaScript because
-// Node.js 22.15 cannot run TypeScript by default.
+// Runs on the platform under test, in a directory where the package is installed.
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
