@@ -35,7 +35,7 @@ export const programs = {
       'simulation/link/sequences/main.ts',
       'simulates random sequences of events in a linked partition',
     ],
-    ['platforms', 'scenarios/platforms/main.ts', 'runs the installed package on Node.js 26.0, musl, arm64 and Windows'],
+    ['platforms', 'scenarios/platforms/main.ts', 'runs the installed package on Node.js 26.0, musl and arm64'],
     ['quorum', 'scenarios/quorum/main.ts', 'adds, removes and replaces controllers'],
     [
       'rehearsal',

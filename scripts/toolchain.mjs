@@ -12,7 +12,7 @@ export const installStamp = join(root, 'node_modules', '.package-lock.json')
 
 const modifiedMs = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0
 
-/** Installs dependencies if the lockfile has changed since the last install, or if that install omitted the compiler. */
+/** Installs dependencies if the lockfile is newer than the last install, or if that install omitted the compiler. */
 export function ensureInstalled() {
   const isCurrent = modifiedMs(installStamp) >= modifiedMs(join(root, 'package-lock.json'))
   if (!isCurrent || !existsSync(join(root, 'node_modules', 'typescript'))) runNode('scripts/install.mjs')

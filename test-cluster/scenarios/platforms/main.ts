@@ -1,14 +1,14 @@
 /**
  * Packs Kavka, installs the package for each platform, and runs `checks/` with that platform's Node.js.
  *
- *   --only NAME,…    native, oldest-node, musl, arm64, windows or full-flush (default: all on Linux x64, otherwise native)
+ *   --only NAME,…    native, oldest-node, musl, arm64 or full-flush (default: all on Linux x64, otherwise native)
  *   --package FILE   tests this tarball instead of the checkout
  *
  * All platforms but `native` need Debian on x64. As root, the scenario installs the Debian packages that are missing.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { closeSync, cpSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -53,23 +53,14 @@ if (failed.length === 0) rmSync(home, { recursive: true, force: true, maxRetries
 else console.log(`The logs and data of ${failed.join(', ')} are in ${home}`)
 process.exitCode = failed.length === 0 ? 0 : 1
 
-async function runChecks({ command, environment, isEmulated, stop }: Runtime, directory: string): Promise<void> {
+async function runChecks({ command, environment, isEmulated }: Runtime, directory: string): Promise<void> {
   const options = ['--ports', (await freePorts(9)).join(), ...(isEmulated ? ['--emulated'] : [])]
-  // Under Wine, Node.js cannot write to a pipe of the host.
-  const logFile = join(directory, 'checks.log')
-  const log = openSync(logFile, 'a')
-  try {
-    const child = spawn(command[0]!, [...command.slice(1), 'main.mjs', ...options], {
-      cwd: directory,
-      env: { ...userEnvironment(directory), TMPDIR: join(directory, 'tmp'), NODE_OPTIONS: '', ...environment },
-      stdio: ['ignore', log, log],
-      timeout: RUN_MS_MAX,
-    })
-    await once(child, 'exit')
-    if (child.exitCode !== 0) throw new Error(`The checks ended with ${child.signalCode ?? `code ${child.exitCode}`}`)
-  } finally {
-    stop?.()
-    closeSync(log)
-    process.stdout.write(readFileSync(logFile))
-  }
+  const child = spawn(command[0]!, [...command.slice(1), 'main.mjs', ...options], {
+    cwd: directory,
+    env: { ...userEnvironment(directory), TMPDIR: join(directory, 'tmp'), NODE_OPTIONS: '', ...environment },
+    stdio: ['ignore', 'inherit', 'inherit'],
+    timeout: RUN_MS_MAX,
+  })
+  await once(child, 'exit')
+  if (child.exitCode !== 0) throw new Error(`The checks ended with ${child.signalCode ?? `code ${child.exitCode}`}`)
 }

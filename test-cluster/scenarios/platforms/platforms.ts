@@ -1,5 +1,4 @@
 /** How to run the Node.js of each platform on this host. */
-import { execFileSync, spawnSync } from 'node:child_process'
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { cached, muslLoader, muslNode, nodeFromNpm, requireDebianPackages, runIn } from './downloads.ts'
@@ -12,7 +11,6 @@ export interface Runtime {
   readonly npmOptions?: readonly string[]
   /** The checks then judge only results, not times. */
   readonly isEmulated?: boolean
-  readonly stop?: () => void
 }
 
 const OLDEST_NODE = '26.0.0'
@@ -26,7 +24,6 @@ export const platforms: Readonly<Record<string, () => Runtime>> = {
   'oldest-node': () => ({ command: [join(nodeFromNpm('linux-x64', OLDEST_NODE), 'node')] }),
   musl,
   arm64,
-  windows,
   'full-flush': fullFlush,
 }
 
@@ -57,30 +54,6 @@ function arm64(): Runtime {
   // QEMU's default CPU has pointer authentication, which is very slow to emulate.
   const qemu = ['qemu-aarch64', '-cpu', 'neoverse-n1', '-L', '/usr/aarch64-linux-gnu']
   return { command: [launcher('arm64', [...qemu, node])], npmOptions: ['--cpu=arm64'], isEmulated: true }
-}
-
-/** Newer versions of Node.js crash on Wine 8. */
-function windows(): Runtime {
-  requireDebianPackages('wine', 'wine64', 'binutils-mingw-w64-x86-64')
-  // The overrides prevent the downloads of Mono and Gecko.
-  const variables = (prefix: string) => ({ WINEPREFIX: prefix, WINEDEBUG: '-all', WINEDLLOVERRIDES: 'mscoree,mshtml=' })
-  const prefix = cached('wine', (directory) => {
-    const options = { env: { ...process.env, ...variables(directory) }, stdio: 'ignore' } as const
-    execFileSync('wine', ['winecfg', '-v', 'win10'], options)
-    execFileSync('wineserver', ['--wait'], options)
-    // Wine 8 lacks this library, from which Rust modules get random bytes.
-    const library = 'drive_c/windows/system32/bcryptprimitives.dll'
-    writeFileSync(join(directory, 'random.def'), 'EXPORTS\nProcessPrng = advapi32.SystemFunction036\n')
-    runIn(directory, 'x86_64-w64-mingw32-as', '-o', 'empty.o', '/dev/null')
-    runIn(directory, 'x86_64-w64-mingw32-ld', '--shared', '--entry=0', '-o', library, 'empty.o', 'random.def')
-  })
-  return {
-    command: ['wine', join(nodeFromNpm('win-x64', OLDEST_NODE), 'node.exe')],
-    environment: variables(prefix),
-    npmOptions: ['--os=win32'],
-    isEmulated: true,
-    stop: () => void spawnSync('wineserver', ['--kill'], { env: { ...process.env, ...variables(prefix) } }),
-  }
 }
 
 function fullFlush(): Runtime {

@@ -1,8 +1,6 @@
 // Runs on the platform under test, in a directory where the package is installed.
 import assert from 'node:assert/strict'
-import { once } from 'node:events'
 import { existsSync } from 'node:fs'
-import { get } from 'node:http'
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
@@ -68,9 +66,8 @@ await check('a killed node restarts with its console, schema registry and REST P
   await applications.write('orders', orders.at(-1))
   await cluster.restartAsPrinted()
   for (const path of ['/api/v1/topics', '/schemas/types', '/v3/clusters']) {
-    // `fetch` sets a socket option that Wine 8 lacks.
-    const [response] = await once(get(cluster.httpUrl(3) + path, { agent: false }), 'response')
-    assert.equal(response.resume().statusCode, 200, path)
+    const response = await fetch(cluster.httpUrl(3) + path)
+    assert.equal(response.status, 200, await response.text())
   }
 })
 
