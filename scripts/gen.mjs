@@ -64,9 +64,9 @@ function generate(folders, target, runtimePath, withApis) {
 function groupBySubject(schemas) {
   const subjects = new Map()
   for (const { schema, folder, source } of schemas) {
-    if (!subjects.has(folder)) subjects.set(folder, { file: `${folder}.ts`, models: [], sources: [] })
-    subjects.get(folder).models.push(buildModel(schema))
-    subjects.get(folder).sources.push(source)
+    const subject = subjects.getOrInsert(folder, { file: `${folder}.ts`, models: [], sources: [] })
+    subject.models.push(buildModel(schema))
+    subject.sources.push(source)
   }
   return [...subjects.values()].sort((a, b) => (a.file < b.file ? -1 : 1))
 }

@@ -22,7 +22,7 @@ export function checkImportCycles(sources) {
   /** file or directory → what it imports → an example */
   const edges = new Map()
   const addEdge = (importer, imported, example) =>
-    edges.set(importer, (edges.get(importer) ?? new Map()).set(imported, example))
+    edges.getOrInsertComputed(importer, () => new Map()).set(imported, example)
   for (const { path, text } of sources.filter((file) => isProduct(file.path))) {
     for (const [, target] of text.matchAll(relativeImport)) {
       const example = `${path} imports '${target}'`

@@ -22,8 +22,7 @@ export function checkUnusedExports(texts) {
   const uses = new Map()
   for (const { path, text } of files) {
     for (const word of text.replace(reExport, '').match(/\w+/g) ?? []) {
-      if (!uses.has(word)) uses.set(word, [])
-      uses.get(word).push(path)
+      uses.getOrInsert(word, []).push(path)
     }
   }
   /** Within its package, an index has users only if they import it. */

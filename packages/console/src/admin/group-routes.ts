@@ -45,7 +45,7 @@ const redriveRoute = route({
     const clients = { deadLetters, originals: consumer(), properties: {}, openProducer, warn: () => {} }
     try {
       const { sent, skipped, rejected } = await redrive(topic, { ...body, num: body.limit }, clients)
-      return { sent: [...sent.values()].reduce((sum, count) => sum + count, 0), skipped, rejected }
+      return { sent: sent.values().reduce((sum, count) => sum + count, 0), skipped, rejected }
     } catch (error) {
       throw error instanceof RedriveError ? new HttpError(409, 'REDRIVE_FAILED', error.message) : error
     }

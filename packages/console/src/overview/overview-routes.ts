@@ -19,7 +19,7 @@ export function overviewRoutes(node: ConsoleNode, recorder: TimelineRecorder): r
       handle: (context) => {
         const access = node.accessOf(context)
         const { mayDescribeTopic: isVisible } = access
-        const seesAll = access.may('Describe') && [...node.image().topics.byName.keys()].every(isVisible)
+        const seesAll = access.may('Describe') && node.image().topics.byName.keys().every(isVisible)
         return timelineFor(recorder, { isVisible, seesAll }, context.query.since, node.scheduler.wallMs())
       },
     }),

@@ -24,8 +24,7 @@ export function eventsBetween(before: MetadataImage, after: MetadataImage, timeM
     if (old === undefined || old === topic) continue
     for (const [kind, nodeId] of old.partitions.flatMap((one, index) => changesOf(one, topic.partitions[index]!))) {
       const key = `${kind} ${nodeId}`
-      if (!events.has(key)) events.set(key, { timeMs, kind, nodeId, topics: new Map() })
-      const topics = events.get(key)!.topics!
+      const topics = events.getOrInsertComputed(key, () => ({ timeMs, kind, nodeId, topics: new Map() })).topics!
       topics.set(topic.name, (topics.get(topic.name) ?? 0) + 1)
     }
   }

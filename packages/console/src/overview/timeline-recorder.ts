@@ -177,7 +177,7 @@ export class TimelineRecorder {
   #sample(timeMs: number): void {
     const { unreachable } = this.probes
     const topics = this.#traffic.sample()
-    const total = [...topics.values()].reduce(addTraffic, [0, 0, 0])
+    const total = topics.values().reduce(addTraffic, [0, 0, 0])
     const brokers = [...this.#image.brokers.values()]
     // A new broker is fenced from its registration until it has caught up, which is not a failure.
     for (const { id, fenced } of brokers)
@@ -217,9 +217,7 @@ function blockedIn(
 }
 
 function hasReplicas({ topics }: MetadataImage, broker: NodeId): boolean {
-  return [...topics.byName.values()].some(({ partitions }) =>
-    partitions.some(({ replicas }) => replicas.includes(broker)),
-  )
+  return topics.byName.values().some(({ partitions }) => partitions.some(({ replicas }) => replicas.includes(broker)))
 }
 
 function leadersIn(image: MetadataImage): Leaders {

@@ -114,6 +114,6 @@ function parseExactly(text: string): unknown {
   }
 }
 
-function keepLongNumber(_key: string, value: unknown, context?: { readonly source?: string }): unknown {
-  return typeof value === 'number' && LONG_NUMBER.test(context?.source ?? '') ? context!.source : value
+function keepLongNumber(_key: string, value: unknown, { source = '' }: { readonly source?: string }): unknown {
+  return typeof value === 'number' && LONG_NUMBER.test(source) ? source : value
 }

@@ -161,9 +161,7 @@ export class Backup {
   #hasWork(): boolean {
     const { backup, restores } = this.context.image()
     return (
-      this.#isEnabled ||
-      backup.current !== null ||
-      [...restores.byId.values()].some(({ state }) => state !== 'complete')
+      this.#isEnabled || backup.current !== null || restores.byId.values().some(({ state }) => state !== 'complete')
     )
   }
 

@@ -72,7 +72,5 @@ export function partitionsOf({ name, partitions }: LinkedTopic): NamedPartition[
 
 /** A verification has failed, so the topic and its source may not share the records below the cutover. */
 export function hasKnownDifference({ partitions }: LinkedTopic): boolean {
-  return [...partitions.values()].some(
-    (one) => storedStop(one)?.reason === 'different' || one.history.hasAcceptedDifference,
-  )
+  return partitions.values().some((one) => storedStop(one)?.reason === 'different' || one.history.hasAcceptedDifference)
 }

@@ -103,13 +103,14 @@ export class Links {
     )
     const byLink = groupBy(led, ({ topicId }) => topics.get(topicId)?.linkId)
     for (const [linkId, link] of byId) {
-      if (!this.#copiers.has(linkId)) this.#copiers.set(linkId, new LinkCopier(ports, linkId))
-      this.#copiers.get(linkId)!.tick(link, byLink.get(linkId) ?? [])
+      this.#copiers
+        .getOrInsertComputed(linkId, () => new LinkCopier(ports, linkId))
+        .tick(link, byLink.get(linkId) ?? [])
       if (isRunner && !this.#runners.has(linkId)) this.#runners.set(linkId, new LinkRunner(ports, link))
       // The runner would report the topics that are not reversed yet as conflicts, and advise deleting them.
       if (!this.commands.isReversing(link.name)) this.#runners.get(linkId)?.tick()
     }
-    if ([...byId.values()].some(({ state }) => state !== 'ended') || [...topics.values()].some(isReadOnlyCopy))
+    if (byId.values().some(({ state }) => state !== 'ended') || topics.values().some(isReadOnlyCopy))
       this.#timer = ports.scheduler.after(TICK_MS, () => this.#tick())
     else if (isRunner) this.#watchTimer = ports.scheduler.after(WATCH_TICK_MS, () => this.#tick())
   }

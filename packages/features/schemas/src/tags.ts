@@ -45,7 +45,7 @@ export function* changeTags(copy: TagTargets, { add, remove, skipsMissing = fals
   for (const form of ['entityPath', 'otherPath'] as const) {
     for (const target of copy.targets) {
       const key = `${target.entityType} ${target[form] ?? target.entityPath}`
-      if (!byPath.has(key)) byPath.set(key, target)
+      byPath.getOrInsert(key, target)
       if (isPauseDue()) yield
     }
   }
@@ -58,8 +58,7 @@ export function* changeTags(copy: TagTargets, { add, remove, skipsMissing = fals
       const reason = target ? 'a referenced schema defines it' : `it has no such ${entityType.slice('sr_'.length)}`
       reject(`No matching path '${excerpt(entityPath, 200)}' found in the schema: ${reason}`)
     }
-    const current = changed.get(target) ?? new Set(target.tags)
-    changed.set(target, current)
+    const current = changed.getOrInsertComputed(target, () => new Set(target.tags))
     yield* mapAll(tags, (tag) => (index < add.length ? current.add(tag) : current.delete(tag)))
   }
   yield* mapAll(changed, ([target, tags]) => target.setTags?.([...tags]))

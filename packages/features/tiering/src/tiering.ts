@@ -183,9 +183,7 @@ export class Tiering {
   }
 
   #bucketAt(url: string): Bucket {
-    const bucket = this.#buckets.get(url) ?? new Bucket((access) => this.#openStore(url, access))
-    this.#buckets.set(url, bucket)
-    return bucket
+    return this.#buckets.getOrInsertComputed(url, () => new Bucket((access) => this.#openStore(url, access)))
   }
 
   #openStore(url: string | undefined, access: 'read' | 'write'): Result<ObjectStore, TierError> {

@@ -29,8 +29,7 @@ export function validated<Value>(schema: z.ZodType<Value>, value: unknown, part:
 const queryProperties = new WeakMap<z.ZodType, Readonly<Record<string, unknown>>>()
 
 export function queryOf(schema: z.ZodType, parameters: URLSearchParams): unknown {
-  const properties = queryProperties.get(schema) ?? schemaOf(schema, 'input').properties ?? {}
-  queryProperties.set(schema, properties)
+  const properties = queryProperties.getOrInsertComputed(schema, () => schemaOf(schema, 'input').properties ?? {})
   const entries = Array.from(new Set(parameters.keys()), (key) => {
     const values = parameters.getAll(key)
     const isArray = (properties[key] as { readonly type?: string } | undefined)?.type === 'array'

@@ -13,12 +13,8 @@ export function willPrompt({ yes }: ConfirmOptions): boolean {
 /** Prompts before a destructive operation if standard input is a terminal. Throws if the user declines. */
 export async function confirm(question: string, options: ConfirmOptions): Promise<void> {
   if (!willPrompt(options)) return
-  const terminal = createInterface({ input: process.stdin, output: process.stderr })
-  try {
-    const hungUp = new Promise<string>((resolve) => terminal.once('close', () => resolve('')))
-    const reply = await Promise.race([terminal.question(`${question} [y/N] `), hungUp])
-    if (!/^y(es)?$/i.test(reply.trim())) throw new UsageError('kavka: cancelled; nothing was changed')
-  } finally {
-    terminal.close()
-  }
+  using terminal = createInterface({ input: process.stdin, output: process.stderr })
+  const hungUp = new Promise<string>((resolve) => terminal.once('close', () => resolve('')))
+  const reply = await Promise.race([terminal.question(`${question} [y/N] `), hungUp])
+  if (!/^y(es)?$/i.test(reply.trim())) throw new UsageError('kavka: cancelled; nothing was changed')
 }

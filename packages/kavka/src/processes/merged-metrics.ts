@@ -18,8 +18,7 @@ export async function mergedMetrics(processes: readonly ProcessMetrics[]): Promi
     for (const line of `${await supervisionOf(one).text()}${one.text ?? ''}`.split('\n')) {
       if (line.startsWith('#')) {
         const name = line.split(' ', 3)[2]!
-        family = families.get(name) ?? { comments: new Set<string>(), samples: [] }
-        families.set(name, family)
+        family = families.getOrInsertComputed(name, () => ({ comments: new Set<string>(), samples: [] }))
         family.comments.add(line)
       } else if (line !== '') family?.samples.push(labelled(line, one.nodeId))
     }

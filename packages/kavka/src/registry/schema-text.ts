@@ -93,7 +93,7 @@ export function avroNames(text: string): { readonly defined: string[]; readonly 
     if (Array.isArray(fields)) for (const field of fields) if (isObject(field)) visit(field['type'], inner, depth + 1)
   }
   visit(jsonOf(text), '', 0)
-  return { defined: [...defined], needed: [...used].filter((name) => !defined.has(name)) }
+  return { defined: [...defined], needed: [...used.difference(defined)] }
 }
 
 function jsonTargets(root: unknown): string[] {
@@ -108,5 +108,5 @@ function jsonTargets(root: unknown): string[] {
     }
   }
   visit(root, true, 0)
-  return [...targets].filter((target) => !ids.has(target))
+  return [...targets.difference(ids)]
 }

@@ -37,11 +37,9 @@ export class ProcessSupervisor<Own extends Slot> {
   readonly #scheduler: Scheduler
   #hasStarted = false
   #isStopping = false
-  #finish = (): void => {}
+  readonly #finish = Promise.withResolvers<void>()
   /** Resolves when no process runs and no restart is pending. */
-  readonly finished = new Promise<void>((resolve) => {
-    this.#finish = resolve
-  })
+  readonly finished = this.#finish.promise
 
   constructor(slots: readonly Own[], policy: SupervisionPolicy<Own>, scheduler: Scheduler) {
     this.#slots = slots
@@ -97,7 +95,7 @@ export class ProcessSupervisor<Own extends Slot> {
       this.#hasStarted = true
       this.#policy.started()
     }
-    if (slots.every(({ child, timer }) => child === null && timer === null)) this.#finish()
+    if (slots.every(({ child, timer }) => child === null && timer === null)) this.#finish.resolve()
   }
 
   #askToStop(slot: Own): void {

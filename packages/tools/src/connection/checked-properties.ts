@@ -8,8 +8,7 @@ const printed = new WeakMap<Terminal, Set<string>>()
 
 /** Warns once about each probable misspelling, and returns the properties unchanged. */
 export function checkedProperties(properties: ClientProperties, terminal: Terminal): ClientProperties {
-  const warnings = printed.get(terminal) ?? new Set<string>()
-  printed.set(terminal, warnings)
+  const warnings = printed.getOrInsertComputed(terminal, () => new Set())
   for (const warning of misspellingWarnings(properties)) {
     if (!warnings.has(warning)) log(terminal, 'WARN', warning)
     warnings.add(warning)

@@ -91,8 +91,7 @@ export function parseOptions<const Table extends OptionTable>(
     }
     const [, dashes, written, embedded] = /^(--?)([^=]*)(?:=(.*))?$/s.exec(token)!
     const name = findOption(table, written!, dashes === '--')
-    const values = given.get(name) ?? []
-    given.set(name, values)
+    const values = given.getOrInsert(name, [])
     order.push(name)
     const { argument } = table[name]!
     if (argument === undefined) continue

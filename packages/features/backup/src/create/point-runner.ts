@@ -26,8 +26,7 @@ export function idleReasonOf(image: MetadataImage): string | null {
   if (restore !== null && ['creating', 'loading'].includes(phaseOf(image, restore)))
     return 'The restore of this cluster has not finished'
   // A new cluster that waits for its restore must not offer empty points.
-  if (image.backup.current !== null || [...image.topics.byName.keys()].some((name) => !isInternalTopic(name)))
-    return null
+  if (image.backup.current !== null || image.topics.byName.keys().some((name) => !isInternalTopic(name))) return null
   return 'The cluster has no topics yet'
 }
 

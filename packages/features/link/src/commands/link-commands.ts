@@ -76,9 +76,9 @@ export class LinkCommands {
   }
 
   isReversing(name: string): boolean {
-    return [...this.#jobs.values()].some(
-      ({ request, response }) => response === null && request.action === 'reverse' && request.name === name,
-    )
+    return this.#jobs
+      .values()
+      .some(({ request, response }) => response === null && request.action === 'reverse' && request.name === name)
   }
 
   hasBegun(commandId: Uuid): boolean {
@@ -172,7 +172,7 @@ export class LinkCommands {
   #mayStart(job: Job): boolean {
     const isRival = ({ request, response }: Job): boolean =>
       response === null && REWINDING.has(request.action) && request.name === job.request.name
-    return !isRival(job) || [...this.#jobs.values()].find(isRival) === job
+    return !isRival(job) || this.#jobs.values().find(isRival) === job
   }
 }
 

@@ -55,8 +55,7 @@ export class FullDisks {
   #find({ view, name }: LedPartition): string | null {
     const { nodeId, isDiskFull } = this.#ports
     const own = dirname(view.log.directory)
-    if (!this.#isFull.has(own)) this.#isFull.set(own, isDiskFull(view))
-    if (this.#isFull.get(own)!) return `${own} of broker ${nodeId}`
+    if (this.#isFull.getOrInsertComputed(own, () => isDiskFull(view))) return `${own} of broker ${nodeId}`
     for (const id of view.isr) {
       const directory = id === nodeId ? undefined : this.#follower(id).full.get(name)
       if (directory !== undefined) return `${directory} of broker ${id}`
@@ -65,8 +64,11 @@ export class FullDisks {
   }
 
   #follower(id: NodeId): Follower {
-    if (!this.#followers.has(id)) this.#followers.set(id, { dueMs: -Infinity, dueBytes: POLL_BYTES, full: new Map() })
-    const follower = this.#followers.get(id)!
+    const follower = this.#followers.getOrInsertComputed(id, () => ({
+      dueMs: -Infinity,
+      dueBytes: POLL_BYTES,
+      full: new Map(),
+    }))
     if (this.#nowMs >= follower.dueMs && (follower.full.size > 0 || this.#copiedBytes >= follower.dueBytes))
       void this.#poll(id, follower)
     return follower

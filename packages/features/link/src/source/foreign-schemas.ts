@@ -15,9 +15,9 @@ export function foreignSchemas(ports: LinkPorts, link: LinkRecord): string | nul
     'If the source has its own schema registry, the schema IDs in the copied records can refer to other schemas here, so keep their applications on that registry'
   // A reversal replaces the topic's entry, and the former entry looks like that of a deleted topic.
   const isReversed = copy?.partitions.get(0)?.history.reversal != null
-  const wasCopied = [...links.topics.values()].some(
-    (former) => former.name === name && former.sourceClusterId === link.sourceClusterId,
-  )
+  const wasCopied = links.topics
+    .values()
+    .some((former) => former.name === name && former.sourceClusterId === link.sourceClusterId)
   return isReversed && wasCopied
     ? `Topic ${name} was copied from this source, and has followed another cluster since. Ignore this warning unless you have deleted the topic in between. ${risk}`
     : `Topic ${name} of this cluster is not a copy from this source. ${risk}`

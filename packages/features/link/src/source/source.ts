@@ -101,8 +101,7 @@ export class Source {
   /** Returns a source that reads metadata only from this broker, and closes with this one. */
   through(broker: BrokerView): Source {
     if (this.#isClosed) throw new ClientClosedError()
-    const source = this.#byBroker.get(broker.nodeId) ?? new Source(this.#ports, this.#link)
-    this.#byBroker.set(broker.nodeId, source)
+    const source = this.#byBroker.getOrInsertComputed(broker.nodeId, () => new Source(this.#ports, this.#link))
     source.client.restrictTo([broker])
     return source
   }

@@ -33,5 +33,5 @@ export function copiesOf(
 /** Before Kafka 2.8, topics have no IDs, and only a stop shows that the copied topic is gone. */
 function hasCopied(topic: LinkedTopic, { topicId }: SourceTopic): boolean {
   if (topic.sourceTopicId !== ZERO_UUID && topicId !== ZERO_UUID) return topic.sourceTopicId === topicId
-  return ![...topic.partitions.values()].some((one) => ['recreated', 'deleted'].includes(storedStop(one)?.reason ?? ''))
+  return !topic.partitions.values().some((one) => ['recreated', 'deleted'].includes(storedStop(one)?.reason ?? ''))
 }

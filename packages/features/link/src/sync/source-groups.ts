@@ -92,9 +92,7 @@ export async function omittedTopics(source: Source, linked: readonly LinkedTopic
   const isOmitted = (topic: LinkedTopic): boolean => {
     const theirs = shown.get(topic.name)
     if (theirs === undefined || ABSENT.includes(theirs.errorCode) || isRecreated(topic, theirs.topicId)) return true
-    return [...topic.partitions.values()].some((one) =>
-      ['recreated', 'deleted'].includes(storedStop(one)?.reason ?? ''),
-    )
+    return topic.partitions.values().some((one) => ['recreated', 'deleted'].includes(storedStop(one)?.reason ?? ''))
   }
   return new Set(linked.filter(isOmitted).map(({ name }) => name))
 }

@@ -64,7 +64,7 @@ export class UserSync {
     const [ports, link] = [this.#ports, this.#link]
     const names = new Set(theirs.map(({ name }) => name))
     const owned = this.#ownedNames(link.isReversed ? formerCopies : [])
-    const deleted = [...owned].filter((name) => !names.has(name)).map((name) => ({ name, credentials: [] }))
+    const deleted = [...owned.difference(names)].map((name) => ({ name, credentials: [] }))
     const isDue = (user: ExportedUser): boolean =>
       this.#isEqual(user)
         ? !this.#ledger.has(this.#entryOf(user.name))

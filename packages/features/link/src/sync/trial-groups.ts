@@ -67,8 +67,7 @@ export class TrialGroups {
   }
 
   #sumsOf(groupId: string): Map<string, number> {
-    if (!this.#sums.has(groupId)) this.#sums.set(groupId, new Map())
-    return this.#sums.get(groupId)!
+    return this.#sums.getOrInsertComputed(groupId, () => new Map())
   }
 }
 

@@ -113,7 +113,7 @@ export class JobQueue {
   }
 
   #freeSession(): Pooled {
-    const free = [...this.#pool.values()].find(({ isTaking, session }) => !isTaking && !session.isBusy)
+    const free = this.#pool.values().find(({ isTaking, session }) => !isTaking && !session.isBusy)
     if (free !== undefined) return free
     const freeSlot = this.#deps.slots.take(this.options.client.principal.name, 'jobs')
     const session = new JobSession(this.options.group, this.#openClient())

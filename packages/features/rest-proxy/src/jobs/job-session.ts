@@ -74,8 +74,7 @@ export class JobSession {
     { recordsMax, waitMs, isAssigned }: Acquisition,
   ): Promise<{ readonly jobs: readonly Job[]; readonly isComplete: boolean }> {
     return this.#mutex.run(async () => {
-      const session = this.#sessions.get(brokerId) ?? new ShareSession()
-      this.#sessions.set(brokerId, session)
+      const session = this.#sessions.getOrInsertComputed(brokerId, () => new ShareSession())
       try {
         const connection = await this.kafka.connectTo(brokerId)
         const response = await connection.request('ShareFetch', {

@@ -11,8 +11,8 @@ export class Mutex {
   /** Resolves with the function that unlocks. Calling that function again has no effect. */
   async lock(): Promise<() => void> {
     const before = this.#last
-    let open = (): void => {}
-    this.#last = new Promise((resolve) => (open = resolve))
+    const { promise, resolve: open } = Promise.withResolvers<void>()
+    this.#last = promise
     this.#size++
     await before
     let isHeld = true

@@ -74,7 +74,7 @@ async function listSchemas(request: RestRequest): Promise<unknown[]> {
   const aliases = new Map<string, string[]>()
   for (const name of request.flag('aliases') ? state.configs.keys() : []) {
     const target = resolveAlias(state, name)
-    if (target !== name) aliases.set(target, [...(aliases.get(target) ?? []), name])
+    if (target !== name) aliases.getOrInsert(target, []).push(name)
   }
   const isSelected = request.subjectFilter()
   const hasPrefix = prefixMatcher(request.query.get('subjectPrefix') ?? undefined)

@@ -117,7 +117,7 @@ export class RegistryState {
   }
 
   highestIdOfAllContexts(): number {
-    return [...this.#highestIds.values()].reduce((highest, id) => Math.max(highest, id), 0)
+    return this.#highestIds.values().reduce((highest, id) => Math.max(highest, id), 0)
   }
 
   clearedVersions(subject: string): Iterable<number> {
@@ -222,7 +222,7 @@ export class RegistryState {
     for (const subject of cleared === '' ? this.subjects() : [cleared]) {
       for (const stored of this.versions(subject).filter(({ deleted }) => deleted)) {
         this.#remove(stored)
-        this.#cleared.set(subject, (this.#cleared.get(subject) ?? new Set<number>()).add(stored.version))
+        this.#cleared.getOrInsertComputed(subject, () => new Set()).add(stored.version)
       }
     }
   }

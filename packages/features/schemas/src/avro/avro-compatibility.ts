@@ -53,8 +53,7 @@ class Resolution {
   *#reads(reader: AvroType, writer: AvroType, depth: number): Steps<boolean> {
     this.#findings.spend(depth, isNamed(reader) ? 1 + reader.aliases.length : 1)
     if (reader.kind !== 'union' && writer.kind !== 'union' && !corresponds(reader, writer)) return false
-    const verdicts = this.#verdicts.get(reader) ?? new Map<AvroType, boolean>()
-    this.#verdicts.set(reader, verdicts)
+    const verdicts = this.#verdicts.getOrInsertComputed(reader, () => new Map())
     let verdict = verdicts.get(writer)
     if (verdict === undefined) {
       // A recursive type is compatible unless another part of it is not.
@@ -90,9 +89,9 @@ class Resolution {
 
   *explain(reader: AvroType, writer: AvroType, path: string, depth: number): Steps<void> {
     this.#findings.spend(depth)
-    const explained = this.#explained.get(reader) ?? new Set()
+    const explained = this.#explained.getOrInsertComputed(reader, () => new Set())
     if (explained.has(writer)) return
-    this.#explained.set(reader, explained.add(writer))
+    explained.add(writer)
     if (writer.kind === 'union') {
       for (const branch of writer.branches) yield* this.explain(reader, branch, path, depth + 1)
     } else if (reader.kind === 'union') {

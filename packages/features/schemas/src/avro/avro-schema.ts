@@ -50,7 +50,7 @@ function* importedTypes(references: readonly ResolvedReference[]): Steps<Map<str
   for (const schema of schemas) {
     assert(schema instanceof AvroSchema, 'an Avro schema references only Avro schemas')
     yield* mapAll(schema.defined, ([name, type]) => {
-      if (!types.has(name)) types.set(name, type)
+      types.getOrInsert(name, type)
     })
     for (const reference of schema.references) schemas.add(reference.schema)
   }

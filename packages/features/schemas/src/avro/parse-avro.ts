@@ -151,8 +151,7 @@ class AvroParser {
     const { fullName } = nameOf(text, namespace)
     const known = this.#known(fullName) ?? this.#known(text)
     if (known !== undefined) return known
-    const forward = this.#forward.get(fullName) ?? { placeholder: {}, path }
-    this.#forward.set(fullName, forward)
+    const forward = this.#forward.getOrInsert(fullName, { placeholder: {}, path })
     return forward.placeholder as AvroType
   }
 

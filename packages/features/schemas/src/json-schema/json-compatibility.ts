@@ -128,8 +128,7 @@ class Comparison implements ShapeComparison {
     this.spend(1)
     if (isPauseDue()) yield
     const [reader, writer] = [this.dereferenced(readerShape), this.dereferenced(writerShape)]
-    const pairs = this.#pairs.get(reader) ?? new Map<Shape, Pair>()
-    this.#pairs.set(reader, pairs)
+    const pairs = this.#pairs.getOrInsertComputed(reader, () => new Map())
     const known = pairs.get(writer)
     if (known?.differences === null && known.valueDepth === this.#valueDepth) {
       // A schema that applies itself to the same value has no defined meaning.

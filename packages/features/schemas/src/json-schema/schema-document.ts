@@ -113,7 +113,7 @@ export class SchemaDocument {
     if (this.#external === undefined) {
       const external = new Map<string, Resource>()
       const add = (key: string, resource: Resource): void => {
-        if (!external.has(key)) external.set(key, resource)
+        external.getOrInsert(key, resource)
       }
       const documents = new Set<SchemaDocument>([this])
       for (const document of documents) {
@@ -156,7 +156,7 @@ export class SchemaDocument {
     const [anchor, dynamic] = [json.get('$anchor'), json.get('$dynamicAnchor')]
     if (typeof anchor === 'string') resource.anchors.set(anchor, json)
     if (typeof dynamic === 'string') {
-      if (!resource.anchors.has(dynamic)) resource.anchors.set(dynamic, json)
+      resource.anchors.getOrInsert(dynamic, json)
       resource.dynamicAnchors.set(dynamic, json)
     }
     if (json.get('$recursiveAnchor') === true && json === resource.root) resource.dynamicAnchors.set('', json)

@@ -34,9 +34,7 @@ const IMPLIED: readonly (readonly [JsonType, readonly (keyof Subschema)[]])[] = 
 const shapes = new WeakMap<Subschema, Shape>()
 
 export function shapeOf(schema: Subschema): Shape {
-  const known = shapes.get(schema) ?? build(schema)
-  shapes.set(schema, known)
-  return known
+  return shapes.getOrInsertComputed(schema, () => build(schema))
 }
 
 function build(schema: Subschema): Shape {

@@ -40,9 +40,7 @@ function* oneofsOf(type: MessageType): Steps<Map<string, Field[]>> {
   for (const field of type.fields.values()) {
     if (isPauseDue()) yield
     if (field.oneof === null) continue
-    const members = oneofs.get(field.oneof) ?? []
-    members.push(field)
-    oneofs.set(field.oneof, members)
+    oneofs.getOrInsert(field.oneof, []).push(field)
   }
   return oneofs
 }

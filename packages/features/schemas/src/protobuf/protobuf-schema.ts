@@ -90,7 +90,7 @@ function referencedFiles(direct: readonly ResolvedReference[]): Map<string, Link
   for (const references of lists) {
     for (const { name, schema } of references) {
       assert(schema instanceof ProtobufSchema, 'a Protobuf schema references only Protobuf schemas')
-      if (!files.has(name)) files.set(name, schema.file)
+      files.getOrInsert(name, schema.file)
       lists.add(schema.references)
     }
   }

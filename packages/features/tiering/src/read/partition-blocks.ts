@@ -52,8 +52,7 @@ export class PartitionBlocks {
   #download(located: LocatedBlock, use: 'wanted' | 'ahead'): CachedBlock | null {
     const { endOffset, sizeBytes } = located.block
     const evicted = (): void => void this.#blocks.delete(endOffset)
-    let resolve!: (content: Outcome<BlockContent>) => void
-    const loaded: Outcome<BlockContent> = new Promise((settle) => (resolve = settle))
+    const { promise: loaded, resolve } = Promise.withResolvers<Awaited<Outcome<BlockContent>>>()
     const fromOffset = located.startOffset
     const block: CachedBlock = { fromOffset, endOffset, sizeBytes, use: 'loading', content: null, loaded, evicted }
     if (use === 'ahead' && !this.#memory.reserveAhead(block)) return null

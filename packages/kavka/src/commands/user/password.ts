@@ -32,7 +32,7 @@ export function passwordIn(text: string): string {
 async function prompt(): Promise<string> {
   // Readline echoes to its output, which is discarded.
   const output = new Writable({ write: (_chunk, _encoding, done) => done() })
-  const terminal = createInterface({ input: process.stdin, output, terminal: true, historySize: 0 })
+  using terminal = createInterface({ input: process.stdin, output, terminal: true, historySize: 0 })
   const lines = terminal[Symbol.asyncIterator]()
   const ask = async (label: string): Promise<string> => {
     process.stderr.write(label)
@@ -41,12 +41,8 @@ async function prompt(): Promise<string> {
     if (line.done === true) throw new UsageError('kavka: cancelled; nothing was changed')
     return line.value
   }
-  try {
-    const password = await ask('Password: ')
-    if ((await ask('Repeat the password: ')) !== password)
-      throw new UsageError('kavka: the passwords differ; nothing was changed')
-    return password
-  } finally {
-    terminal.close()
-  }
+  const password = await ask('Password: ')
+  if ((await ask('Repeat the password: ')) !== password)
+    throw new UsageError('kavka: the passwords differ; nothing was changed')
+  return password
 }

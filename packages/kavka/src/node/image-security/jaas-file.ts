@@ -34,7 +34,7 @@ export function withJaasFile(
   } catch (error) {
     const problem = `cannot read the JAAS file ${location} (java.security.auth.login.config): ${(error as Error).message}`
     // Kafka does not open the file when the settings define the users.
-    if ([...given.keys()].some((key) => key.endsWith(JAAS_CONFIG))) return { properties: given, warnings: [problem] }
+    if (given.keys().some((key) => key.endsWith(JAAS_CONFIG))) return { properties: given, warnings: [problem] }
     throw new UsageError(`kavka: ${problem}`)
   }
   const sections = parseJaasFile(text)

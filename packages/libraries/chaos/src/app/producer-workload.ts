@@ -74,11 +74,7 @@ export class ProducerWorkload implements Workload {
       tally.lost = tally.lost.concat(lost)
       tally.duplicated = tally.duplicated.concat(duplicated)
     }
-    const attempts = new Map<string, Write[]>()
-    for (const write of writes) {
-      if (!attempts.has(write.content)) attempts.set(write.content, [])
-      attempts.get(write.content)!.push(write)
-    }
+    const attempts = Map.groupBy(writes, ({ content }) => content)
     const locate = (content: string): AffectedRecord => ({
       id: Buffer.from(content.slice(0, ID_LENGTH_MAX), 'latin1').toString(),
       input: null,

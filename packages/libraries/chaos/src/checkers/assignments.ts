@@ -31,7 +31,7 @@ function ownedTwice(assigned: readonly Assigned[]): string[] {
   for (const { generation, member, keys } of assigned) {
     for (const key of keys) {
       const place = `${key} in generation ${generation}`
-      owners.set(place, (owners.get(place) ?? new Set()).add(member))
+      owners.getOrInsertComputed(place, () => new Set()).add(member)
     }
   }
   return [...owners]

@@ -49,7 +49,7 @@ function byPartition(history: History): Map<string, Sighting[]> {
 function twoLeaders(what: string, seen: readonly Pick<Sighting, 'leader' | 'leaderEpoch'>[]): string[] {
   const leaders = new Map<number, Set<number>>()
   for (const { leaderEpoch, leader } of seen) {
-    if (leader >= 0) leaders.set(leaderEpoch, (leaders.get(leaderEpoch) ?? new Set()).add(leader))
+    if (leader >= 0) leaders.getOrInsertComputed(leaderEpoch, () => new Set()).add(leader)
   }
   return [...leaders]
     .filter(([, of]) => of.size > 1)

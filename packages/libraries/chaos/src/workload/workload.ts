@@ -83,7 +83,7 @@ export class Workload {
   /** Throws if a client stopped unexpectedly or lacks a permission. */
   assertAlive(): void {
     if (this.#failure !== null) throw this.#failure
-    const denied = [...this.context.errors.keys()].find((error) => error.endsWith('AUTHORIZATION_FAILED'))
+    const denied = this.context.errors.keys().find((error) => error.endsWith('AUTHORIZATION_FAILED'))
     if (denied !== undefined)
       throw new Error(
         `A request was denied (${denied}). Grant all operations on the topics, groups and transactional IDs with the prefix chaos-`,

@@ -24,8 +24,7 @@ export class StallLog {
     for (const { subject, reason } of obstacles) {
       if (this.#dueMs.get(subject)! > nowMs) continue
       this.#dueMs.set(subject, nowMs + REPEAT_MS)
-      if (!byReason.has(reason)) byReason.set(reason, [])
-      byReason.get(reason)!.push(subject)
+      byReason.getOrInsert(reason, []).push(subject)
     }
     for (const [reason, subjects] of byReason) {
       const more = subjects.length > SUBJECTS_MAX ? ` and ${subjects.length - SUBJECTS_MAX} more` : ''

@@ -17,9 +17,8 @@ export class Controls {
         if (isPaused) this.#pausedTopics.add(topic)
         else this.#pausedTopics.delete(topic)
       } else {
-        const ofTopic = this.#pausedPartitions.get(topic) ?? new Map<number, boolean>()
+        const ofTopic = this.#pausedPartitions.getOrInsertComputed(topic, () => new Map())
         for (const partition of partitions) ofTopic.set(partition, isPaused)
-        this.#pausedPartitions.set(topic, ofTopic)
       }
     }
   }

@@ -227,7 +227,7 @@ export class Session {
     const { topics, started } = this.#deps
     const isLookingUp = ({ partition }: OwnedPartition): boolean =>
       topics.get(partition.topic)?.fromBeginning === false && this.#core.position(partition) === null
-    while (this.#assignedAs === null || [...this.#owned.values()].some(isLookingUp)) {
+    while (this.#assignedAs === null || this.#owned.values().some(isLookingUp)) {
       if (this.#isEnding) return
       if (this.#core.client.scheduler.monotonicMs() >= this.#startDeadlineMs) break
       await this.#core.prefetch(IDLE_WAIT_MS)

@@ -41,7 +41,7 @@ const LARGE_NUMBER = /(?<![\d."])(?:9\d{15}|\d{17})/
 export function roundedIntegerIn(text: string): string | null {
   if (!LARGE_NUMBER.test(text)) return null
   let rounded: string | null = null
-  JSON.parse(text, (_, value: unknown, { source = '' }: { source?: string } = {}) => {
+  JSON.parse(text, (_, value: unknown, { source = '' }) => {
     const isLarge = typeof value === 'number' && !Number.isSafeInteger(value) && /^-?\d+$/.test(source)
     if (isLarge && String(value) !== source) rounded ??= source
     return value

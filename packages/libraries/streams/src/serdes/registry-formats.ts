@@ -58,8 +58,7 @@ export function jsonTextOf(value: unknown, type: SchemaType): string {
     value,
     function (this: Record<string, unknown>, key, converted: unknown) {
       const given = this[key]
-      if (typeof given === 'bigint')
-        return (JSON as unknown as { rawJSON(text: string): unknown }).rawJSON(String(given))
+      if (typeof given === 'bigint') return JSON.rawJSON(String(given))
       if (types.isUint8Array(given)) return Buffer.from(given).toString(type === 'AVRO' ? 'latin1' : 'base64')
       if (converted === null && types.isDate(given))
         throw new TypeError(`Cannot serialize ${key === '' ? 'the value' : `property ${key}`}: it is an invalid date`)

@@ -47,7 +47,7 @@ export function sortedPositionOf(topic: string, entries: ReadonlyMap<string, num
 /** Turns the commit of a task that stopped at a failed record into an ordinary one. Returns others unchanged. */
 export function resumable<Commit extends { topic: string; offset: number; metadata: string }>(commit: Commit): Commit {
   const { partitionTime, entries } = decodeCommitMetadata(commit.metadata)
-  if (![...entries.keys()].some((name) => name.includes(FAILED))) return commit
+  if (!entries.keys().some((name) => name.includes(FAILED))) return commit
   const [time, offset, from] = fieldsOf(entries, storeTagOf(commit.topic) + FAILED, 'from')
   const position = sortedPositionOf(commit.topic, entries)
   if (time === undefined || offset === undefined || from === undefined || position === undefined) return commit

@@ -36,7 +36,7 @@ export function changesOf(options: ConfigsOptions): ConfigChanges {
     }
     for (const [key, value] of pairs) set.set(key!.trim(), value!.replaceAll(/[[\]]/g, '').trim())
   }
-  const unusual = [...set.keys()].find((key) => !/^[$a-zA-Z0-9._-]*$/.test(key))
+  const unusual = set.keys().find((key) => !/^[$a-zA-Z0-9._-]*$/.test(key))
   if (unusual !== undefined) refuse(`Invalid character found for config key: ${unusual}`)
   return {
     set: new Map(inHashOrder([...set.keys()], javaStringHash).map((key) => [key, set.get(key)!])),

@@ -77,11 +77,8 @@ async function writeLines(
   reader: LineReader,
   { terminal, isSync }: { readonly terminal: Terminal; readonly isSync: boolean },
 ): Promise<number> {
-  let interrupted: (exitCode: number) => void
-  const interruption = new Promise<number>((resolve) => {
-    interrupted = resolve
-  })
-  terminal.onInterrupt((exitCode) => interrupted(exitCode))
+  const interruption = Promise.withResolvers<number>()
+  terminal.onInterrupt(interruption.resolve)
   const writing = (async () => {
     prompt(terminal)
     for await (const line of linesOf(recordTextOf(terminal.input, 'The input'))) {
@@ -95,7 +92,7 @@ async function writeLines(
   })()
   try {
     // Lines entered before Ctrl-C are still produced.
-    return await Promise.race([writing, interruption])
+    return await Promise.race([writing, interruption.promise])
   } finally {
     await producer.close()
   }

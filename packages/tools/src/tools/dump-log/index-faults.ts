@@ -15,9 +15,7 @@ export class IndexFaults {
 
   add(path: string, first: number, second: number): void {
     const file = resolve(path)
-    const pairs = this.#pairs.get(file) ?? []
-    pairs.push([first, second])
-    this.#pairs.set(file, pairs)
+    this.#pairs.getOrInsert(file, []).push([first, second])
   }
 
   toString(): string {

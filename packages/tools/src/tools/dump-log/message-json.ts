@@ -1,7 +1,14 @@
 import { formatDouble } from '../../text/format-double.ts'
 import type { StoredField } from '../../stored-message.ts'
 
-type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
+type Json =
+  | null
+  | boolean
+  | number
+  | string
+  | ReturnType<typeof JSON.rawJSON>
+  | readonly Json[]
+  | { readonly [key: string]: Json }
 
 /**
  * Converts a message to Kafka's JSON form: the fields of its version in schema order, omitting tagged fields with
@@ -25,14 +32,9 @@ function valueJson(value: unknown, field: StoredField, version: number): Json {
   if (Buffer.isBuffer(value)) return value.toString('base64')
   if (Array.isArray(value)) return value.map((item) => valueJson(item, field, version))
   // Numbers beyond the safe integers are read as bigint.
-  if (typeof value === 'bigint') return rawJson(String(value))
-  if (field.isFloat === true) return rawJson(formatDouble(value as number))
+  if (typeof value === 'bigint') return JSON.rawJSON(String(value))
+  if (field.isFloat === true) return JSON.rawJSON(formatDouble(value as number))
   return value === null || field.fields === undefined ? (value as Json) : messageJson(value, field.fields, version)
-}
-
-/** Returns a JSON number that is serialized exactly as `text`. */
-function rawJson(text: string): Json {
-  return (JSON as unknown as { rawJSON(text: string): Json }).rawJSON(text)
 }
 
 /** Serializes JSON as Jackson does. */

@@ -14,9 +14,9 @@ export function isBuiltInImport(path: string): boolean {
 
 export function builtInFile(path: string): LinkedFile | undefined {
   if (!isBuiltInImport(path)) return undefined
-  const file = linked.get(path) ?? complete(linkFile(complete(parseFile(BUILT_IN_SOURCES[path] ?? '')), builtInFile))
-  linked.set(path, file)
-  return file
+  return linked.getOrInsertComputed(path, () =>
+    complete(linkFile(complete(parseFile(BUILT_IN_SOURCES[path] ?? '')), builtInFile)),
+  )
 }
 
 /** A message of descriptor.proto, such as `FileDescriptorProto`. */

@@ -145,7 +145,7 @@ class Linker {
     for (const field of this.#visible.extensions.values()) {
       if (isPauseDue()) yield
       const extendee = field.extendee ?? ''
-      extensionsOf.set(extendee, (extensionsOf.get(extendee) ?? new Map<number, Field>()).set(field.number, field))
+      extensionsOf.getOrInsertComputed(extendee, () => new Map()).set(field.number, field)
     }
     const definitions = { own: this.#own, visible: this.#visible, extensionsOf }
     return { node, messages, imports: this.#imports, fieldOf: this.#fieldOf, ...definitions }
@@ -189,7 +189,7 @@ class Linker {
     for (const { name, number } of node.values) {
       // As in C++, the values are siblings of their enum.
       if (!this.#isStored) this.#claim(scope, name)
-      if (!names.has(number)) names.set(number, name)
+      names.getOrInsert(number, name)
       numbers.set(name, number)
       if (isPauseDue()) yield
     }
@@ -230,7 +230,7 @@ class Linker {
     const sorted = yield* sortedBy(node.fields, ({ number }) => number)
     yield* mapAll(sorted, (each) => this.#addField(type, this.#linkField(each, fullName, features, null)))
     yield* mapAll(fields.values(), (field) => {
-      if (!fieldsByName.has(field.name)) fieldsByName.set(field.name, field)
+      fieldsByName.getOrInsert(field.name, field)
     })
     if (type.isMapEntry) checkMapEntry(type)
     if (!this.#isStored) yield* checkMessage(node, type)

@@ -46,7 +46,7 @@ export class RoutedTopics {
   /** Rejects if the uncommitted work has a record for a missing topic, or has failed one for an existing topic. */
   async verify(): Promise<void> {
     await this.#recheckRejected()
-    const unknown = [...this.#chosen].filter((topic) => !this.#existing.has(topic))
+    const unknown = [...this.#chosen.difference(this.#existing)]
     this.#chosen.clear()
     const absent = unknown.length === 0 ? [] : await this.#findAbsent(unknown)
     for (const topic of absent) this.#missingUntilMs.set(topic, Infinity)
