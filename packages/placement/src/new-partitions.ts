@@ -57,8 +57,7 @@ export function placeReplicas(
 
 /** The candidates of each host: its active brokers, or all of them if none is active. */
 function hostsOf(brokers: readonly PlacementBroker[]): PlacementBroker[][] {
-  const byHost = new Map<number, PlacementBroker[]>()
-  for (const one of brokers) byHost.set(hostOf(one), [...(byHost.get(hostOf(one)) ?? []), one])
+  const byHost = Map.groupBy(brokers, hostOf)
   return [...byHost.values()].map((all) =>
     all.some(({ active }) => active) ? all.filter(({ active }) => active) : all,
   )
@@ -84,8 +83,7 @@ function spreadWithinHosts(
 }
 
 function racksOf(brokers: readonly PlacementBroker[], random: Random): Rack[] {
-  const byRack = new Map<string | null, PlacementBroker[]>()
-  for (const broker of shuffled(brokers, random)) byRack.set(broker.rack, [...(byRack.get(broker.rack) ?? []), broker])
+  const byRack = Map.groupBy(shuffled(brokers, random), ({ rack }) => rack)
   return [...byRack.values()].map((members) => ({
     active: members.filter((broker) => broker.active),
     fenced: members.filter((broker) => !broker.active),

@@ -249,7 +249,7 @@ export class MemoryFileSystem implements FileSystem {
     if (this.#options.isWindowsDrive !== true || this.#openFiles.size === 0) return false
     const node = this.#names.find(path)
     const contents = new Set<MemoryNode | null>(node instanceof MemoryDirectory ? this.#names.contents(node) : [node])
-    return [...this.#openFiles.values()].some((content) => contents.has(content))
+    return this.#openFiles.values().some((content) => contents.has(content))
   }
 
   removeFile(path: string): void {

@@ -70,9 +70,7 @@ export class MemoryKeyValueStore implements KeyValueStore {
 
   /** Makes the next call of `operation` fail with `error`. Multiple failures are queued. */
   failNext(operation: Operation, error: Error): void {
-    const errors = this.#failures.get(operation)
-    if (errors === undefined) this.#failures.set(operation, [error])
-    else errors.push(error)
+    this.#failures.getOrInsert(operation, []).push(error)
   }
 
   async get(key: string): Promise<Uint8Array | null> {

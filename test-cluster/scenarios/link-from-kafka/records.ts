@@ -1,5 +1,4 @@
 /** Writes and reads whole topics with librdkafka. */
-import { groupBy } from '@kavka/client'
 import { ReportingProgram } from '../../compat/reporting-program.ts'
 
 /** The numbers from `from` up to `to`, in groups of 20. An aborted transaction precedes every third committed one. */
@@ -64,7 +63,7 @@ export async function dump(
 export function valuesByKey(records: readonly KeyValue[]): Record<string, string> {
   return Object.fromEntries(
     Array.from(
-      groupBy(records, ({ key }) => key),
+      Map.groupBy(records, ({ key }) => key),
       ([key, ofKey]) => [key, ofKey.map(({ value }) => value).join(' ')],
     ),
   )

@@ -27,11 +27,7 @@ export class LoggerLevels {
 
   /** Returns the logger with this name, creating it on first use. */
   get(name: string): Logger {
-    const known = this.#children.get(name)
-    if (known !== undefined) return known
-    const child = this.#root.child({ logger: name })
-    this.#children.set(name, child)
-    return child
+    return this.#children.getOrInsertComputed(name, () => this.#root.child({ logger: name }))
   }
 
   has(name: string): boolean {

@@ -4,9 +4,8 @@ export function partitionsByTopic<Topic>(
 ): ReadonlyMap<Topic, ReadonlySet<number>> {
   const all = new Map<Topic, Set<number>>()
   for (const [topic, partitions] of named) {
-    const known = all.get(topic) ?? new Set()
+    const known = all.getOrInsertComputed(topic, () => new Set())
     for (const partition of partitions) known.add(partition)
-    all.set(topic, known)
   }
   return all
 }

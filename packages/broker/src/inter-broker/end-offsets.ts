@@ -50,7 +50,7 @@ export class EndOffsets {
       const leader = found?.partitions[partition]?.leader ?? null
       if (found === undefined || leader === null)
         ends.set(`${topicId}-${partition}`, { errorCode: ErrorCode.LEADER_NOT_AVAILABLE, offset: LATEST })
-      else appendTo(byLeader, leader, { topicId, topic: found.name, partition })
+      else byLeader.getOrInsert(leader, []).push({ topicId, topic: found.name, partition })
     }
     const complete = Promise.all(
       Array.from(byLeader, async ([leader, led]) => {
@@ -77,7 +77,8 @@ export class EndOffsets {
 
   async #elsewhere(leader: NodeId, led: readonly Led[]): Promise<[string, EndOffset][]> {
     const topics = new Map<string, { partitionIndex: number; timestamp: number }[]>()
-    for (const { topic, partition } of led) appendTo(topics, topic, { partitionIndex: partition, timestamp: LATEST })
+    for (const { topic, partition } of led)
+      topics.getOrInsert(topic, []).push({ partitionIndex: partition, timestamp: LATEST })
     const response = await this.#deps.brokers.request(leader, 'ListOffsets', {
       topics: Array.from(topics, ([name, partitions]) => ({ name, partitions })),
     })
@@ -94,10 +95,4 @@ export class EndOffsets {
       return [`${topicId}-${partition}`, { errorCode, offset }]
     })
   }
-}
-
-function appendTo<Name, Item>(lists: Map<Name, Item[]>, name: Name, item: Item): void {
-  const list = lists.get(name)
-  if (list === undefined) lists.set(name, [item])
-  else list.push(item)
 }

@@ -7,16 +7,11 @@
 export class ClientGate {
   #hasOpened = false
   #isStopped = false
-  readonly #decided: Promise<'open' | 'stopped'>
-  #decide: (state: 'open' | 'stopped') => void = () => {}
-
-  constructor() {
-    this.#decided = new Promise((resolve) => (this.#decide = resolve))
-  }
+  readonly #decision = Promise.withResolvers<'open' | 'stopped'>()
 
   /** The promise that a request must wait for, or null if the gate is open. */
   get opening(): Promise<'open' | 'stopped'> | null {
-    return this.#hasOpened ? null : this.#decided
+    return this.#hasOpened ? null : this.#decision.promise
   }
 
   /** Whether the listeners are about to close, so that requests must not wait. */
@@ -27,11 +22,11 @@ export class ClientGate {
   open(): void {
     if (this.#isStopped) return
     this.#hasOpened = true
-    this.#decide('open')
+    this.#decision.resolve('open')
   }
 
   stop(): void {
     this.#isStopped = true
-    this.#decide('stopped')
+    this.#decision.resolve('stopped')
   }
 }

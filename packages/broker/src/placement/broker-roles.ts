@@ -52,7 +52,7 @@ export class Downtimes {
     this.#nowMs = nowMs
     const down = brokerIdsOf(image).filter((id) => !isActive(image, id))
     for (const id of this.#sinceMs.keys()) if (!down.includes(id)) this.#sinceMs.delete(id)
-    for (const id of down) if (!this.#sinceMs.has(id)) this.#sinceMs.set(id, nowMs)
+    for (const id of down) this.#sinceMs.getOrInsert(id, nowMs)
   }
 
   /** `brokers` are those that have replicas on a failed disk. */

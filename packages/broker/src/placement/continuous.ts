@@ -20,7 +20,7 @@ export async function automaticIntent(
 ): Promise<PlacementIntent | null> {
   const image = deps.image()
   const survey = await takeSurvey(deps.brokers, image.brokers.keys(), null)
-  if ([...image.brokers.keys()].some((id) => isActive(image, id) && !survey.has(id))) return null
+  if (image.brokers.keys().some((id) => isActive(image, id) && !survey.has(id))) return null
   const downMs = deps.config().kavkaRebalanceBrokerDownMs
   const withFailedDisk = [...new Set([...failedReplicasIn(image, survey).values()].flat().map(({ broker }) => broker))]
   downtimes.updateDisks(withFailedDisk)

@@ -28,7 +28,7 @@ export function failedReplicasIn(image: IndexedImage, survey: Survey): ReadonlyM
       const isKnown = isDirectoryOffline(image, registration, broker)
       if (present.has(name) || (holder === undefined && !isKnown)) continue
       const mayStay = isKnown && !registration.isr.includes(broker) && supportsReplicaRebuild(image, broker)
-      failed.set(name, [...(failed.get(name) ?? []), { broker, path: (holder ?? offline[0]!).path, mayStay }])
+      failed.getOrInsert(name, []).push({ broker, path: (holder ?? offline[0]!).path, mayStay })
     }
   }
   return failed

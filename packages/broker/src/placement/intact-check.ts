@@ -78,7 +78,7 @@ export async function checkIntact(
   const held = new Set(checks.filter((check) => outcomes.get(check) !== 'intact').map(({ move }) => move))
   const safe = moves.filter((move) => !held.has(move))
   const isVerifying = [...outcomes.values()].includes('running')
-  const stall = isVerifying || safe.length > 0 ? null : ([...outcomes.values()].find(isStall) ?? null)
+  const stall = isVerifying || safe.length > 0 ? null : (outcomes.values().find(isStall) ?? null)
   return { safe, isVerifying, stall }
 }
 

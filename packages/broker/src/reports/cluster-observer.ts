@@ -128,8 +128,9 @@ export class ClusterObserver {
   async evidence(depth: QueryOf<'health'>, viewer: Viewer): Promise<ClusterEvidence> {
     const { nodeId } = this.#deps
     // Concurrent callers share one round of requests.
-    const round = this.#rounds.get(depth) ?? this.#ask(WAIT_MS[depth]).finally(() => this.#rounds.delete(depth))
-    this.#rounds.set(depth, round)
+    const round = this.#rounds.getOrInsertComputed(depth, () =>
+      this.#ask(WAIT_MS[depth]).finally(() => this.#rounds.delete(depth)),
+    )
     const { controller, peers } = await round
     const image = this.#deps.image()
     const brokers = Array.from(image.brokers.values(), ({ id, fenced, inControlledShutdown }) => {
@@ -199,8 +200,7 @@ export class ClusterObserver {
   async #outcomeOf<Value>(key: string, waitMs: number, ask: () => Promise<Value | undefined>): Promise<Outcome<Value>> {
     const { scheduler } = this.#deps
     const startedMs = scheduler.monotonicMs()
-    const sinceMs = this.#askedSinceMs.get(key) ?? startedMs
-    this.#askedSinceMs.set(key, sinceMs)
+    const sinceMs = this.#askedSinceMs.getOrInsert(key, startedMs)
     let value: Value | undefined
     const repeat = async (): Promise<void> => {
       while ((value = await ask()) === undefined) {

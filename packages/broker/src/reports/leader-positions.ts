@@ -76,8 +76,7 @@ export class LeaderPositions {
     queries.forEach(({ 0: topic, 1: partition }, index) => {
       const leader = byName.get(topic)?.partitions[partition]?.leader ?? null
       if (leader === null) return
-      if (!byLeader.has(leader)) byLeader.set(leader, [])
-      byLeader.get(leader)!.push(index)
+      byLeader.getOrInsert(leader, []).push(index)
     })
     return byLeader
   }

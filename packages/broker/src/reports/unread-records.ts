@@ -55,8 +55,7 @@ export class UnreadRecords {
     const { log } = source
     const start = Math.max(offset, source.records.startOffset)
     if (start >= end) return { first: null, records: 0, reads: 0 }
-    const scans = this.#scans.get(log) ?? new Map<number, Scan>()
-    this.#scans.set(log, scans)
+    const scans = this.#scans.getOrInsertComputed(log, () => new Map())
     const kept = scans.get(start)
     // Uploaded records never change, and a new scan would download them again.
     const ageMsMax =

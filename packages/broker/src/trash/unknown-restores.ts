@@ -34,7 +34,7 @@ export class UnknownRestores {
   isSuspected(image: MetadataImage, { topic: { topicId, name } }: TrashEntry): boolean {
     const { logs, logger } = this.#deps
     if (this.#firstTrash?.has(topicId) !== true || this.#foundIds.has(topicId)) return false
-    if (![...image.tiers.byId.values()].some((tier) => currentTopicId(image, tier.topicId) === topicId)) return false
+    if (!image.tiers.byId.values().some((tier) => currentTopicId(image, tier.topicId) === topicId)) return false
     const unknownId = [...this.#heldIds(), ...logs.trash.strayLogs().map((log) => log.topicId)]
       .map((id) => currentTopicId(image, id))
       .find((id) => !image.topics.byId.has(id) && !image.trash.has(id))

@@ -1,6 +1,5 @@
 import { ErrorCode } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
-import { groupBy } from '../cluster/group-by.ts'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 
 /**
@@ -14,7 +13,7 @@ export async function deleteGroupOffsets(
   options: { readonly timeoutMs?: number } = {},
 ): Promise<readonly number[]> {
   const topics = Array.from(
-    groupBy(partitions, ({ topic }) => topic),
+    Map.groupBy(partitions, ({ topic }) => topic),
     ([name, ofTopic]) => ({ name, partitions: ofTopic.map(({ partition }) => ({ partitionIndex: partition })) }),
   )
   const response = await client.toCoordinator(

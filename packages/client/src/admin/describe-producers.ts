@@ -1,6 +1,5 @@
 import { ErrorCode } from '@kavka/protocol'
 import type { DescribeProducersResponse, TopicPartition } from '@kavka/protocol'
-import { groupBy } from '../cluster/group-by.ts'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import type { BrokerConnection } from '../connection/broker-connection.ts'
 import { BrokerError } from '../errors.ts'
@@ -25,7 +24,7 @@ export async function describeProducers(
   if (partitions.length === 0) return []
   if (brokerId !== undefined) {
     const topics = Array.from(
-      groupBy(partitions, ({ topic }) => topic),
+      Map.groupBy(partitions, ({ topic }) => topic),
       ([name, items]) => ({ name, items }),
     )
     const answers = await ask(await client.connectTo(brokerId), topics, client.config.requestTimeoutMs)

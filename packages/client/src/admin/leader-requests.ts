@@ -2,7 +2,6 @@
 import { ErrorCode } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
-import { groupBy } from '../cluster/group-by.ts'
 import { isRetriable } from '../cluster/retriable.ts'
 import type { BrokerConnection } from '../connection/broker-connection.ts'
 import { BrokerError } from '../errors.ts'
@@ -84,7 +83,7 @@ async function sendOnce<Item extends TopicPartition, Value>(
       return fail(items, error as Error)
     }
   }
-  const byLeader = groupBy(items, (item) => client.cluster.partition(item)?.leaderId ?? null)
+  const byLeader = Map.groupBy(items, (item) => client.cluster.partition(item)?.leaderId ?? null)
   await Promise.all(
     Array.from(byLeader, async ([leaderId, asked]) => {
       if (leaderId === null)
@@ -92,7 +91,7 @@ async function sendOnce<Item extends TopicPartition, Value>(
       if (leaderId < 0) return fail(asked, new BrokerError(ErrorCode.LEADER_NOT_AVAILABLE))
       try {
         const topics = Array.from(
-          groupBy(asked, ({ topic }) => topic),
+          Map.groupBy(asked, ({ topic }) => topic),
           ([name, ofTopic]) => ({ name, items: ofTopic }),
         )
         const connection = await client.connectTo(leaderId)

@@ -1,5 +1,5 @@
 import type { TopicPartition } from '@kavka/protocol'
-import { partitionsByTopic } from '../cluster/group-by.ts'
+import { partitionsByTopic } from '../cluster/partitions-by-topic.ts'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import type { AdminOptions } from './admin-options.ts'
 

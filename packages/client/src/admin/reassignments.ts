@@ -1,6 +1,6 @@
 /** Partition reassignments and leader elections. */
 import type { TopicPartition } from '@kavka/protocol'
-import { groupBy, partitionsByTopic } from '../cluster/group-by.ts'
+import { partitionsByTopic } from '../cluster/partitions-by-topic.ts'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import type { Outcome } from '../errors.ts'
 import { brokerTimeoutMs } from './admin-options.ts'
@@ -43,7 +43,7 @@ export async function alterReassignments(
   options: AdminOptions & { readonly allowReplicationFactorChange?: boolean } = {},
 ): Promise<(TopicPartition & Outcome)[]> {
   const { allowReplicationFactorChange = true, ...call } = options
-  const topics = [...groupBy(targets, ({ topic }) => topic)].map(([name, ofTopic]) => ({
+  const topics = [...Map.groupBy(targets, ({ topic }) => topic)].map(([name, ofTopic]) => ({
     name,
     partitions: ofTopic.map(({ partition, replicas }) => ({ partitionIndex: partition, replicas })),
   }))

@@ -1,7 +1,6 @@
 /** Admin operations on share groups. Every call rejects on a group-level error. */
 import type { DeleteShareGroupOffsetsResponse, ShareGroupDescribeResponse, TopicPartition } from '@kavka/protocol'
 import { ErrorCode } from '@kavka/protocol'
-import { groupBy } from '../cluster/group-by.ts'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { BrokerError, throwUnlessNone } from '../errors.ts'
 
@@ -72,7 +71,7 @@ export async function alterShareGroupOffsets(
   options: Options = {},
 ): Promise<void> {
   const topics = Array.from(
-    groupBy(offsets, ({ topic }) => topic),
+    Map.groupBy(offsets, ({ topic }) => topic),
     ([topicName, ofTopic]) => ({
       topicName,
       partitions: ofTopic.map(({ partition, offset }) => ({ partitionIndex: partition, startOffset: offset })),

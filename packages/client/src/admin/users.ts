@@ -2,7 +2,6 @@
 import { ErrorCode } from '@kavka/protocol'
 import { SCRAM_ITERATIONS_MIN, SCRAM_MECHANISMS } from '@kavka/security'
 import type { ScramMechanism } from '@kavka/security'
-import { groupBy } from '../cluster/group-by.ts'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { BrokerError } from '../errors.ts'
 import { alterCredentials, describeCredentials } from './scram-credentials.ts'
@@ -101,7 +100,7 @@ async function staticCredentials(client: KafkaClient, name: string): Promise<rea
 function throwIfAny(credentials: readonly StaticCredential[], summary: string): void {
   if (credentials.length === 0) return
   const places = Array.from(
-    groupBy(credentials, ({ setting }) => setting),
+    Map.groupBy(credentials, ({ setting }) => setting),
     ([setting, all]) => {
       const nodes = [...new Set(all.map(({ nodeId }) => nodeId))].toSorted((a, b) => a - b)
       return `${setting} of ${nodes.length === 1 ? 'node' : 'nodes'} ${nodes.join(', ')}`

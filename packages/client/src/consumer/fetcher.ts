@@ -1,7 +1,6 @@
 /** Keeps one Fetch request in flight to each broker that has fetchable partitions, and buffers the fetched records. */
 import { ErrorCode, errorRow, ZERO_UUID } from '@kavka/protocol'
 import type { FetchResponse, FetchResponsePartitionData, Uuid } from '@kavka/protocol'
-import { groupBy } from '../cluster/group-by.ts'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { isRetriable } from '../cluster/retriable.ts'
 import { BrokerError } from '../errors.ts'
@@ -69,7 +68,7 @@ export class Fetcher {
     const isWanted = (one: AssignedPartition): boolean => one.wantsRecords(this.#config.maxPollRecords)
     const isFetchable = (one: AssignedPartition): boolean => !one.isFetching && isWanted(one)
     const nowMs = this.#client.scheduler.monotonicMs()
-    const byBroker = groupBy(this.isPrompt ? partitions : partitions.filter(isFetchable), (one) =>
+    const byBroker = Map.groupBy(this.isPrompt ? partitions : partitions.filter(isFetchable), (one) =>
       this.#brokerOf(one, nowMs),
     )
     for (const [nodeId, ofBroker] of byBroker) {
@@ -198,7 +197,7 @@ export class Fetcher {
   ): object {
     const { fetchMinBytes, fetchMaxBytes, isolationLevel, clientRack, maxPartitionFetchBytes } = this.#config
     const topics = Array.from(
-      groupBy(asked, ({ one }) => one.partition.topic),
+      Map.groupBy(asked, ({ one }) => one.partition.topic),
       ([topic, ofTopic]) => ({
         ...(version >= BY_TOPIC_ID_FROM ? { topicId: ofTopic[0]!.topicId } : { topic }),
         partitions: ofTopic.map(({ one, offset, leaderEpoch }) => ({

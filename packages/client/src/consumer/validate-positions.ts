@@ -1,6 +1,5 @@
 /** Detects log truncation after a leader change (KIP-320). */
 import { ErrorCode } from '@kavka/protocol'
-import { groupBy } from '../cluster/group-by.ts'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { BrokerError, ClientError, UnsupportedVersionError } from '../errors.ts'
 import type { AssignedPartition } from './assigned-partition.ts'
@@ -30,7 +29,7 @@ export async function validatePositions(
     },
   }))
   const topics = Array.from(
-    groupBy(asked, ({ one }) => one.partition.topic),
+    Map.groupBy(asked, ({ one }) => one.partition.topic),
     ([topic, ofTopic]) => ({ topic, partitions: ofTopic.map(({ query }) => query) }),
   )
   const connection = await client.connectTo(nodeId)

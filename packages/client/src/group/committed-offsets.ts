@@ -1,7 +1,6 @@
 /** Fetches and commits a group's offsets. */
 import { ErrorCode, errorCodesIn } from '@kavka/protocol'
 import type { OffsetCommitRequest, TopicPartition } from '@kavka/protocol'
-import { groupBy } from '../cluster/group-by.ts'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { BrokerError } from '../errors.ts'
 
@@ -29,7 +28,7 @@ export async function fetchCommitted(
     partitions === null
       ? null
       : Array.from(
-          groupBy(partitions, ({ topic }) => topic),
+          Map.groupBy(partitions, ({ topic }) => topic),
           ([name, ofTopic]) => ({ name, partitionIndexes: ofTopic.map(({ partition }) => partition) }),
         )
   const response = await client.toCoordinator(
@@ -89,7 +88,7 @@ export function offsetsByTopic(
   offsets: readonly OffsetToCommit[],
 ): { readonly name: string; readonly partitions: OffsetCommitRequestPartition[] }[] {
   return Array.from(
-    groupBy(offsets, ({ topic }) => topic),
+    Map.groupBy(offsets, ({ topic }) => topic),
     ([name, ofTopic]) => ({
       name,
       partitions: ofTopic.map(({ partition, offset, leaderEpoch = -1, metadata = '' }) => ({

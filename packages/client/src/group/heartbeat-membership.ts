@@ -5,7 +5,6 @@
 import type { Random } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { ConsumerGroupHeartbeatResponse, TopicPartition, Uuid } from '@kavka/protocol'
-import { groupBy } from '../cluster/group-by.ts'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { isRetriable } from '../cluster/retriable.ts'
 import type { ConsumerConfig } from '../config/consumer-keys.ts'
@@ -147,7 +146,7 @@ export class HeartbeatMembership implements Membership {
       subscribedTopicNames: this.#topics,
       serverAssignor: groupRemoteAssignor,
       topicPartitions: Array.from(
-        groupBy(this.#owned, ({ topicId }) => topicId),
+        Map.groupBy(this.#owned, ({ topicId }) => topicId),
         ([topicId, ofTopic]) => ({ topicId, partitions: ofTopic.map(({ partition }) => partition) }),
       ),
     }))

@@ -6,7 +6,7 @@ import {
   encodeVersioned,
 } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
-import { groupBy } from '../cluster/group-by.ts'
+import { partitionsByTopic } from '../cluster/partitions-by-topic.ts'
 
 /** A member's subscription, as the group leader sees it. */
 export interface MemberSubscription {
@@ -28,7 +28,7 @@ export function encodeSubscription(
     {
       topics: [...topics].sort(),
       userData: null,
-      ownedPartitions: byTopic(owned),
+      ownedPartitions: partitionsByTopic(owned),
       generationId: generation,
       rackId: rack === '' ? null : rack,
     },
@@ -44,7 +44,7 @@ export function decodeSubscription(memberId: string, data: Buffer): MemberSubscr
 export function encodeAssignment(partitions: readonly TopicPartition[]): Buffer {
   return encodeVersioned(
     consumerProtocolAssignmentCodec,
-    { assignedPartitions: byTopic(partitions), userData: null },
+    { assignedPartitions: partitionsByTopic(partitions), userData: null },
     ASSIGNMENT_VERSION,
   )
 }
@@ -54,13 +54,6 @@ export function decodeAssignment(data: Buffer): readonly TopicPartition[] {
   return data.length === 0
     ? []
     : flat(decodeVersionedLeniently(consumerProtocolAssignmentCodec, data).assignedPartitions)
-}
-
-function byTopic(partitions: readonly TopicPartition[]): { topic: string; partitions: number[] }[] {
-  return Array.from(
-    groupBy(partitions, ({ topic }) => topic),
-    ([topic, ofTopic]) => ({ topic, partitions: ofTopic.map(({ partition }) => partition) }),
-  )
 }
 
 function flat(

@@ -6,7 +6,6 @@
 import { KAVKA_VERSION } from '@kavka/kernel'
 import { ErrorCode, errorCodesIn } from '@kavka/protocol'
 import type { AddPartitionsToTxnResponse, TopicPartition } from '@kavka/protocol'
-import { groupBy } from '../cluster/group-by.ts'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { offsetsByTopic } from '../group/committed-offsets.ts'
 import type { Committer, OffsetToCommit } from '../group/committed-offsets.ts'
@@ -182,7 +181,7 @@ export class Transactions {
 
   async #add(partitions: readonly TopicPartition[]): Promise<void> {
     const topics = Array.from(
-      groupBy(partitions, ({ topic }) => topic),
+      Map.groupBy(partitions, ({ topic }) => topic),
       ([name, ofTopic]) => ({ name, partitions: ofTopic.map(({ partition }) => partition) }),
     )
     await this.#client.toCoordinator(

@@ -2,7 +2,6 @@
 import assert from 'node:assert'
 import { ErrorCode, errorName, errorRow } from '@kavka/protocol'
 import type { ShareFetchResponse, TopicPartition, Uuid } from '@kavka/protocol'
-import { groupBy } from '../cluster/group-by.ts'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import type { BrokerConnection } from '../connection/broker-connection.ts'
 import { isRetriable } from '../cluster/retriable.ts'
@@ -140,7 +139,7 @@ export class ShareFetcher {
   fetchMore(recordsMax = this.#config.maxPollRecords): void {
     if (this.#isStopped) return
     const partitions = this.#assigned()
-    const byLeader = groupBy(partitions ?? [], (one) => this.#client.cluster.trustedLeader(one) ?? -1)
+    const byLeader = Map.groupBy(partitions ?? [], (one) => this.#client.cluster.trustedLeader(one) ?? -1)
     if (partitions === null || byLeader.delete(-1)) void this.#locate()
     for (const nodeId of new Set([...byLeader.keys(), ...this.#sessions.keys()])) {
       const session = this.#sessions.get(nodeId) ?? new ShareSession()

@@ -2,7 +2,6 @@
  * A share session with one broker (KIP-932): its partitions, its epoch and the acknowledgments for the next request.
  */
 import type { ShareAcknowledgeRequest, ShareFetchRequest, TopicPartition, Uuid } from '@kavka/protocol'
-import { groupBy } from '../cluster/group-by.ts'
 import { AcknowledgeType } from './acknowledge-type.ts'
 
 export interface SharePartition extends TopicPartition {
@@ -85,7 +84,7 @@ export class ShareSession {
     return {
       ...this.#requestFields(this.#epoch, added),
       forgottenTopicsData: Array.from(
-        groupBy(forgotten, ({ topicId }) => topicId),
+        Map.groupBy(forgotten, ({ topicId }) => topicId),
         ([topicId, ofTopic]) => ({ topicId, partitions: ofTopic.map(({ partition }) => partition) }),
       ),
     }
@@ -121,7 +120,7 @@ export class ShareSession {
       ]),
     )
     return Array.from(
-      groupBy(named.values(), ({ topicId }) => topicId),
+      Map.groupBy(named.values(), ({ topicId }) => topicId),
       ([topicId, ofTopic]) => ({
         topicId,
         partitions: ofTopic.map((partition) => ({

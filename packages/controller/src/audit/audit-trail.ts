@@ -51,9 +51,8 @@ export class AuditTrail {
 
   /** Records a failed authorization check. `request` is any object that identifies the request until it completes. */
   denied(request: object, operation: AclOperation, { type, name }: AclResource): void {
-    const lacked = this.#lacked.get(request) ?? []
+    const lacked = this.#lacked.getOrInsert(request, [])
     if (lacked.length < DENIALS_MAX) lacked.push(`${operation} ${type} ${name}`)
-    this.#lacked.set(request, lacked)
   }
 
   /**

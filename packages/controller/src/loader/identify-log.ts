@@ -15,7 +15,7 @@ export function identifyLog(image: MetadataImage, later: readonly Entry[], codec
   let id = logIdOf(image)
   let proposedId: string | null = null
   let hasMetadata = image.features.size > 0
-  let hasTopics = image.trash.size > 0 || [...image.topics.byName.keys()].some(isUserTopic)
+  let hasTopics = image.trash.size > 0 || image.topics.byName.keys().some(isUserTopic)
   for (const { kind, payload } of later) {
     if (id !== null && hasTopics) break
     if (kind !== 'data') continue

@@ -125,10 +125,7 @@ export function repeatedAmong<K>(keys: readonly K[]): ReadonlySet<K> {
 /** Removes duplicates. As in Kafka, an item requested twice appears once in the response. */
 export function distinct<T>(items: readonly T[], keyOf: (item: T) => string): readonly T[] {
   const firstByKey = new Map<string, T>()
-  for (const item of items) {
-    const key = keyOf(item)
-    if (!firstByKey.has(key)) firstByKey.set(key, item)
-  }
+  for (const item of items) firstByKey.getOrInsert(keyOf(item), item)
   return [...firstByKey.values()]
 }
 

@@ -140,16 +140,13 @@ export function topicsCutFrom({ topics }: Links, sourceClusterId: string): Set<s
 /** Whether a link would copy the topic or its ACLs again without the entry of its cutover. */
 export function needsCutover({ byId }: Links, { linkId, sourceClusterId }: LinkedTopic): boolean {
   return (
-    byId.has(linkId) ||
-    [...byId.values()].some((one) => one.sourceClusterId === sourceClusterId && one.state !== 'ended')
+    byId.has(linkId) || byId.values().some((one) => one.sourceClusterId === sourceClusterId && one.state !== 'ended')
   )
 }
 
 /** True until every partition is writable. */
 export function isReadOnlyCopy({ state, partitions }: LinkedTopic): boolean {
-  return (
-    state === 'linked' || (state !== 'discarded' && [...partitions.values()].some((one) => one.state !== 'writable'))
-  )
+  return state === 'linked' || (state !== 'discarded' && partitions.values().some((one) => one.state !== 'writable'))
 }
 
 /** The error message for a write or a change, or null if the topic is not read-only. */

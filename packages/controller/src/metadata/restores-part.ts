@@ -89,9 +89,9 @@ export function backupLoadedAtMs(image: WithRestores, topicId: Uuid): number | n
   const topic = topicFromBackup(image, topicId)
   if (topic === null) return null
   if (topic.progress.size < topic.partitions.length) return Infinity
-  const timeMs =
-    loadTimes.get(topic) ?? [...topic.progress.values()].reduce((max, one) => Math.max(max, one.loadedAtMs), -1)
-  loadTimes.set(topic, timeMs)
+  const timeMs = loadTimes.getOrInsertComputed(topic, () =>
+    topic.progress.values().reduce((max, one) => Math.max(max, one.loadedAtMs), -1),
+  )
   return timeMs < 0 ? null : timeMs
 }
 

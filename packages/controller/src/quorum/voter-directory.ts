@@ -129,7 +129,7 @@ export class VoterDirectory<Address> {
     for (const [id, reached] of this.#reached) {
       if (!isDeepStrictEqual(reached, address)) continue
       this.#reached.delete(id)
-      if (!this.#reported.has(id)) this.#reported.set(id, reached)
+      this.#reported.getOrInsert(id, reached)
       this.#notify()
     }
   }

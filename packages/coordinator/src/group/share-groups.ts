@@ -96,7 +96,7 @@ export class ShareGroups {
     const { errorCode: refused, shareState } = await this.#deps.groups.run(operations.deleteGroup, client, { groupId })
     if (shareState === null) return refused
     const forgotten = await this.#forget(client, groupId, shareState)
-    const failure = [...forgotten.values()].find((result) => result.errorCode !== ErrorCode.NONE)
+    const failure = forgotten.values().find((result) => result.errorCode !== ErrorCode.NONE)
     // Another coordinator has restarted the group. The client's retry finds out its current state.
     const errorCode =
       failure?.errorCode === ErrorCode.FENCED_STATE_EPOCH
@@ -171,9 +171,9 @@ export class ShareGroups {
     const results = await this.#state.forget({ client, groupId }, asked)
     return new Map(
       Array.from(results, ([topicId, ofTopic]) => {
-        const failure = [...ofTopic.values()].find(
-          ({ errorCode }) => errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-        )
+        const failure = ofTopic
+          .values()
+          .find(({ errorCode }) => errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
         return [topicId, failure ?? { errorCode: ErrorCode.NONE, errorMessage: null }]
       }),
     )

@@ -1,5 +1,4 @@
 /** The cluster links on one broker. Without a link, only `ReleasedStarts` can have a timer. */
-import { groupBy } from '@kavka/client'
 import { isReadOnlyCopy, runnerOf } from '@kavka/controller'
 import type { TimerHandle } from '@kavka/kernel'
 import { ZERO_UUID } from '@kavka/protocol'
@@ -101,7 +100,7 @@ export class Links {
     const led = [...ports.replicas.partitions()].filter(
       ({ role, lineage }) => role === 'leader' && lineage.access === 'read-only',
     )
-    const byLink = groupBy(led, ({ topicId }) => topics.get(topicId)?.linkId)
+    const byLink = Map.groupBy(led, ({ topicId }) => topics.get(topicId)?.linkId)
     for (const [linkId, link] of byId) {
       this.#copiers
         .getOrInsertComputed(linkId, () => new LinkCopier(ports, linkId))

@@ -19,7 +19,7 @@ export function withCurrentNames(given: ReadonlyMap<string, string>): Completed 
   fillInAddresses(properties, notes)
   const difference = properties.get(TIMESTAMP_DIFFERENCE)
   if (difference !== undefined) {
-    for (const end of ['before', 'after']) setIfMissing(properties, `log.message.timestamp.${end}.max.ms`, difference)
+    for (const end of ['before', 'after']) properties.getOrInsert(`log.message.timestamp.${end}.max.ms`, difference)
     properties.delete(TIMESTAMP_DIFFERENCE)
     notes.push(
       `${TIMESTAMP_DIFFERENCE} is deprecated since Kafka 3.6; applying it as log.message.timestamp.before.max.ms and log.message.timestamp.after.max.ms`,
@@ -32,7 +32,7 @@ export function withCurrentNames(given: ReadonlyMap<string, string>): Completed 
 function fillInNodeId(properties: Map<string, string>): void {
   const brokerId = properties.get('broker.id')?.trim()
   if (brokerId === '-1') properties.delete('broker.id')
-  else if (brokerId !== undefined) setIfMissing(properties, 'node.id', brokerId)
+  else if (brokerId !== undefined) properties.getOrInsert('node.id', brokerId)
 }
 
 function fillInAddresses(properties: Map<string, string>, notes: string[]): void {
@@ -41,19 +41,14 @@ function fillInAddresses(properties: Map<string, string>, notes: string[]): void
   const [host, port, advertisedHost, advertisedPort] = ADDRESS_KEYS.map((key) => properties.get(key)?.trim())
   for (const key of used) properties.delete(key)
   const isBound = properties.has('listeners')
-  setIfMissing(properties, 'listeners', `PLAINTEXT://${host ?? ''}:${port ?? DEFAULT_PORT}`)
+  properties.getOrInsert('listeners', `PLAINTEXT://${host ?? ''}:${port ?? DEFAULT_PORT}`)
   const advertised = advertisedHost ?? (advertisedPort === undefined ? undefined : host)
   if (advertised !== undefined && !isBound) {
-    setIfMissing(
-      properties,
+    properties.getOrInsert(
       'advertised.listeners',
       `PLAINTEXT://${advertised}:${advertisedPort ?? port ?? DEFAULT_PORT}`,
     )
   }
   const taken = isBound ? 'ignored because listeners is set' : `applied as listeners=${properties.get('listeners')}`
   notes.push(`${used.join(', ')}: removed in Kafka 3; ${taken}`)
-}
-
-function setIfMissing(properties: Map<string, string>, key: string, value: string): void {
-  if (!properties.has(key)) properties.set(key, value)
 }

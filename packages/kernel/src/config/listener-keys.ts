@@ -41,7 +41,7 @@ export function listenerConfig(
   const isExempt = shared.sslClientAuth !== 'none' && protocolsOf(shared).get(listener.toUpperCase()) === 'SASL_SSL'
   const config: BrokerConfig = isExempt ? { ...shared, sslClientAuth: 'none' } : shared
   const ofListener = `${LISTENER_PREFIX}${listener.toLowerCase()}.`
-  if (![...given.keys()].some((key) => key.startsWith(ofListener))) return config
+  if (!given.keys().some((key) => key.startsWith(ofListener))) return config
   const prefixes = mechanism === null ? [ofListener] : [`${ofListener}${mechanism.toLowerCase()}.`, ofListener]
   const values: Record<string, unknown> = { ...config }
   for (const [property, row] of rows) {

@@ -13,7 +13,7 @@ const SHARE_SESSION_LEAD_MS = 100
  * requests of that client treat a disconnect as a retriable error.
  */
 export function drainConnections(connections: ReadonlyMap<Connection, Peer>, scheduler: Scheduler): void {
-  const hasSessions = [...connections.values()].some(({ isShareConsumer }) => isShareConsumer === true)
+  const hasSessions = connections.values().some(({ isShareConsumer }) => isShareConsumer === true)
   const later = hasSessions ? sleep(scheduler, SHARE_SESSION_LEAD_MS) : null
   // All stop reading now. A Metadata response would tell the client of this broker again.
   for (const [connection, peer] of connections) connection.drain(peer.isShareConsumer === true ? null : later)

@@ -100,8 +100,7 @@ export class PendingLogins {
 
   #add(waiting: Waiting): void {
     const { network } = waiting
-    const pending = this.#pending.get(network) ?? new Set()
-    this.#pending.set(network, pending.add(waiting))
+    this.#pending.getOrInsertComputed(network, () => new Set()).add(waiting)
     this.#size++
   }
 

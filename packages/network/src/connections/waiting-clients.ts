@@ -7,12 +7,11 @@ export class WaitingClients<Listener> {
   #arrivals = 0
 
   get size(): number {
-    return [...this.#byListener.values()].reduce((count, waiting) => count + waiting.size, 0)
+    return this.#byListener.values().reduce((count, waiting) => count + waiting.size, 0)
   }
 
   add(listener: Listener, begin: () => void): void {
-    const waiting = this.#byListener.get(listener) ?? new Map<() => void, number>()
-    this.#byListener.set(listener, waiting.set(begin, this.#arrivals++))
+    this.#byListener.getOrInsertComputed(listener, () => new Map()).set(begin, this.#arrivals++)
   }
 
   /** Returns false if the client was not waiting. */

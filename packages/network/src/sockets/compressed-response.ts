@@ -98,9 +98,7 @@ const compressedFiles = new WeakMap<Buffer, Promise<Buffer>>()
  * the thread pool with disk I/O.
  */
 function compressOnce(file: Buffer): Promise<Buffer> {
-  const compressed = compressedFiles.get(file) ?? compress(file, constants.Z_BEST_COMPRESSION)
-  compressedFiles.set(file, compressed)
-  return compressed
+  return compressedFiles.getOrInsertComputed(file, () => compress(file, constants.Z_BEST_COMPRESSION))
 }
 
 function compress(plain: Buffer, level: number): Promise<Buffer> {

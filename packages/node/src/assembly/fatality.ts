@@ -1,11 +1,6 @@
 /** Collects fatal errors from any part of a node. The first one is kept. */
 export class Fatality {
-  readonly failed: Promise<Error>
-  readonly fail: (cause: Error) => void
-
-  constructor() {
-    let resolveFailed: (cause: Error) => void = () => {}
-    this.failed = new Promise((resolve) => (resolveFailed = resolve))
-    this.fail = resolveFailed
-  }
+  readonly #first = Promise.withResolvers<Error>()
+  readonly failed = this.#first.promise
+  readonly fail: (cause: Error) => void = this.#first.resolve
 }

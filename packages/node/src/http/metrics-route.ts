@@ -47,9 +47,7 @@ export class MetricsRoute {
   }
 
   #body(encoding: Encoding): Promise<readonly Buffer[] | null> {
-    const body = this.#bodies.get(encoding) ?? this.#render(encoding)
-    this.#bodies.set(encoding, body)
-    return body
+    return this.#bodies.getOrInsertComputed(encoding, () => this.#render(encoding))
   }
 
   async #render(encoding: Encoding): Promise<readonly Buffer[] | null> {
@@ -65,7 +63,7 @@ export class MetricsRoute {
     }
     let reuseMs = 0
     try {
-      const body = await (encoding === 'gzip' ? gzipChunks(encoded()) : collected(encoded()))
+      const body = await (encoding === 'gzip' ? gzipChunks(encoded()) : Array.fromAsync(encoded()))
       reuseMs = Math.min(REUSE.msMax, ((plainBytes - REUSE.freeBytes) / MIB) * REUSE.msPerMib)
       return body
     } finally {
@@ -75,12 +73,6 @@ export class MetricsRoute {
       else this.#expiries.set(encoding, this.#scheduler.after(remainingMs, expire))
     }
   }
-}
-
-async function collected(chunks: AsyncIterable<Buffer>): Promise<readonly Buffer[]> {
-  const all = []
-  for await (const chunk of chunks) all.push(chunk)
-  return all
 }
 
 /** The server writes an asynchronous iterable at the client's pace. */

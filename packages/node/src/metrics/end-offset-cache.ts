@@ -100,8 +100,7 @@ export class EndOffsetCache {
         entry.leader = leader
         entry.requestedMs = nowMs
         if (leader === null || leader === this.#deps.nodeId) continue
-        if (!byLeader.has(leader)) byLeader.set(leader, [])
-        byLeader.get(leader)!.push(entry)
+        byLeader.getOrInsert(leader, []).push(entry)
       }
     }
     await Promise.all(Array.from(byLeader.values(), (led) => this.#requestFromLeader(led)))

@@ -27,7 +27,7 @@ export function* snapshotOffsets(views: Iterable<GroupView>): Generator<void, Of
     for (const { topic, partition, committedOffset } of offsets) {
       if (current?.topic !== topic) {
         committed.push((current = { groupId, topic, partitions: [], offsets: [] }))
-        partitions.set(topic, (ofTopic = partitions.get(topic) ?? new Set()))
+        ofTopic = partitions.getOrInsertComputed(topic, () => new Set())
       }
       current.partitions.push(partition)
       current.offsets.push(committedOffset)

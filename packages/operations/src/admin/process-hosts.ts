@@ -8,7 +8,7 @@ export function groupedByHost(brokers: readonly { readonly id: number; readonly 
   const hosts = new Map<string, number[]>()
   for (const { id, host } of brokers.toSorted((a, b) => a.id - b.id)) {
     const key = `${id % PROCESS_ID_STEP} ${host}`
-    hosts.set(key, [...(hosts.get(key) ?? []), id])
+    hosts.getOrInsert(key, []).push(id)
   }
   return [...hosts.values()]
 }

@@ -88,15 +88,12 @@ export class DirectoryAssignments {
   #requestFor(claims: readonly Claim[]): AssignReplicasToDirsRequest {
     const directories = new Map<Uuid, Map<Uuid, AssignReplicasToDirsRequestPartitionData[]>>()
     for (const { partition, directory } of claims) {
-      let topics = directories.get(directory)
-      if (topics === undefined) directories.set(directory, (topics = new Map()))
-      const partitions = topics.get(partition.topicId)
+      const topics = directories.getOrInsertComputed(directory, () => new Map())
       const entry = {
         partitionIndex: partition.partition,
         verifiedPartitionEpoch: partition.integrity.verifiedPartitionEpoch,
       }
-      if (partitions === undefined) topics.set(partition.topicId, [entry])
-      else partitions.push(entry)
+      topics.getOrInsert(partition.topicId, []).push(entry)
     }
     return {
       brokerId: this.#localId,

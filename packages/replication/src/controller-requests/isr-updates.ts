@@ -94,9 +94,7 @@ export class IsrUpdates {
         leaderRecoveryState: 0,
         partitionEpoch: proposal.partitionEpoch,
       }
-      const entries = topics.get(partition.topicId)
-      if (entries === undefined) topics.set(partition.topicId, [entry])
-      else entries.push(entry)
+      topics.getOrInsert(partition.topicId, []).push(entry)
     }
     return {
       brokerId: this.#localId,

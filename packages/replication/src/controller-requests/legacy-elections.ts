@@ -90,9 +90,7 @@ export class LegacyElections {
     for (const {
       topicPartition: { topic, partition },
     } of partitions) {
-      const ofTopic = byTopic.get(topic)
-      if (ofTopic === undefined) byTopic.set(topic, [partition])
-      else ofTopic.push(partition)
+      byTopic.getOrInsert(topic, []).push(partition)
     }
     const topicPartitions = Array.from(byTopic, ([topic, numbers]) => ({ topic, partitions: numbers }))
     return { electionType: UNCLEAN, topicPartitions, timeoutMs: this.#options.requestTimeoutMs }

@@ -30,8 +30,7 @@ export class HostedPartitions {
 
   add(partition: Partition): void {
     const { topic, partition: number } = partition.topicPartition
-    let numbers = this.#byName.get(topic)
-    if (numbers === undefined) this.#byName.set(topic, (numbers = new Map()))
+    const numbers = this.#byName.getOrInsertComputed(topic, () => new Map())
     numbers.set(number, partition)
     this.#byId.set(partition, partition)
   }

@@ -7,9 +7,7 @@ export class LeadershipListeners {
   readonly #byTopic = new Map<string, LeadershipListener[]>()
 
   add(topic: string, listener: LeadershipListener): void {
-    const listeners = this.#byTopic.get(topic)
-    if (listeners === undefined) this.#byTopic.set(topic, [listener])
-    else listeners.push(listener)
+    this.#byTopic.getOrInsert(topic, []).push(listener)
   }
 
   tell(partition: Partition, change: RoleChange): void {

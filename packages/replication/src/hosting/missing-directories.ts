@@ -18,9 +18,7 @@ export function missingDirectories(
       if (!registration.replicas.includes(localId)) continue
       const directory = directoryOf(registration, localId)
       if (directory === LOST_DIRECTORY || hasOnlineDirectory(own, directory)) continue
-      const place = missing.get(directory) ?? { replicas: 0 }
-      place.replicas++
-      missing.set(directory, place)
+      missing.getOrInsert(directory, { replicas: 0 }).replicas++
     }
   }
   return missing

@@ -33,7 +33,7 @@ export class ReassignmentChecks {
   /** Call it when the registration of the partition has changed. */
   review(partition: Partition): void {
     if (verifierOf(partition.registration) !== this.#localId) return this.forget(partition)
-    if (!this.#waiting.has(partition)) this.#waiting.set(partition, 'none')
+    this.#waiting.getOrInsert(partition, 'none')
     this.#timer ??= this.#dependencies.scheduler.after(0, () => this.#poll())
   }
 

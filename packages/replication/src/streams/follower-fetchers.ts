@@ -63,10 +63,9 @@ export class FollowerFetchers {
   }
 
   #fetcherOf(leaderId: NodeId): FollowerFetcher {
-    const known = this.#fetchers.get(leaderId)
-    if (known !== undefined) return known
-    const fetcher = new FollowerFetcher({ ...this.#options, leaderId }, this.#dependencies)
-    this.#fetchers.set(leaderId, fetcher)
-    return fetcher
+    return this.#fetchers.getOrInsertComputed(
+      leaderId,
+      () => new FollowerFetcher({ ...this.#options, leaderId }, this.#dependencies),
+    )
   }
 }

@@ -60,8 +60,7 @@ const heldPaths = new WeakMap<FileSystem, Map<string, number>>()
 /** Returns the unlock function, or an error message if the directory is in use. */
 export function lockDirectory(directory: string, { disk, processes, lockFile }: LockPorts): Result<() => void, string> {
   const path = `${directory}/${LOCK_FILE}`
-  const held = heldPaths.get(disk) ?? new Map<string, number>()
-  heldPaths.set(disk, held)
+  const held = heldPaths.getOrInsertComputed(disk, () => new Map())
   if (held.get(path) === processes.id) return failure(inUse(directory, `process ${processes.id}`))
   const holder = runningHolder(disk, directory, processes)
   if (holder?.isCertain) return failure(inUse(directory, `process ${holder.id}`))

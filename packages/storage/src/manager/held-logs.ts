@@ -42,7 +42,7 @@ export class HeldLogs {
 
   /** Call it when a log of the partition gets this topic ID. */
   index(name: string, topicId: Uuid): void {
-    this.#namesByTopic.set(topicId, (this.#namesByTopic.get(topicId) ?? new Set<string>()).add(name))
+    this.#namesByTopic.getOrInsertComputed(topicId, () => new Set()).add(name)
   }
 
   add(name: string, held: HeldLog): void {

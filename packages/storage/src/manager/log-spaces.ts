@@ -112,11 +112,9 @@ export class LogSpaces {
       }
       if (directory.space.state === 'available') continue
       users!.removals.hurry(directory.path)
-      if (!this.#splits.has(store))
-        this.#splits.set(
-          store,
-          this.#splitSegments(store).finally(() => this.#splits.delete(store)),
-        )
+      void this.#splits.getOrInsertComputed(store, () =>
+        this.#splitSegments(store).finally(() => this.#splits.delete(store)),
+      )
     }
   }
 

@@ -193,7 +193,7 @@ export class TrashBin {
   /** The size of the erased logs whose files still exist. */
   erasingBytes(): number {
     this.#forgetErased()
-    return [...this.#erasing.values()].reduce((sum, bytes) => sum + bytes, 0)
+    return this.#erasing.values().reduce((sum, bytes) => sum + bytes, 0)
   }
 
   /** Removes the files of erased logs now. Returns false if there are none. */

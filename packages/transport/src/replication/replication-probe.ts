@@ -25,8 +25,7 @@ export function probeReplication(
   self: { readonly clusterId: string; readonly nodeId: NodeId },
   { scheduler, security }: { readonly scheduler: Scheduler; readonly security: NodeSecurity },
 ): ReplicationProbe {
-  let settle: (result: ReplicationProbeResult) => void
-  const result = new Promise<ReplicationProbeResult>((resolve) => (settle = resolve))
+  const { promise: result, resolve: settle } = Promise.withResolvers<ReplicationProbeResult>()
   const credentialsOf = credentialsBy(() => ({
     ...security,
     failed: (error) => {

@@ -83,9 +83,7 @@ function responseOf(
 ): Encodable<AlterReplicaLogDirsResponse> {
   const byTopic = new Map<string, { partitionIndex: number; errorCode: number }[]>()
   for (const [index, { replica }] of moves.entries()) {
-    const partitions = byTopic.get(replica.topic) ?? []
-    partitions.push({ partitionIndex: replica.partition, errorCode: errorOf(index) })
-    byTopic.set(replica.topic, partitions)
+    byTopic.getOrInsert(replica.topic, []).push({ partitionIndex: replica.partition, errorCode: errorOf(index) })
   }
   const results = Array.from(byTopic, ([topicName, partitions]) => ({ topicName, partitions }))
   return { results }

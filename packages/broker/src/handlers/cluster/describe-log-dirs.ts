@@ -53,19 +53,16 @@ function describe(directory: LogDirectoryView, isWanted: Wanted): Directory {
   const { path, totalBytes, usableBytes, isCordoned } = directory
   if (directory.state === 'offline') return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, logDir: path, isCordoned }
   const byTopic = new Map<string, Partition[]>()
-  const add = (topic: string, described: Partition): void => {
-    const ofTopic = byTopic.get(topic)
-    if (ofTopic === undefined) byTopic.set(topic, [described])
-    else ofTopic.push(described)
-  }
   for (const log of directory.replicas) {
     const { topic, partition } = log.topicPartition
-    if (isWanted(topic, partition)) add(topic, describeLog(log))
+    if (isWanted(topic, partition)) byTopic.getOrInsert(topic, []).push(describeLog(log))
   }
   for (const { topicPartition, sizeBytes, offsetLag } of directory.futures) {
     const { topic, partition } = topicPartition
     if (isWanted(topic, partition))
-      add(topic, { partitionIndex: partition, partitionSize: sizeBytes, offsetLag, isFutureKey: true })
+      byTopic
+        .getOrInsert(topic, [])
+        .push({ partitionIndex: partition, partitionSize: sizeBytes, offsetLag, isFutureKey: true })
   }
   const topics = [...byTopic].map(([name, partitions]) => ({ name, partitions }))
   return { logDir: path, topics, totalBytes, usableBytes, reclaimableBytes: directory.reclaimableBytes, isCordoned }

@@ -16,8 +16,7 @@ export function* withoutDuplicates(groups: readonly RequestGroup[]): Iterable<Re
     }
     const topics = group.topics.map((topic) => {
       const key = JSON.stringify([group.groupId, topic.name, topic.topicId])
-      const partitions = seen.get(key) ?? new Set()
-      seen.set(key, partitions)
+      const partitions = seen.getOrInsertComputed(key, () => new Set())
       return { ...topic, partitionIndexes: topic.partitionIndexes.filter((index) => isNew(partitions, index)) }
     })
     yield { ...group, topics }

@@ -1,16 +1,10 @@
 import { setImmediate as tick } from 'node:timers/promises'
 import { ProduceGate } from './produce-gate.ts'
 
-function deferred() {
-  let settle!: { resolve(): void; reject(error: Error): void }
-  const promise = new Promise<void>((resolve, reject) => void (settle = { resolve, reject }))
-  return { promise, ...settle }
-}
-
 test.each([0, 1, 2])('a wait in stage %i holds back later requests of that connection only', async (waiting) => {
   const gate = new ProduceGate()
   const passed: string[] = []
-  const waits = new Map(['a', 'b'].map((name) => [name, deferred()]))
+  const waits = new Map(['a', 'b'].map((name) => [name, Promise.withResolvers<void>()]))
   const stages = [
     ...[0, 1, 2].map((stage) => (name: string) => (stage === waiting ? waits.get(name)?.promise : undefined)),
     (name: string) => void passed.push(name),

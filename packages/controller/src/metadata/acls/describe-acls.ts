@@ -4,17 +4,12 @@ import type { DescribeAclsRequest, DescribeAclsResponse, Encodable } from '@kavk
 import type { MetadataImage } from '../image.ts'
 import { filterMatches } from './acl-filter.ts'
 import { patternKey } from './acls-part.ts'
-import type { AccessControlEntry } from './acls-part.ts'
 
 export function describeAcls({ acls }: MetadataImage, filter: DescribeAclsRequest): Encodable<DescribeAclsResponse> {
-  const patterns = new Map<string, AccessControlEntry[]>()
-  for (const entry of acls.byId.values()) {
-    if (!filterMatches(filter, entry)) continue
-    const key = patternKey(entry.resourceType, entry.patternType, entry.resourceName)
-    const entries = patterns.get(key)
-    if (entries === undefined) patterns.set(key, [entry])
-    else entries.push(entry)
-  }
+  const patterns = Map.groupBy(
+    acls.byId.values().filter((entry) => filterMatches(filter, entry)),
+    (entry) => patternKey(entry.resourceType, entry.patternType, entry.resourceName),
+  )
   const resources = Array.from(patterns.values(), (entries) => {
     const { resourceType, resourceName, patternType } = entries[0]!
     return {

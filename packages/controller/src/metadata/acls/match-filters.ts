@@ -46,9 +46,9 @@ function indexOf(searches: readonly Search[], acls: Acls): SearchIndex {
   const index: SearchIndex = new Map()
   const prefixLengths = [...new Set([...acls.prefixLengths.values()].flatMap((lengths) => [...lengths.keys()]))]
   for (const search of searches) {
-    const byHost = obtain(index, search.filter.principalFilter, () => new Map())
-    const byName = obtain(byHost, search.filter.hostFilter, () => new Map())
-    for (const name of namesOf(search.filter, prefixLengths)) obtain(byName, name, () => []).push(search)
+    const byHost = index.getOrInsertComputed(search.filter.principalFilter, () => new Map())
+    const byName = byHost.getOrInsertComputed(search.filter.hostFilter, () => new Map())
+    for (const name of namesOf(search.filter, prefixLengths)) byName.getOrInsertComputed(name, () => []).push(search)
   }
   return index
 }
@@ -69,9 +69,4 @@ function candidatesOf(index: SearchIndex, { principal, host, resourceName }: Acc
 
 function lookUp<Value>(map: By<Value>, key: string): Value[] {
   return [map.get(key), map.get(null)].filter((value) => value !== undefined)
-}
-
-function obtain<Value>(map: By<Value>, key: string | null, create: () => NoInfer<Value>): Value {
-  if (!map.has(key)) map.set(key, create())
-  return map.get(key)!
 }

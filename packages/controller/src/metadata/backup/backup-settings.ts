@@ -12,7 +12,7 @@ const BACKUP_ENABLE = 'kavka.backup.enable'
 export function obstacleToBackup(image: MetadataImage): string | null {
   const older = checkAllNodesCanRead(image, 'backup')
   if (older !== null) return older.errorMessage
-  const without = [...image.brokers.values()].find(({ features }) => !features.has(BUCKET_FEATURE.name))
+  const without = image.brokers.values().find(({ features }) => !features.has(BUCKET_FEATURE.name))
   return without === undefined ? null : `Broker ${without.id} has no bucket; set kavka.bucket.url on every broker.`
 }
 
@@ -23,7 +23,7 @@ export function checkBackupSettings(
   before: Overrides,
   after: Overrides,
 ): ApiError | null {
-  const own = broker === '' ? undefined : [...after.keys()].find((name) => name.startsWith('kavka.backup.'))
+  const own = broker === '' ? undefined : after.keys().find((name) => name.startsWith('kavka.backup.'))
   if (own !== undefined)
     return apiError(ErrorCode.INVALID_CONFIG, `Cannot set ${own} on broker ${broker}: set it for the whole cluster.`)
   const isEnabling = isTrue(after.get(BACKUP_ENABLE)) && !isTrue(before.get(BACKUP_ENABLE))

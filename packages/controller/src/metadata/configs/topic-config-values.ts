@@ -25,11 +25,9 @@ export function topicConfigValues(
 ): TopicConfigValue[] {
   const cluster = clusterOverrides(image)
   const defaults = topicDefaults(settings.config, cluster)
-  let inherited = inheritedValues.get(defaults)
-  if (inherited === undefined) {
-    inherited = topicRows.map((row) => valueOf(row, defaults, new Map(), cluster))
-    inheritedValues.set(defaults, inherited)
-  }
+  const inherited = inheritedValues.getOrInsertComputed(defaults, () =>
+    topicRows.map((row) => valueOf(row, defaults, new Map(), cluster)),
+  )
   const config = overrides.size === 0 ? defaults : resolveTopicConfig(settings.config, cluster, overrides)
   const shown: TopicConfigValue[] = []
   for (const [index, row] of topicRows.entries()) {

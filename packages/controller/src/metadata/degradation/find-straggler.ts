@@ -46,7 +46,6 @@ export function findStraggler(shares: Shares, stallMsMin: number, hostsMax: numb
 
 function grouped<Key>(shares: Shares, keysOf: (share: LateShare) => readonly Key[]): Map<Key, LateShare[]> {
   const groups = new Map<Key, LateShare[]>()
-  for (const share of shares)
-    for (const key of keysOf(share)) (groups.get(key) ?? groups.set(key, []).get(key)!).push(share)
+  for (const share of shares) for (const key of keysOf(share)) groups.getOrInsert(key, []).push(share)
   return groups
 }

@@ -147,7 +147,7 @@ function refusal(errorCode: number): Decision<{ readonly errorCode: number; read
 /** Returns the token with this HMAC, or an error code if it is unknown or the requester may not change it. */
 function tokenFor({ image, keys, principal }: TokenContext, hmac: Buffer): Token | number {
   if (keys === null) return ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED
-  const token = [...image.delegationTokens.values()].find(({ tokenId }) => keys.isHmacOf(tokenId, hmac))
+  const token = image.delegationTokens.values().find(({ tokenId }) => keys.isHmacOf(tokenId, hmac))
   if (token === undefined) return ErrorCode.DELEGATION_TOKEN_NOT_FOUND
   return token.owner === principal || token.renewers.includes(principal)
     ? token

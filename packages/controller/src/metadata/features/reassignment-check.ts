@@ -11,5 +11,5 @@ export function verifiesForReassignments({ brokers }: MetadataImage, brokerId: N
 }
 
 export function controllersAwaitVerification({ controllers }: MetadataImage): boolean {
-  return [...controllers.values()].every(({ features }) => features.has(REASSIGNMENT_CHECK_FEATURE.name))
+  return controllers.values().every(({ features }) => features.has(REASSIGNMENT_CHECK_FEATURE.name))
 }

@@ -39,7 +39,7 @@ function obstacleToValidation({ image, settings }: DecisionContext, topic: strin
     ({ features }) => !features.has(SCHEMA_VALIDATION_FEATURE.name),
   )
   if (older !== undefined) return `node ${older.id} runs a version that cannot enforce it. Upgrade all nodes first.`
-  const without = [...brokers.values()].find(({ features }) => !features.has(SCHEMA_REGISTRY_FEATURE.name))
+  const without = brokers.values().find(({ features }) => !features.has(SCHEMA_REGISTRY_FEATURE.name))
   if (without === undefined) return null
   return `broker ${without.id} does not run the built-in schema registry. Set kavka.schema.registry.enable=true on every broker.`
 }

@@ -34,9 +34,9 @@ export function raisedRetention(
   const before = deleteRetentionMsOf(context, topicOverrides(context.image, topic.name))
   const after = deleteRetentionMsOf(context, overrides)
   if (after <= before) return []
-  const isPending = [...topic.partitions.values()].some(
-    (one) => 'proof' in one && (one.proof.tombstones?.timeMs ?? -1) < topic.raisedAtMs,
-  )
+  const isPending = topic.partitions
+    .values()
+    .some((one) => 'proof' in one && (one.proof.tombstones?.timeMs ?? -1) < topic.raisedAtMs)
   const formerRetentionMs = Math.min(before, isPending ? topic.formerRetentionMs : Infinity)
   return [linkedTopicRecord({ ...topic, raisedAtMs, formerRetentionMs }, topic.state)]
 }

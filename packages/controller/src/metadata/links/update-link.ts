@@ -96,9 +96,9 @@ function decidePut(image: MetadataImage, link: LinkRecord): Update {
   if (error !== null) return rejected(error.errorCode, error.errorMessage)
   if (version !== (byId.get(linkId)?.version ?? -1) + 1)
     return rejected(ErrorCode.INVALID_UPDATE_VERSION, `Link ${name} has changed meanwhile. Repeat the command`)
-  if ([...byId.values()].some((other) => other.name === name && other.linkId !== linkId))
+  if (byId.values().some((other) => other.name === name && other.linkId !== linkId))
     return rejected(ErrorCode.DUPLICATE_RESOURCE, `Link ${name} already exists`)
-  if (state === 'removed' && [...topics.values()].some((topic) => topic.linkId === linkId && isReadOnlyCopy(topic)))
+  if (state === 'removed' && topics.values().some((topic) => topic.linkId === linkId && isReadOnlyCopy(topic)))
     return rejected(
       ErrorCode.POLICY_VIOLATION,
       `Link ${name} still has read-only topics. Run \`kavka link promote ${name}\` or \`kavka link failover ${name}\` first. Neither changes the source`,

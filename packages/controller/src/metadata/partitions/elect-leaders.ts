@@ -109,12 +109,7 @@ function electUncleanly(context: DecisionContext, located: LocatedPartition, rec
 }
 
 function responseOf(outcomes: readonly Outcome[]): Response {
-  const byTopic = new Map<string, Outcome[]>()
-  for (const outcome of outcomes) {
-    const ofTopic = byTopic.get(outcome.topic)
-    if (ofTopic === undefined) byTopic.set(outcome.topic, [outcome])
-    else ofTopic.push(outcome)
-  }
+  const byTopic = Map.groupBy(outcomes, ({ topic }) => topic)
   const replicaElectionResults = [...byTopic].map(([topic, results]) => ({
     topic,
     partitionResult: results.map(({ partition: partitionId, error }) => ({ partitionId, ...error })),

@@ -56,7 +56,7 @@ export function problemOfIntent(image: IndexedImage, { type, brokers, topics }: 
   if (type !== 'decommission') return null
   if (brokers.length === 0) return 'A decommission needs at least one broker.'
   const stays = (id: NodeId): boolean => !brokers.includes(id) && modeOf(image, id) !== 'decommissioning'
-  return [...image.brokers.keys()].some(stays) ? null : 'The last broker of a cluster cannot be decommissioned.'
+  return image.brokers.keys().some(stays) ? null : 'The last broker of a cluster cannot be decommissioned.'
 }
 
 export function isSameKind(running: PlacementIntent, asked: PlacementIntent): boolean {

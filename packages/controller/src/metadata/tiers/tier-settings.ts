@@ -50,7 +50,7 @@ function obstacleToTiering({ image, settings }: DecisionContext, topic: string):
     return `${cannot}: it is an internal topic.`
   const older = nodeThatCannotRead(image, 'tiers')
   if (older !== null) return `${cannot}: node ${older} runs a version without tiered storage. Upgrade all nodes first.`
-  const without = [...image.brokers.values()].find(({ features }) => !features.has(BUCKET_FEATURE.name))
+  const without = image.brokers.values().find(({ features }) => !features.has(BUCKET_FEATURE.name))
   return without === undefined
     ? null
     : `${cannot}: Tiered Storage functionality is disabled in the broker. Broker ${without.id} has no bucket; set kavka.bucket.url on every broker.`

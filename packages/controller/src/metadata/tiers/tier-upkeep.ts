@@ -34,8 +34,7 @@ function erasedTiers(image: MetadataImage): MetadataRecord[] {
 }
 
 function topicsWithoutTier(image: MetadataImage): TopicImage[] {
-  const names = enabledTopics.get(image.configs) ?? namesOfEnabled(image)
-  enabledTopics.set(image.configs, names)
+  const names = enabledTopics.getOrInsertComputed(image.configs, () => namesOfEnabled(image))
   const topics = names.flatMap((name) => image.topics.byName.get(name) ?? [])
   const without = topics.filter(({ id }) => tierOf(image, id) === null)
   return without.length > 0 && nodeThatCannotRead(image, 'tiers') === null ? without : []

@@ -65,7 +65,7 @@ export class ClassicMembership implements Membership {
 
   get revoked(): readonly PartitionName[] {
     const assigned = this.#assigned
-    return assigned === null ? [] : [...this.owned].filter((partition) => !assigned.has(partition))
+    return assigned === null ? [] : [...this.owned.difference(assigned)]
   }
 
   isSureOf(partition: PartitionName, nowMs: number): boolean {

@@ -76,7 +76,7 @@ export class HeartbeatMembership implements Membership {
   }
 
   get revoked(): readonly PartitionName[] {
-    return [...this.owned].filter((partition) => !this.#assigned.has(partition))
+    return [...this.owned.difference(this.#assigned)]
   }
 
   /**

@@ -76,9 +76,7 @@ export function byTopic(names: Iterable<PartitionName>): Map<string, number[]> {
   for (const name of names) {
     const at = name.lastIndexOf('-')
     const topic = name.slice(0, at)
-    const partitions = topics.get(topic)
-    if (partitions === undefined) topics.set(topic, [Number(name.slice(at + 1))])
-    else partitions.push(Number(name.slice(at + 1)))
+    topics.getOrInsert(topic, []).push(Number(name.slice(at + 1)))
   }
   for (const partitions of topics.values()) partitions.sort((one, other) => one - other)
   return topics

@@ -184,9 +184,7 @@ export class ConsumerScript extends CoreScript {
   }
 
   #consumer(name: string): Consumer {
-    let consumer = this.#consumers.get(name)
-    if (consumer === undefined) this.#consumers.set(name, (consumer = { memberId: name, epoch: -1, owned: [] }))
-    return consumer
+    return this.#consumers.getOrInsert(name, { memberId: name, epoch: -1, owned: [] })
   }
 
   #describe(): string {

@@ -146,9 +146,7 @@ export class GroupScript extends CoreScript {
   }
 
   #client(name: string): Client {
-    let client = this.#clients.get(name)
-    if (client === undefined) this.#clients.set(name, (client = { memberId: '', generationId: -1 }))
-    return client
+    return this.#clients.getOrInsert(name, { memberId: '', generationId: -1 })
   }
 
   protected renderAnswer(name: string, call: string, body: unknown): string {

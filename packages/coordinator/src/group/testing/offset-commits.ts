@@ -97,8 +97,6 @@ export class OffsetCommits {
   }
 
   #registerOf(partition: PartitionName): OffsetRegisterInvariant {
-    let register = this.#registers.get(partition)
-    if (register === undefined) this.#registers.set(partition, (register = new OffsetRegisterInvariant(partition)))
-    return register
+    return this.#registers.getOrInsertComputed(partition, () => new OffsetRegisterInvariant(partition))
   }
 }

@@ -172,9 +172,7 @@ export class StreamsScript extends CoreScript {
   }
 
   #thread(name: string): Thread {
-    let thread = this.#threads.get(name)
-    if (thread === undefined) this.#threads.set(name, (thread = { epoch: -1, endpointEpoch: 0 }))
-    return thread
+    return this.#threads.getOrInsert(name, { epoch: -1, endpointEpoch: 0 })
   }
 
   #describe(): string {

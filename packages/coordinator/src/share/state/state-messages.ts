@@ -95,10 +95,10 @@ async function perGroup<
   const found = new Map<string, Answer>()
   await Promise.all(
     Array.from(
-      grouped(items, ({ key }) => key.groupId),
+      Map.groupBy(items, ({ key }) => key.groupId),
       async ([groupId, ofGroup]) => {
         const topics = Array.from(
-          grouped(ofGroup, ({ key }) => key.topicId),
+          Map.groupBy(ofGroup, ({ key }) => key.topicId),
           ([topicId, ofTopic]) => ({ topicId, partitions: ofTopic.map(partitionOf) }),
         )
         const response = await send(groupId, topics)
@@ -111,14 +111,4 @@ async function perGroup<
   )
   const answers = items.map(({ key }) => found.get(coordinatorKeyOf(key)))
   return answers.every((answer) => answer !== undefined) ? answers : null
-}
-
-function grouped<Item, Name>(items: readonly Item[], nameOf: (item: Item) => Name): Map<Name, Item[]> {
-  const groups = new Map<Name, Item[]>()
-  for (const item of items) {
-    const group = groups.get(nameOf(item))
-    if (group === undefined) groups.set(nameOf(item), [item])
-    else group.push(item)
-  }
-  return groups
 }

@@ -3,7 +3,6 @@
  * older clients, the leader verifies that the partition is in the transaction. For newer clients, the leader adds the
  * partition to the transaction.
  */
-import { groupBy } from '@kavka/client'
 import { wholeClusterRestore } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
 import type { Scheduler } from '@kavka/kernel'
@@ -91,7 +90,7 @@ export class PartitionVerifier {
         ?.leader ?? null
     if (leader === null) return ErrorCode.COORDINATOR_NOT_AVAILABLE
     const topics = Array.from(
-      groupBy(questions, ({ topic }) => topic),
+      Map.groupBy(questions, ({ topic }) => topic),
       ([name, ofTopic]) => ({
         name,
         topicId: image().topics.byName.get(name)?.id ?? ZERO_UUID,

@@ -247,7 +247,7 @@ function partitionsOf(names: readonly string[]): PartitionSet {
   for (const name of names) {
     const at = name.lastIndexOf('-')
     const topic = name.slice(0, at)
-    partitions.set(topic, (partitions.get(topic) ?? new Set()).add(Number(name.slice(at + 1))))
+    partitions.getOrInsertComputed(topic, () => new Set()).add(Number(name.slice(at + 1)))
   }
   return partitions
 }

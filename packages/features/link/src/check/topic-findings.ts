@@ -1,5 +1,4 @@
 /** What this cluster would treat differently in the source's topics. Pure. */
-import { groupBy } from '@kavka/client'
 import type { BrokerConfig } from '@kavka/kernel'
 import { linkFinding } from '@kavka/protocol'
 import type { LinkFinding } from '@kavka/protocol'
@@ -22,7 +21,7 @@ export function topicFindings(topics: readonly CheckedTopic[], brokers: number):
     Array.from(findingsOf(topic, brokers), (finding) => ({ finding, name: topic.name })),
   )
   return Array.from(
-    groupBy(all, ({ finding }) => finding.message),
+    Map.groupBy(all, ({ finding }) => finding.message),
     ([message, same]) => ({
       ...same[0]!.finding,
       message: `${same.length === 1 ? 'Topic' : 'Topics'} ${same.map(({ name }) => name).join(', ')}: ${message}`,

@@ -1,5 +1,5 @@
 /** Makes topics writable unless a finding shows that records would be lost, skipped or repeated. */
-import { BrokerError, groupBy } from '@kavka/client'
+import { BrokerError } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
 import { clipped } from '@kavka/kernel'
 import { lateWriteFindings, listed, pausedFinding } from '@kavka/operations'
@@ -118,7 +118,7 @@ async function withLateWrites(
   const cutover = await promoteNow()
   const result = await attempt(() => endsAfterCutover(ports, link, source, [...new Set(released())], compared))
   const ends = result.ok ? result.value : []
-  const byCause = groupBy(
+  const byCause = Map.groupBy(
     ends.filter(({ records, error }) => records === null || error !== null),
     ({ error }) => error ?? 'The source has recreated or truncated them, so any of their records may be missing here',
   )

@@ -1,5 +1,4 @@
 /** Applies the operator's choice to the stopped partitions that offer it. */
-import { groupBy } from '@kavka/client'
 import { choicesOf } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import { listed, listTrash, trashDisabledReason } from '@kavka/operations'
@@ -117,7 +116,7 @@ async function prepareRewind(command: Command, rewinds: readonly Rewind[]): Prom
 async function applyChoice(command: Command, choice: LinkChoice, stopped: readonly NamedStop[]): Promise<void> {
   const { ports } = command
   const link = linkOf(command)
-  for (const [topicId, records] of groupBy(stopped, (one) => one.topicId)) {
+  for (const [topicId, records] of Map.groupBy(stopped, (one) => one.topicId)) {
     const partitions = records.map(({ partition, version }) => ({ partition, version }))
     await changeLink(ports, link.linkId, {
       kind: 'resolve',

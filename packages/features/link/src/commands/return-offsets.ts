@@ -1,5 +1,5 @@
 /** Finds the offsets from which MirrorMaker can append the local records to the source. It changes nothing. */
-import { groupBy, listOffsets, OffsetTime } from '@kavka/client'
+import { listOffsets, OffsetTime } from '@kavka/client'
 import { cutOffsetOf } from '@kavka/controller'
 import { ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, LinkReturn } from '@kavka/protocol'
@@ -35,7 +35,7 @@ export function returnOffsets(command: Command): Promise<LinkReturn> {
     // The log end includes the records above the high watermark, which acks=1 acknowledges.
     const queries = partitions.map(({ topic, partition }) => ({ topic, partition, time: OffsetTime.LATEST }))
     const ends = await listOffsets(source.client, queries, { isLogEnd: true })
-    const endsByTopic = groupBy(ends, ({ item }) => item.topic)
+    const endsByTopic = Map.groupBy(ends, ({ item }) => item.topic)
     const progress = await clusterProgress(ports, ZERO_UUID)
     for (const one of topics)
       obstacles.set(

@@ -1,5 +1,5 @@
 /** Finds out whether anything still writes to partitions of the source. */
-import { BrokerError, groupBy, listTransactions, offsetsAt, OffsetTime, producersFromLeaders } from '@kavka/client'
+import { BrokerError, listTransactions, offsetsAt, OffsetTime, producersFromLeaders } from '@kavka/client'
 import type { KafkaClient, ProducerState } from '@kavka/client'
 import { counted, listed } from '@kavka/operations'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
@@ -47,7 +47,7 @@ export async function writersSince(client: KafkaClient, before: SourceEnds): Pro
     ]),
   )
   return Array.from(
-    groupBy(
+    Map.groupBy(
       busy.map((one, index) => ({ ...one, now: states[index]!.value })),
       ({ topic }) => topic,
     ),

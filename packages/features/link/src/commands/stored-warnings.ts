@@ -2,7 +2,6 @@
  * A command that cannot be undone destroys the evidence for its warnings, and its response can be lost with the runner.
  * It therefore stores them before its changes, and a repeated command reports them.
  */
-import { groupBy } from '@kavka/client'
 import type { LedgerValues } from '@kavka/controller'
 import type { LinkRecord, Uuid } from '@kavka/protocol'
 import { attempt, chunksOf } from '../attempts.ts'
@@ -77,7 +76,7 @@ export class StoredWarnings {
     const parts = this.#earlier
       .filter((part) => part.commandId === this.origin.commandId || isRepeated?.(part) === true)
       .toSorted((one, other) => one.timeMs - other.timeMs || one.warning - other.warning || one.start - other.start)
-    const byWarning = groupBy(parts, ({ commandId, timeMs, warning }) => `${commandId} ${timeMs} ${warning}`)
+    const byWarning = Map.groupBy(parts, ({ commandId, timeMs, warning }) => `${commandId} ${timeMs} ${warning}`)
     const earlier = new Set(Array.from(byWarning.values(), (ofOne) => ofOne.map(({ text }) => text).join('')))
     for (const text of warnings) earlier.delete(text)
     return [...warnings, ...Array.from(earlier, (text) => `From an earlier attempt: ${text}`)]

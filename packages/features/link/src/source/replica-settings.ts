@@ -1,5 +1,5 @@
 /** Reads the source's topic settings. A broker fills in its own defaults, which apply only to its replicas. */
-import { BrokerError, groupBy } from '@kavka/client'
+import { BrokerError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { failure, success } from '@kavka/kernel'
 import type { Result, TopicConfig } from '@kavka/kernel'
@@ -31,7 +31,7 @@ export async function describeReplicas(
   const replicas = await Promise.all(
     differing.map((nodeId) => describeSettings(client, nodeId, namesOf(hostedBy(nodeId)))),
   )
-  const byName = groupBy(
+  const byName = Map.groupBy(
     replicas.flat().filter(({ errorCode }) => errorCode === ErrorCode.NONE),
     ({ resourceName }) => resourceName,
   )

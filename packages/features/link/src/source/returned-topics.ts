@@ -1,5 +1,4 @@
 /** After a cutover, a later link in either direction can copy more of the topic. Those records are not late writes. */
-import { groupBy } from '@kavka/client'
 import { currentTopicId, cutOffsetOf, isReadOnlyCopy, storedStop } from '@kavka/controller'
 import type { LinkedTopic, MetadataImage } from '@kavka/controller'
 import { describeLinkOrigins } from '@kavka/operations'
@@ -18,7 +17,7 @@ export async function readReturns(ports: LinkPorts, { client }: Source): Promise
   const origins = await attempt(() => describeLinkOrigins(client))
   const theirs = new Map((origins.ok ? origins.value : []).map((one) => [one.topicId, one]))
   const image = ports.image()
-  const copies = groupBy(
+  const copies = Map.groupBy(
     [...image.links.topics.values()].filter(({ state }) => state !== 'discarded'),
     sourceKeyOf,
   )

@@ -1,5 +1,4 @@
 /** The leader epochs that the copied batches had in the source. */
-import { groupBy } from '@kavka/client'
 import type { BrokerConnection } from '@kavka/client'
 import type { LinkedPartition } from '@kavka/controller'
 import { batchBaseOffset, batchLeaderEpoch, topicPartitionName } from '@kavka/protocol'
@@ -70,7 +69,7 @@ export async function epochEnds(
   queries: readonly (TopicPartition & { readonly currentLeaderEpoch: number; readonly leaderEpoch: number })[],
 ): Promise<Map<string, EpochEnd>> {
   const topics = Array.from(
-    groupBy(queries, ({ topic }) => topic),
+    Map.groupBy(queries, ({ topic }) => topic),
     ([topic, partitions]) => ({ topic, partitions }),
   )
   const response = await connection.request('OffsetForLeaderEpoch', (version) => ({

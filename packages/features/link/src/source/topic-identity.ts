@@ -1,5 +1,4 @@
 /** Matches the source's topics with their copies. The source can reuse a name. Pure. */
-import { groupBy } from '@kavka/client'
 import { storedStop } from '@kavka/controller'
 import type { LinkedTopic, MetadataImage } from '@kavka/controller'
 import { ZERO_UUID } from '@kavka/protocol'
@@ -21,7 +20,7 @@ export function copiesOf(
 ): Map<string, LinkedTopic> {
   const own = [...links.topics.values()].filter(({ linkId, state }) => linkId === link.linkId && state !== 'discarded')
   const copies = new Map<string, LinkedTopic>()
-  for (const [name, entries] of groupBy(own, (one) => one.name)) {
+  for (const [name, entries] of Map.groupBy(own, (one) => one.name)) {
     const source = sources.get(name)
     const copy =
       source && (entries.find(({ state }) => state === 'linked') ?? entries.find((one) => hasCopied(one, source)))

@@ -1,5 +1,4 @@
 /** Collects the progress of a link from all brokers. */
-import { groupBy } from '@kavka/client'
 import { Signal } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkPartitionProgress, LinkProgress, LinkSync, TopicPartition, Uuid } from '@kavka/protocol'
@@ -42,7 +41,7 @@ export async function clusterProgress(ports: LinkPorts, linkId: Uuid): Promise<C
   const byName = new Map(current.map((one) => [topicPartitionName(one), one]))
   const of = (partition: TopicPartition): LinkPartitionProgress | null =>
     byName.get(topicPartitionName(partition)) ?? null
-  const gaps = groupBy(
+  const gaps = Map.groupBy(
     reports.flatMap(({ compactionGaps = [] }) => compactionGaps),
     topicPartitionName,
   )

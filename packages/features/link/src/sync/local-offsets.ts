@@ -2,7 +2,7 @@
  * The offsets of an empty local group, as they were read. A change takes effect only while they are still current,
  * because a consumer can commit at any time, and a request can be delayed or retried.
  */
-import { BrokerError, ClientError, describeShareGroup, groupBy } from '@kavka/client'
+import { BrokerError, ClientError, describeShareGroup } from '@kavka/client'
 import type { CommittedOffset, KafkaClient, ListedGroup } from '@kavka/client'
 import { SHARE_VERSION } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
@@ -90,7 +90,7 @@ export class LocalOffsets {
     const changed: CommittedOffset[] = []
     for (const chunk of chunksOf(offsets, isDeletion ? offsets.length : OFFSETS_PER_COMMIT)) {
       const topics = Array.from(
-        groupBy(chunk, ({ topic }) => topic),
+        Map.groupBy(chunk, ({ topic }) => topic),
         ([name, ofTopic]) => ({
           topicId: linked.get(name)!.topicId,
           partitions: ofTopic.map((one) => partitionOf(one, expected.get(topicPartitionName(one)))),

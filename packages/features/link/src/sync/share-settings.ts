@@ -1,5 +1,5 @@
 /** Copies the settings of a share group, which decide on its isolation level and its dead-letter queue. */
-import { alterConfigs, ClientError, groupBy } from '@kavka/client'
+import { alterConfigs, ClientError } from '@kavka/client'
 import type { ListedGroup } from '@kavka/client'
 import { readOnlyReason, resourceKey, storedStop } from '@kavka/controller'
 import type { LedgerValues } from '@kavka/controller'
@@ -44,7 +44,7 @@ export class ShareSettings {
     this.#isSelected = (groupId) => scope.group(groupId)
     this.#ledger = new Ledger(ports, link, 'setting')
     this.#followed = new FollowedGroups(ports, link, source.client)
-    this.#known = groupBy(this.#ledger.entries, ({ groupId }) => groupId)
+    this.#known = Map.groupBy(this.#ledger.entries, ({ groupId }) => groupId)
   }
 
   /** For a group that the source lists as a share group. One that has moved is only compared. */

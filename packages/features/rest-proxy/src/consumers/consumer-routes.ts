@@ -1,7 +1,7 @@
 /** The routes below `/consumers`. They validate a request and pass it to the router. */
 import { randomUUID } from 'node:crypto'
 import { Readable } from 'node:stream'
-import { groupBy, OffsetTime } from '@kavka/client'
+import { OffsetTime } from '@kavka/client'
 import { publicUrlOf, quotable } from '@kavka/http'
 import type { ServiceContext, ServiceRoute } from '@kavka/http'
 import type { TopicPartition } from '@kavka/protocol'
@@ -182,7 +182,7 @@ async function checkReadable(
   context: ServiceContext,
   deps: ProxyDeps,
 ): Promise<void> {
-  for (const [name, ofTopic] of groupBy(partitions, ({ topic }) => topic)) {
+  for (const [name, ofTopic] of Map.groupBy(partitions, ({ topic }) => topic)) {
     authorize(deps, clientOf(context), 'Read', 'Topic', name)
     const topic = await findTopic(context.kafka, name)
     for (const { partition } of ofTopic) findPartition(topic, partition)

@@ -2,7 +2,7 @@
  * Takes jobs from some topics for the workers of one user. The queue is one member of the share group. It has a
  * session for each request whose jobs are not acknowledged yet.
  */
-import { groupBy, KafkaClient, ShareMembership } from '@kavka/client'
+import { KafkaClient, ShareMembership } from '@kavka/client'
 import type { SharePartition } from '@kavka/client'
 import type { HttpClient } from '@kavka/http'
 import { sleep } from '@kavka/kernel'
@@ -171,7 +171,7 @@ export class JobQueue {
       for (const { partition, leaderId } of views)
         if (leaderId >= 0) partitions.push({ topic, topicId, partition, leaderId })
     }
-    const leaders = [...groupBy(partitions, ({ leaderId }) => leaderId)]
+    const leaders = [...Map.groupBy(partitions, ({ leaderId }) => leaderId)]
     const first = this.#rotation++ % Math.max(1, leaders.length)
     return [...leaders.slice(first), ...leaders.slice(0, first)]
   }

@@ -1,5 +1,5 @@
 /** The routes below `/share-groups`, with which a stateless worker takes and acknowledges jobs. */
-import { groupBy, AcknowledgeType, ClientError } from '@kavka/client'
+import { AcknowledgeType, ClientError } from '@kavka/client'
 import type { HttpAnswer, HttpClient, ServiceContext, ServiceRoute } from '@kavka/http'
 import { every } from '@kavka/kernel'
 import type { TimerHandle } from '@kavka/kernel'
@@ -150,7 +150,7 @@ export class Jobs {
     if (new Set(items.map(receiptText)).size < items.length)
       throw new RestError(RestCode.INVALID_FIELD, 'body: a receipt appears more than once')
     const failed: { readonly receipt: string; readonly message: string }[] = []
-    for (const ofSession of groupBy(items, ({ nodeId, sessionId }) => `${nodeId} ${sessionId}`).values()) {
+    for (const ofSession of Map.groupBy(items, ({ nodeId, sessionId }) => `${nodeId} ${sessionId}`).values()) {
       const { nodeId, sessionId } = ofSession[0]!
       const acknowledgements = ofSession.map(({ delivery, type }) => ({ delivery, type }))
       const errors = await this.#acknowledgeAt(nodeId, {

@@ -3,15 +3,7 @@
  * that no worker has asked for would stay locked and use up a delivery attempt.
  */
 import { randomUUID } from 'node:crypto'
-import {
-  groupBy,
-  AcknowledgeType,
-  BrokerError,
-  isRetriable,
-  readAcquired,
-  ShareSession,
-  throwUnlessNone,
-} from '@kavka/client'
+import { AcknowledgeType, BrokerError, isRetriable, readAcquired, ShareSession, throwUnlessNone } from '@kavka/client'
 import type { KafkaClient, SharePartition, ShareRecord } from '@kavka/client'
 import { ErrorCode, errorRow } from '@kavka/protocol'
 import { Mutex } from '../requests/mutex.ts'
@@ -128,7 +120,7 @@ export class JobSession {
         const lock = this.#locks.get(one.delivery)
         return lock === undefined || lock.expiresMs <= this.#nowMs ? [] : [{ ...one, lock }]
       })
-      for (const [brokerId, ofBroker] of groupBy(held, ({ lock }) => lock.brokerId)) {
+      for (const [brokerId, ofBroker] of Map.groupBy(held, ({ lock }) => lock.brokerId)) {
         const session = this.#sessions.get(brokerId)!
         for (const { lock, type } of ofBroker) session.acknowledge(lock.partition, lock.offset, type)
         const errorOf = await this.#sendAcknowledgements(brokerId, session).catch((error: Error) => {

@@ -1,4 +1,4 @@
-import { ClientError, groupBy, listOffsets, OffsetTime } from '@kavka/client'
+import { ClientError, listOffsets, OffsetTime } from '@kavka/client'
 import type { DescribedGroup, KafkaClient } from '@kavka/client'
 import { brokerReport } from '@kavka/operations'
 import type { GroupDetailReport, TopicPartition } from '@kavka/protocol'
@@ -32,7 +32,7 @@ export async function describeGroup(client: KafkaClient, groupId: string): Promi
   const coordinatorId = await client.coordinatorOf({ type: 'group', key: groupId })
   const offsets = new Map(group.offsets.map((one) => [keyOf(one), one]))
   const assigned = group.members.flatMap((member) => member.assignment.map((one) => ({ ...one, member })))
-  const owners = groupBy(assigned, keyOf)
+  const owners = Map.groupBy(assigned, keyOf)
   const used = [...group.offsets, ...assigned]
   // Partitions without a committed offset matter most. Consumers start these partitions at the auto.offset.reset
   // position and may skip records.

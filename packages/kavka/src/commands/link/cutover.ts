@@ -1,5 +1,4 @@
 import type { Command } from 'commander'
-import { groupBy } from '@kavka/client'
 import { alterLink, counted } from '@kavka/operations'
 import { ACCEPTABLE_LINK_FINDINGS } from '@kavka/protocol'
 import type { LinkCutover, LinkFinding } from '@kavka/protocol'
@@ -154,7 +153,7 @@ function acceptHint(blocking: readonly LinkFinding[]): string {
 
 function details(action: Action, cutover: LinkCutover): string {
   const isFailover = action === 'failover'
-  const rows = [...groupBy(ownPartitions(cutover), ({ topic }) => topic)]
+  const rows = [...Map.groupBy(ownPartitions(cutover), ({ topic }) => topic)]
     .map(([topic, partitions]) => ({ topic, partitions, pending: partitions.filter((one) => !one.isWritable).length }))
     .toSorted((a, b) => knownMissing(b) - knownMissing(a) || b.pending - a.pending)
     .map(({ topic, partitions, pending }) => [

@@ -1,5 +1,4 @@
 /** Output that stays short for a link with thousands of partitions. */
-import { groupBy } from '@kavka/client'
 import { formatAsSeconds, formatDuration, visibleLine } from '@kavka/kernel'
 import type { LinkFinding } from '@kavka/protocol'
 import { section, table } from '../../output/table.ts'
@@ -29,7 +28,7 @@ export function warningList(warnings: readonly string[]): string {
 /** Errors come first. A caller that can repeat its command may limit the findings that it shows of each code. */
 export function findingList(findings: readonly LinkFinding[], perCodeMax = Infinity): string {
   const sorted = findings.toSorted((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level))
-  const shown = [...groupBy(sorted, ({ code }) => code).values()].flatMap((same) => same.slice(0, perCodeMax))
+  const shown = [...Map.groupBy(sorted, ({ code }) => code).values()].flatMap((same) => same.slice(0, perCodeMax))
   // Release 0.4.0 sends no codes.
   const lines = shown.map(
     ({ level, code, message }) => `- ${[level, code].join(' ').trim()}: ${visibleLine(message)}\n`,

@@ -1,5 +1,4 @@
 import type { Command } from 'commander'
-import { groupBy } from '@kavka/client'
 import { alterLink, counted } from '@kavka/operations'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkVerification } from '@kavka/protocol'
@@ -36,13 +35,13 @@ export function addVerifyCommand(link: Command): void {
 export function verificationText(partitions: Partitions): string {
   const sorted = partitions.toSorted((a, b) => VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict))
   const recordsOf = (some: Partitions): number => total(some.map(({ records }) => records))!
-  const rows = [...groupBy(sorted, ({ topic }) => topic)].map(([topic, own]) => [
+  const rows = [...Map.groupBy(sorted, ({ topic }) => topic)].map(([topic, own]) => [
     topic,
     own.length,
     recordsOf(own),
     own[0]!.verdict,
   ])
-  const counts = [...groupBy(sorted, ({ verdict }) => verdict)].map(([verdict, own]) => `${own.length} ${verdict}`)
+  const counts = [...Map.groupBy(sorted, ({ verdict }) => verdict)].map(([verdict, own]) => `${own.length} ${verdict}`)
   return paragraphs(
     shortTable(['TOPIC', 'PARTITIONS', 'RECORDS', 'RESULT'], rows),
     shortList(

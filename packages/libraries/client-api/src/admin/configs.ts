@@ -1,5 +1,5 @@
 /** Describes and replaces the settings of topics, brokers and loggers. */
-import { groupBy, throwFirstError } from '@kavka/client'
+import { throwFirstError } from '@kavka/client'
 import type { KafkaClient, RequestBody, ResponseOf } from '@kavka/client'
 import { checkObject } from '../base/options.ts'
 import { KafkaJSBrokerNotFound } from '../errors/kafkajs-errors.ts'
@@ -91,7 +91,7 @@ async function sendByBroker<Name extends 'DescribeConfigs' | 'AlterConfigs', Ite
   resources: readonly Item[],
   bodyOf: (resources: readonly Item[]) => RequestBody<Name>,
 ): Promise<ResponseOf<Name>[]> {
-  const byBroker = groupBy(resources, ({ resourceType, resourceName }) =>
+  const byBroker = Map.groupBy(resources, ({ resourceType, resourceName }) =>
     resourceType === ConfigResourceTypes.BROKER || resourceType === ConfigResourceTypes.BROKER_LOGGER
       ? integerOf('name of a broker resource', resourceName)
       : null,

@@ -1,5 +1,5 @@
 /** Reads and changes the committed offsets of a group. */
-import { commitOffsets, groupBy, OffsetTime, throwUnlessNone } from '@kavka/client'
+import { commitOffsets, OffsetTime, throwUnlessNone } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { ErrorCode, errorCodesIn } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
@@ -28,7 +28,7 @@ export async function fetchOffsets(
   const changed = offsets.filter((one, index) => one !== stored[index])
   if (options.resolveOffsets) await commitForEmptyGroup(client, groupId, changed)
   return Array.from(
-    groupBy(offsets, ({ topic }) => topic),
+    Map.groupBy(offsets, ({ topic }) => topic),
     ([topic, ofTopic]) => ({
       topic,
       partitions: ofTopic
@@ -66,7 +66,7 @@ async function storedOffsets(client: KafkaClient, groupId: string, partitions: r
   const topics =
     partitions &&
     Array.from(
-      groupBy(partitions, ({ topic }) => topic),
+      Map.groupBy(partitions, ({ topic }) => topic),
       ([name, ofTopic]) => ({ name, partitionIndexes: ofTopic.map(({ partition }) => partition) }),
     )
   const response = await client.toCoordinator(

@@ -4,7 +4,6 @@ import {
   deleteGroup,
   describeConsumerGroup,
   describeShareGroup,
-  groupBy,
   listGroups as listCoreGroups,
   requestClassicGroup,
   throwUnlessNone,
@@ -99,7 +98,7 @@ async function shareGroup(client: KafkaClient, groupId: string) {
 function asClassicMember({ memberId, clientId, host, subscribedTopics, assignment }: Member): MemberDescription {
   const userData = Buffer.alloc(0)
   const assignedPartitions = Array.from(
-    groupBy(assignment, ({ topic }) => topic),
+    Map.groupBy(assignment, ({ topic }) => topic),
     ([topic, ofTopic]) => ({ topic, partitions: ofTopic.map(({ partition }) => partition) }),
   )
   return {

@@ -1,5 +1,5 @@
 /** Commits the offsets of handled records. */
-import { BrokerError, groupBy } from '@kavka/client'
+import { BrokerError } from '@kavka/client'
 import type { Consumer, OffsetToCommit } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import type { Emitter } from '../base/emitter.ts'
@@ -92,7 +92,7 @@ export class Commits {
 
 export function topicOffsetsOf(offsets: readonly OffsetToCommit[]): TopicOffsets[] {
   return Array.from(
-    groupBy(offsets, ({ topic }) => topic),
+    Map.groupBy(offsets, ({ topic }) => topic),
     ([topic, ofTopic]) => ({
       topic,
       partitions: ofTopic.map(({ partition, offset, metadata }) => ({

@@ -1,5 +1,4 @@
 /** Emits the events of a group membership and of its fetches. */
-import { groupBy } from '@kavka/client'
 import type { Consumer, SubscribeOptions } from '@kavka/client'
 import type { Emitter } from '../base/emitter.ts'
 import type { TopicPartition, TopicPartitions } from '../types/consumer.ts'
@@ -106,7 +105,7 @@ export class GroupEvents {
 
 export function byTopic(partitions: readonly TopicPartition[]): TopicPartitions[] {
   return Array.from(
-    groupBy(partitions, ({ topic }) => topic),
+    Map.groupBy(partitions, ({ topic }) => topic),
     ([topic, ofTopic]) => ({ topic, partitions: ofTopic.map(({ partition }) => partition) }),
   )
 }

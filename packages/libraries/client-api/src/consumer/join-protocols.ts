@@ -1,5 +1,5 @@
 /** Connects an application's partition assigners to the core's group membership. */
-import { groupBy, listOffsets, OffsetTime } from '@kavka/client'
+import { listOffsets, OffsetTime } from '@kavka/client'
 import type { JoinProtocol, KafkaClient } from '@kavka/client'
 import { invalid } from '../base/arguments.ts'
 import { translateError } from '../errors/translate-error.ts'
@@ -82,7 +82,7 @@ function clusterOf(client: KafkaClient, targets: Set<string>): Cluster {
     },
     findLeaderForPartitions: (topic, partitions) => {
       const leaderOf = (partition: number): number => client.cluster.partition({ topic, partition })?.leaderId ?? -1
-      return Object.fromEntries([...groupBy(partitions, leaderOf)].filter(([leaderId]) => leaderId >= 0))
+      return Object.fromEntries([...Map.groupBy(partitions, leaderOf)].filter(([leaderId]) => leaderId >= 0))
     },
     findGroupCoordinatorMetadata: async ({ groupId }) => {
       const { nodeId, host, port } = client.cluster.broker(await client.coordinatorOf({ type: 'group', key: groupId }))!

@@ -38,11 +38,10 @@ export function matchesStored(user: string, password: string, stored: StoredCred
   return SCRAM_MECHANISMS.every((mechanism) => {
     const credential = stored(user, mechanism)
     if (credential === null) return true
-    const known = comparisons.get(credential) ?? new Map<string, boolean>()
-    comparisons.set(credential, known)
-    if (!known.has(password))
-      known.set(password, credentialOf(mechanism, password, credential).storedKey.equals(credential.storedKey))
-    return known.get(password)!
+    const known = comparisons.getOrInsertComputed(credential, () => new Map())
+    return known.getOrInsertComputed(password, () =>
+      credentialOf(mechanism, password, credential).storedKey.equals(credential.storedKey),
+    )
   })
 }
 

@@ -119,9 +119,7 @@ export class ConnectionRateLimit {
   }
 
   #ofListener(name: string): ListenerRate {
-    const rate = this.#byListener.get(name) ?? new ListenerRate(this.#options)
-    this.#byListener.set(name, rate)
-    return rate
+    return this.#byListener.getOrInsertComputed(name, () => new ListenerRate(this.#options))
   }
 
   /** At the limit, evicts an address even if it is not idle. */

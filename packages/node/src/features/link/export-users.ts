@@ -20,9 +20,9 @@ export const exportUsersHandler: ExtensionHandler<'ExportUsers'> = {
     const image = services.image()
     const { scram } = image
     const all = () => [...scram.keys()].toSorted().map((name) => exportedUser(scram, name))
-    const ofUsers =
-      digests.get(scram) ?? hash('sha256', JSON.stringify(all().map((one) => [one.name, fingerprintOf(one)])))
-    digests.set(scram, ofUsers)
+    const ofUsers = digests.getOrInsertComputed(scram, () =>
+      hash('sha256', JSON.stringify(all().map((one) => [one.name, fingerprintOf(one)]))),
+    )
     const formerCopies = formerCopiesIn(image)
     const digest = hash('sha256', [ofUsers, ...formerCopies.map((one) => JSON.stringify(one)).toSorted()].join())
     if (digest === knownDigest) return { kind: 'response', body: { digest } }

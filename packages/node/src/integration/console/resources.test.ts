@@ -94,8 +94,7 @@ test.each(['newest', 'start'])('pages from %s return every record once, in time 
 
 test('a search finds an exact 64-bit number and reports its progress', async () => {
   const path = `/topics/orders/records/search?filter=${encodeURIComponent('value.id = 9007199254740993')}`
-  const events: Api.RecordEvent[] = []
-  for await (const event of api.events<Api.RecordEvent>(path)) events.push(event)
+  const events = await Array.fromAsync(api.events<Api.RecordEvent>(path))
   expect(events.flatMap((event) => (event.type === 'records' ? idsOf(event) : []))).toEqual([993])
   expect(events.at(-1)).toMatchObject({ type: 'done', scannedRecords: 1_500, fraction: 1, cursor: null })
   expect(idsOf(await api.get(`/topics/orders/records?from=@${MINUTE_AGO + 10}&limit=2`))).toEqual([10, 11])

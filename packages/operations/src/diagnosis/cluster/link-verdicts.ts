@@ -1,4 +1,3 @@
-import { groupBy } from '@kavka/client'
 import { topicPartitionName } from '@kavka/protocol'
 import type { ClusterEvidence } from '@kavka/protocol'
 import { lateWriteFindings } from '../link/link-findings.ts'
@@ -14,7 +13,7 @@ export function linkVerdicts(evidence: ClusterEvidence): Verdict[] {
 
 function lateWriteVerdicts({ linkLateWrites = [] }: ClusterEvidence): Verdict[] {
   return Array.from(
-    groupBy(linkLateWrites, ({ link }) => link),
+    Map.groupBy(linkLateWrites, ({ link }) => link),
     ([link, writes]) =>
       verdict({
         kind: 'link-late-writes',
@@ -32,7 +31,7 @@ function lateWriteVerdicts({ linkLateWrites = [] }: ClusterEvidence): Verdict[] 
 
 function stopVerdicts({ linkStops = [] }: ClusterEvidence): Verdict[] {
   return Array.from(
-    groupBy(linkStops, ({ link }) => link),
+    Map.groupBy(linkStops, ({ link }) => link),
     ([link, stops]) => {
       const count = stops.reduce((sum, one) => sum + one.count, 0)
       const topics = stops.map(({ topic }) => topic)

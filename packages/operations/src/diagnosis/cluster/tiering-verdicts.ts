@@ -61,7 +61,7 @@ export function tieringVerdicts({ brokers }: ClusterEvidence): Verdict[] {
   for (const broker of reporters) {
     for (const trouble of broker.troubles) {
       const key = `${trouble.cause} ${trouble.isLeader}`
-      groups.set(key, [...(groups.get(key) ?? []), { ...trouble, broker }])
+      groups.getOrInsert(key, []).push({ ...trouble, broker })
     }
   }
   const silent = brokers.filter(({ isFenced, self }) => !isFenced && self === null).map(({ id }) => id)

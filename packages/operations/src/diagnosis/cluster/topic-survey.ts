@@ -46,8 +46,7 @@ export function* surveyInSteps<Partition extends SurveyedPartition>(
     for (const one of partitions) {
       const { partition, leader, replicas, isr, addingReplicas: adding } = one
       for (const broker of replicas) {
-        if (!hosted.has(broker)) hosted.set(broker, { broker, leaders: 0, replicas: 0, inSync: 0 })
-        const counts = hosted.get(broker)!
+        const counts = hosted.getOrInsert(broker, { broker, leaders: 0, replicas: 0, inSync: 0 })
         counts.replicas++
         if (broker === leader) counts.leaders++
         if (isr.includes(broker)) counts.inSync++

@@ -120,8 +120,7 @@ export class LagHistory {
     if (partitions.some(({ position }) => position === null)) return
     const topics = new Map<string, Totals>()
     for (const one of partitions) {
-      const sums = topics.get(one.topic) ?? noTotals()
-      topics.set(one.topic, sums)
+      const sums = topics.getOrInsertComputed(one.topic, noTotals)
       sums.partitions++
       sums.committed += Number(one.isCommitted)
       sums.end += one.position!.highWatermark

@@ -44,8 +44,7 @@ export class ProgressTable {
     this.#numbers = new Float64Array(partitions.length * WIDTH)
     this.#rows = new Map()
     partitions.forEach(({ topic, partition }, row) => {
-      if (!this.#rows.has(topic)) this.#rows.set(topic, [])
-      this.#rows.get(topic)![partition] = row
+      this.#rows.getOrInsert(topic, [])[partition] = row
     })
   }
 }

@@ -1,4 +1,3 @@
-import { groupBy } from '@kavka/client'
 import { linkFinding, topicPartitionName } from '@kavka/protocol'
 import type { LinkFinding, LinkProblem, LinkStatus } from '@kavka/protocol'
 import { counted, listed } from '../wording.ts'
@@ -22,7 +21,7 @@ export function problemFindings(link: LinkStatus): LinkFinding[] {
 }
 
 export function retriedFindings(problems: readonly Problem[]): LinkFinding[] {
-  return [...groupBy(problems, ({ subject }) => subject)].flatMap(([subject, same]) => {
+  return [...Map.groupBy(problems, ({ subject }) => subject)].flatMap(([subject, same]) => {
     const code = subject === 'source' || subject === 'metadata' ? 'source-unreachable' : 'copy-failed'
     return linkProblemTexts(same).map((text) => linkFinding(code, subject === 'partitions' ? 'topics' : subject, text))
   })
@@ -30,7 +29,7 @@ export function retriedFindings(problems: readonly Problem[]): LinkFinding[] {
 
 /** Returns one text per message, because an unreachable source fails every partition in the same way. */
 export function linkProblemTexts(problems: readonly Problem[]): string[] {
-  return [...groupBy(problems, ({ subject, message }) => `${subject} ${message}`).values()].map((same) => {
+  return [...Map.groupBy(problems, ({ subject, message }) => `${subject} ${message}`).values()].map((same) => {
     const { subject, message } = same[0]!
     const names = same.flatMap(({ name }) => name ?? [])
     if (names.length === 0) return message

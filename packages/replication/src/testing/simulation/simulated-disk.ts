@@ -73,12 +73,9 @@ export class SimulatedDisk extends MemoryFileSystem {
 
   /** The written batches of a partition, including unsynced and corrupt ones. */
   batches(partition: number): readonly ModelBatch[] {
-    let batches = this.#decoded.get(partition)
-    if (batches === undefined) {
-      batches = this.#segments(partition).flatMap((path) => decodeBatches(this.peek(path)))
-      this.#decoded.set(partition, batches)
-    }
-    return batches
+    return this.#decoded.getOrInsertComputed(partition, () =>
+      this.#segments(partition).flatMap((path) => decodeBatches(this.peek(path))),
+    )
   }
 
   /** The batches that would survive a power failure. */

@@ -255,9 +255,7 @@ export class LogCopier {
   }
 
   #copyOf(name: string): FileCopy {
-    const copy = this.#copies.get(name) ?? { bytes: 0, version: null }
-    this.#copies.set(name, copy)
-    return copy
+    return this.#copies.getOrInsert(name, { bytes: 0, version: null })
   }
 
   #syncNow(name: string): void {

@@ -4,7 +4,6 @@
  * slower but safe. Idle buffers are held weakly: a node that reuses its buffers rarely runs a full collection, and a
  * node that has become idle gets the memory back.
  */
-/// <reference lib="es2024.arraybuffer" />
 import { assert } from '@kavka/kernel'
 
 export interface ReadMemoryOptions {

@@ -103,7 +103,7 @@ export async function setUp(
   const authorizer: Authorizer = {
     authorize: (_, operation, resource) => isAllowed(operation, resource),
     authorizeAny: (_, operation, type) =>
-      [...world.image.topics.byName.keys()].some((name) => isAllowed(operation, { type, name })),
+      world.image.topics.byName.keys().some((name) => isAllowed(operation, { type, name })),
   }
   const services = {
     groups,

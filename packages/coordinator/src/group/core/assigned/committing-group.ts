@@ -172,9 +172,9 @@ export abstract class CommittingGroup<Held, Parts extends CommittingParts<Held>,
     if (current.memberEpoch >= this.target.epoch) return false
     const hasMoved = (topic: CommittedTopic, partition: number): boolean =>
       this.heldSince(current, topic, partition) === undefined &&
-      [...this.members.keys()].some(
-        (id) => (this.heldSince(this.currentOf(id), topic, partition) ?? -Infinity) > current.memberEpoch,
-      )
+      this.members
+        .keys()
+        .some((id) => (this.heldSince(this.currentOf(id), topic, partition) ?? -Infinity) > current.memberEpoch)
     return topics.some((topic) => topic.partitions.some(({ partitionIndex }) => hasMoved(topic, partitionIndex)))
   }
 

@@ -38,5 +38,5 @@ export function overlap<Key>(map: ReadonlyMap<Key, unknown>, set: ReadonlySet<Ke
 export function sameNames(one: readonly string[], other: readonly string[]): boolean {
   if (one === other) return true
   const [left, right] = [new Set(one), new Set(other)]
-  return left.size === right.size && [...left].every((name) => right.has(name))
+  return left.size === right.size && left.isSubsetOf(right)
 }

@@ -19,8 +19,7 @@ export function* topicIdsByMember(
   const byMember = new Map<string, readonly Uuid[]>()
   for (const [memberId, member] of members) {
     const subscription = `${member.topicRegex}\n${member.topicNames.toSorted().join('\n')}`
-    let ids = bySubscription.get(subscription)
-    if (ids === undefined) bySubscription.set(subscription, (ids = topicIdsOf(member, regexes, image)))
+    const ids = bySubscription.getOrInsertComputed(subscription, () => topicIdsOf(member, regexes, image))
     byMember.set(memberId, ids)
     yield 1 + member.topicNames.length
   }

@@ -200,7 +200,7 @@ function allOffsets(
     const name = homeOf(image, committedId) ?? stored
     const committed = isTrashedName(name) ? null : visibleOffset(offsets, name, partition, image)
     if (committed === null || isOtherTopic(committed.topicId, image.topics.byName.get(name)?.id ?? ZERO_UUID)) continue
-    visible.set(name, (visible.get(name) ?? new Set<number>()).add(partition))
+    visible.getOrInsertComputed(name, () => new Set()).add(partition)
   }
   return Array.from(visible, ([name, partitions]) => ({
     name,

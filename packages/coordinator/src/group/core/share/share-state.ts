@@ -39,8 +39,7 @@ export function stateToInitialize(
 function writeInitializing(batch: WriteBatch, group: ShareGroup, topics: PartitionsOfTopics): void {
   const { state } = group
   const isKnown =
-    without(topics, state.initializing).size === 0 &&
-    [...topics.keys()].every((topicId) => !state.deleting.has(topicId))
+    without(topics, state.initializing).size === 0 && topics.keys().every((topicId) => !state.deleting.has(topicId))
   if (isKnown) return
   const value = {
     ...state,

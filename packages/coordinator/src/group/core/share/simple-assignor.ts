@@ -59,7 +59,7 @@ function* sharesOf(
 ): AssignmentSteps<Share[]> {
   const readersOf = new Map<Uuid, Reader[]>()
   for (const reader of readers) {
-    for (const topicId of reader.topics) addTo(readersOf, topicId, reader)
+    for (const topicId of reader.topics) readersOf.getOrInsert(topicId, []).push(reader)
     yield reader.topics.size
   }
   const shares: Share[] = []
@@ -67,7 +67,7 @@ function* sharesOf(
     const before = new Map<number, Reader[]>()
     for (const reader of readersOf.get(topicId)!) {
       const partitions = members[reader.index]!.before.get(topicId) ?? []
-      for (const partition of partitions) addTo(before, partition, reader)
+      for (const partition of partitions) before.getOrInsert(partition, []).push(reader)
       yield 1 + partitions.length
     }
     const subscribers = new GrowingQueue(readersOf.get(topicId)!, ({ count, index }) => [count, index])
@@ -77,12 +77,6 @@ function* sharesOf(
     }
   }
   return shares
-}
-
-function addTo<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
-  const list = lists.get(key)
-  if (list === undefined) lists.set(key, [item])
-  else list.push(item)
 }
 
 /** Keeps previous assignments as far as the balance allows. */
@@ -106,7 +100,7 @@ function give(share: Share, reader: Reader): void {
   const { topicId, partition, readers } = share
   readers.add(reader)
   reader.count++
-  addTo(reader.assigned, topicId, partition)
+  reader.assigned.getOrInsert(topicId, []).push(partition)
 }
 
 /** Returns the least loaded subscriber that does not have the partition yet. */

@@ -136,6 +136,6 @@ export class StreamsGroup extends CommittingGroup<HeldTasks, StreamsParts, OwnSt
 
   /** Whether the group's topology uses any of the topics. */
   isMadeOf(topics: ReadonlySet<string>): boolean {
-    return this.#topology !== null && [...requiredTopics(this.#topology)].some((topic) => topics.has(topic))
+    return this.#topology !== null && !requiredTopics(this.#topology).isDisjointFrom(topics)
   }
 }

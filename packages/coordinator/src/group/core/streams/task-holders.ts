@@ -16,11 +16,7 @@ export class TaskHolders {
 
   take(memberId: string, held: HeldTasks): void {
     for (const role of taskRoles) {
-      for (const task of held[role].keys()) {
-        const holders = this.#holders.get(task)
-        if (holders === undefined) this.#holders.set(task, [{ memberId, role }])
-        else holders.push({ memberId, role })
-      }
+      for (const task of held[role].keys()) this.#holders.getOrInsert(task, []).push({ memberId, role })
     }
   }
 

@@ -73,9 +73,7 @@ export function namedTasks(tasks: Iterable<TaskId>): { subtopologyId: string; pa
   const partitions = new Map<string, number[]>()
   for (const task of tasks) {
     const { subtopologyId, partition } = partsOf(task)
-    const others = partitions.get(subtopologyId)
-    if (others === undefined) partitions.set(subtopologyId, [partition])
-    else others.push(partition)
+    partitions.getOrInsert(subtopologyId, []).push(partition)
   }
   const inOrder = [...partitions].toSorted(([one], [other]) => (one < other ? -1 : 1))
   return inOrder.map(([subtopologyId, numbers]) => ({

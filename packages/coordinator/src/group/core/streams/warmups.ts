@@ -38,9 +38,7 @@ export function isReporting(context: GroupContext, group: StreamsGroup, now: Now
   if (!group.reported.isEmpty) return true
   if (!group.metadata.assignmentConfigs.has(WARMUP_SETTING)) return false
   const { taskOffsetIntervalMs } = context.streamsSettingsOf(group.groupId)
-  return [...group.members.keys()].some(
-    (memberId) => now.monotonicMs < silentFromMs(group, memberId, taskOffsetIntervalMs),
-  )
+  return group.members.keys().some((memberId) => now.monotonicMs < silentFromMs(group, memberId, taskOffsetIntervalMs))
 }
 
 /**

@@ -1,5 +1,4 @@
 /** Converts between the application's types and the fields of StreamsGroupHeartbeat. */
-import { groupBy } from '@kavka/client'
 import type { StreamsGroupHeartbeatRequest as Request } from '@kavka/protocol'
 import { changelogTopicOf } from '../../operators/store-serdes.ts'
 import { changelogConfigOf } from '../../state/store-spec.ts'
@@ -60,7 +59,7 @@ export function taskFields(assignment: Assignment): TaskFields<TaskIds> {
   const idsOf = (role: TaskRole): TaskIds => {
     const tasks = [...assignment.keys()].filter((task) => assignment.get(task) === role).map(partsOf)
     return Array.from(
-      groupBy(tasks, ({ subtopologyId }) => subtopologyId),
+      Map.groupBy(tasks, ({ subtopologyId }) => subtopologyId),
       ([subtopologyId, ofSubtopology]) => ({ subtopologyId, partitions: ofSubtopology.map((one) => one.partition) }),
     )
   }

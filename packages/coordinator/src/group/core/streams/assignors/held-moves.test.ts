@@ -72,8 +72,7 @@ class Application {
   restore(isDone: () => boolean): void {
     for (const [memberId, { active, standby, warmup }] of this.targets) {
       const processId = this.processes.get(memberId)!
-      const restored = this.#restored.get(processId) ?? new Set()
-      this.#restored.set(processId, restored)
+      const restored = this.#restored.getOrInsertComputed(processId, () => new Set())
       for (const task of [...active, ...[...standby, ...warmup].filter(isDone)]) restored.add(task)
     }
   }

@@ -32,8 +32,7 @@ export function workersOf(members: readonly AssignableMember[]): Worker[] {
     .toSorted((one, other) => (one.memberId < other.memberId ? -1 : 1))
     .map((member, place) => {
       const { processId } = member.member
-      const shared = processes.get(processId) ?? { process: [], processTasks: new Set() }
-      processes.set(processId, shared)
+      const shared = processes.getOrInsertComputed(processId, () => ({ process: [], processTasks: new Set() }))
       const worker: Worker = { ...member, ...shared, place, active: new Set(), standby: new Set(), warmup: new Set() }
       shared.process.push(worker)
       return worker
@@ -78,11 +77,7 @@ export function workersBy(
 ): ReadonlyMap<TaskId, readonly Worker[]> {
   const byTask = new Map<TaskId, Worker[]>()
   for (const worker of workers) {
-    for (const task of tasksOf(worker)) {
-      const others = byTask.get(task)
-      if (others === undefined) byTask.set(task, [worker])
-      else others.push(worker)
-    }
+    for (const task of tasksOf(worker)) byTask.getOrInsert(task, []).push(worker)
   }
   return byTask
 }
