@@ -21,8 +21,8 @@ export const producerMutants: readonly Mutant[] = [
   {
     name: 'a leader with a gap in its log loses the producer state after the gap',
     file: 'packages/storage/src/log/recovery/replay-producers.ts',
-    find: 'from = nextValidPosition(end.position, nextOffset, segment, files)',
-    replace: 'from = end.position < 0 ? nextValidPosition(end.position, nextOffset, segment, files) : null',
+    find: 'from = nextValidPosition(end.position, next.offset, segment, files)',
+    replace: 'from = end.position < 0 ? nextValidPosition(end.position, next.offset, segment, files) : null',
     test: 'packages/storage/src/log/producers/producers-of-corrupt-log.test.ts',
     title: 'producers that wrote after the corrupt range continue with the right sequence',
   },

@@ -227,8 +227,8 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'a truncated time index entry is reused for the next record',
     file: 'packages/storage/src/log/recovery/segment-recovery.ts',
-    find: 'segment.dropSealFrom(Math.min(nextOffset, options.trustBelowOffset))',
-    replace: 'segment.dropSealFrom(nextOffset)',
+    find: 'segment.dropSealFrom(Math.min(next.offset, options.trustBelowOffset))',
+    replace: 'segment.dropSealFrom(next.offset)',
     test: 'packages/storage/src/log/segment/seal-entry-after-cut.test.ts',
     title: 'a stale time index entry restored by a power failure is ignored',
   },
