@@ -129,7 +129,9 @@ export class SimulatedDisk extends MemoryFileSystem {
   /** The operations of a crashed process never complete, so that process cannot continue. */
   #after(delayMs: number, done: () => unknown): TimerHandle {
     const processId = this.#processId
-    return this.#scheduler.after(delayMs, () => void (processId === this.#processId && done()))
+    return this.#scheduler.after(delayMs, () => {
+      if (processId === this.#processId) done()
+    })
   }
 
   #segments(partition: number): string[] {
