@@ -24,13 +24,6 @@ public class ToolHost {
     PrintStream realOut = System.out, nowhere = new PrintStream(OutputStream.nullOutputStream());
     InputStream realIn = System.in;
     interceptExits();
-    java.security.Policy.setPolicy(new java.security.Policy() {
-      public boolean implies(java.security.ProtectionDomain domain, java.security.Permission permission) { return true; }
-    });
-    System.setSecurityManager(new SecurityManager() {
-      public void checkPermission(java.security.Permission p) { }
-      public void checkExit(int code) { if (!"main".equals(Thread.currentThread().getName())) park(code); }
-    });
     BufferedReader in = new BufferedReader(new InputStreamReader(realIn, StandardCharsets.UTF_8));
     PrintStream protocol = new PrintStream(realOut, true, "UTF-8");
     for (String line; (line = in.readLine()) != null; ) {

@@ -21,8 +21,6 @@ export class ToolHost {
         '-Xmx512m',
         '-XX:+UseSerialGC',
         '-XX:TieredStopAtLevel=1',
-        '-Djava.security.manager=allow',
-        '-Dfile.encoding=UTF-8',
         loggingFlag,
         ...flags,
         '-cp',
