@@ -2,18 +2,22 @@ import { spawn } from 'node:child_process'
 import type { ChildProcess } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import { kafkaClasspath, kafkaTools, loggingFlag } from './kafka-tools.ts'
+import { kafkaClasspath, kafkaTools, loggingFlag, runTool, toolFlags } from './kafka-tools.ts'
 import type { CommandResult, KafkaTool } from './kafka-tools.ts'
 
 const SEPARATOR = '\u001F'
+/** These tools call `System.exit`, which the host cannot intercept, so each run gets a JVM of its own. */
+const EXITING_TOOL = /^kafka-verifiable-/
 
 /** Runs Apache Kafka's tools in one shared JVM, so that a hundred commands take seconds instead of minutes. */
 export class ToolHost {
   readonly #process: ChildProcess
   readonly #answers: AsyncIterator<string>
+  readonly #flags: readonly string[]
 
   /** `flags` are additional JVM flags. */
   constructor(flags: readonly string[] = []) {
+    this.#flags = flags
     const source = fileURLToPath(new URL('ToolHost.java', import.meta.url))
     this.#process = spawn(
       'java',
@@ -33,6 +37,7 @@ export class ToolHost {
   }
 
   async run(tool: KafkaTool, args: readonly string[], input = '', timeoutMs = 60_000): Promise<CommandResult> {
+    if (EXITING_TOOL.test(tool)) return runTool(tool, args, input, timeoutMs, [...toolFlags, ...this.#flags])
     this.#process.stdin!.write(
       `${[kafkaTools[tool], String(timeoutMs), escape(input), ...args.map(escape)].join(SEPARATOR)}\n`,
     )
