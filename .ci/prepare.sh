@@ -51,14 +51,37 @@ install_micromamba() {
   mv "$file.partial" "$file"
 }
 
-# Prometheus 3 needs Go 1.23, which is newer than the Go of Debian 12.
-install_go() {
-  local prefix=$program_cache/go-1.26.3
-  [[ $(go version 2>/dev/null) =~ go1\.([0-9]+) ]] && ((BASH_REMATCH[1] >= 23)) && return
+# install_from_conda PACKAGE=VERSION: puts the programs of a conda-forge package on the PATH. Debian's are too old.
+install_from_conda() {
+  local prefix=$program_cache/${1/=/-}
+  if [[ ! -e $prefix/installed ]]; then
+    install_micromamba
+    echo "── installing $1"
+    rm -rf "$prefix"
+    micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge "$1"
+    touch "$prefix/installed"
+  fi
   export PATH=$prefix/bin:$PATH
-  [[ -e $prefix/installed ]] && return
-  echo '── installing Go'
-  rm -rf "$prefix"
-  micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge go-nocgo=1.26.3
-  touch "$prefix/installed"
+}
+
+install_java() {
+  [[ $(javac --version 2>/dev/null) =~ ^javac\ ([0-9]+) ]] && ((BASH_REMATCH[1] >= 25)) && return
+  install_from_conda openjdk=25
+  export JAVA_HOME=$program_cache/openjdk-25/lib/jvm
+}
+
+install_python() {
+  local version
+  version=$(<.python-version)
+  "python$version" -c 'import venv, ensurepip' 2>/dev/null || install_from_conda "python=$version"
+}
+
+# Go 1.21 and later download the release that GOTOOLCHAIN names.
+install_go() {
+  local minor=0
+  [[ $(go version 2>/dev/null) =~ go1\.([0-9]+) ]] && minor=${BASH_REMATCH[1]}
+  ((minor >= 27)) && return
+  ((minor >= 21)) || install_from_conda go-nocgo=1.26.3
+  export GOTOOLCHAIN=go1.27.5
+  go version >/dev/null || fail "Failed to download $GOTOOLCHAIN. Install Go 1.27 or later on the PATH."
 }
