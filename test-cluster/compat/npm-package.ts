@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
@@ -10,10 +10,11 @@ export function cacheDirectory(name: string): string {
 /** Installs a package from npm once, and returns the directory that has its `node_modules`. */
 export function npmPackageHome(directory: string, specifier: string): string {
   const home = cacheDirectory(directory)
-  if (existsSync(join(home, 'installed'))) return home
+  const installed = join(home, 'installed')
+  if (existsSync(installed) && readFileSync(installed, 'utf8') === specifier) return home
   mkdirSync(home, { recursive: true })
   const flags = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
   execFileSync('npm', ['install', '--prefix', home, ...flags, specifier], { stdio: ['ignore', 2, 2] })
-  writeFileSync(join(home, 'installed'), '')
+  writeFileSync(installed, specifier)
   return home
 }

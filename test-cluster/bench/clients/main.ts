@@ -20,7 +20,7 @@ const HOMES: Readonly<Record<string, () => string>> = {
   'kavka/client': () => root,
   kafkajs: () => root,
   '@confluentinc/kafka-javascript': () => builtKafkaJavascript(root, { optimized: true }),
-  '@platformatic/kafka': () => npmPackageHome('platformatic-kafka-2.15.0', '@platformatic/kafka@2.15.0'),
+  '@platformatic/kafka': () => npmPackageHome('platformatic-kafka-2.20.0', '@platformatic/kafka@2.20.0'),
 }
 const WORKLOADS = {
   batches: { title: 'produce, 1,000 records per call', records: 300_000 },

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { freshName, succeeded } from '../../compat/check.ts'
-import { loggingFlag, newerStreamsClasspath, runCommand } from '../../support/apache-kafka/kafka-tools.ts'
+import { loggingFlag, streamsClasspath, runCommand } from '../../support/apache-kafka/kafka-tools.ts'
 import { ProcessCluster } from '../../support/process/process-cluster.ts'
 import { summarize } from '../compare/statistics.ts'
 import { RECORDS_PER_SEND, Topics } from './topics.ts'
@@ -49,7 +49,7 @@ const workloads = WORKLOADS.filter((name) => positionals.length === 0 || positio
 assert(workloads.length >= positionals.length, `The workloads are ${WORKLOADS.join(', ')}`)
 
 const peer: Library = values.baseline === undefined ? 'Kafka Streams' : 'baseline'
-const classpath = peer === 'baseline' ? '' : newerStreamsClasspath()
+const classpath = peer === 'baseline' ? '' : streamsClasspath()
 const home = mkdtempSync(join(tmpdir(), 'kavka-bench-streams-'))
 const COMMANDS: Readonly<Record<Library, readonly [string, ...string[]]>> = {
   'Kafka Streams': ['java', loggingFlag, '-cp', home + delimiter + classpath, 'Workload'],

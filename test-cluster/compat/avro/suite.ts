@@ -7,7 +7,7 @@ import { askApacheAvro } from './apache-avro.ts'
 const PAIRS = 20_000
 
 export const avroSuite: CompatSuite = {
-  name: 'Apache Avro 1.12.1',
+  name: 'Apache Avro 1.12.2',
   pace: 'long',
   hasOwnClusters: true,
   install: async () => void avroClasspath(),

@@ -6,7 +6,7 @@ interface Ajv {
   compile(schema: object): (value: unknown) => boolean
 }
 
-export const installAjv = (): string => npmPackageHome('ajv', 'ajv@8.20.0')
+export const installAjv = (): string => npmPackageHome('ajv', 'ajv@8.21.0')
 
 /** Returns one line for `differencesFromAjv` for each generated pair, from seed 1. */
 export function askAjv(pairs: number): string[] {

@@ -46,7 +46,7 @@ export const kafkajsClient: CodecClient = {
   name: 'kafkajs',
   // It omits the message indexes when it writes Protobuf, so other clients could not read those records.
   writes: ['AVRO', 'JSON'],
-  ...npmClient('kafkajs-schema-registry', '@kafkajs/confluent-schema-registry@3.9.0', 'kafkajs-client.cjs'),
+  ...npmClient('kafkajs-schema-registry', '@kafkajs/confluent-schema-registry@4.1.0', 'kafkajs-client.cjs'),
 }
 
 export const confluentClient: CodecClient = {

@@ -14,7 +14,7 @@ export class CountingApplication {
   readonly #answers: AsyncIterator<string>
   #errors = ''
 
-  constructor(bootstrap: string, settings: Readonly<Record<string, string>>, classpath = streamsClasspath()) {
+  constructor(bootstrap: string, settings: Readonly<Record<string, string>>) {
     const source = fileURLToPath(new URL('CountingApplication.java', import.meta.url))
     this.#process = spawn(
       'java',
@@ -24,7 +24,7 @@ export class CountingApplication {
         '-XX:TieredStopAtLevel=1',
         loggingFlag,
         '-cp',
-        classpath,
+        streamsClasspath(),
         source,
         bootstrap,
         join(this.#directory, 'state'),

@@ -6,7 +6,7 @@ import { SHOP_STORES } from '../../streams/shop.ts'
 import { withShop } from '../../streams/shop-deployment.ts'
 import type { ShopDeployment } from '../../streams/shop-deployment.ts'
 import type { ShopCommand, ShopProcess } from '../../streams/shop-process.ts'
-import { newerStreamsClasspath, toolFlags } from '../../support/apache-kafka/kafka-tools.ts'
+import { streamsClasspath, toolFlags } from '../../support/apache-kafka/kafka-tools.ts'
 import { same } from '../check.ts'
 import type { CompatSuite } from '../check.ts'
 
@@ -15,7 +15,7 @@ export const mixedGroupSuite: CompatSuite = {
   name: 'kavka/streams in a mixed group with Kafka Streams',
   pace: 'long',
   hasOwnClusters: true,
-  install: () => Promise.resolve(void newerStreamsClasspath()),
+  install: () => Promise.resolve(void streamsClasspath()),
   checks: [
     { name: "Kavka: the instances share the tasks and restore each other's stores", run: () => run('kavka') },
     { name: `Apache Kafka ${peerVersion}: the same`, run: () => run('kafka') },
@@ -37,7 +37,7 @@ async function run(kind: BrokerKind): Promise<void> {
 
 async function exchangeTasks(shop: ShopDeployment): Promise<void> {
   const source = join(import.meta.dirname, 'Shop.java')
-  const command: ShopCommand = ['java', ...toolFlags, '-cp', newerStreamsClasspath(), source]
+  const command: ShopCommand = ['java', ...toolFlags, '-cp', streamsClasspath(), source]
   const java = shop.launch('Java', command)
   await shop.untilProcessing('Java alone', java)
   const node = shop.launch('Node.js')

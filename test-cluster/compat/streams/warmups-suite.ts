@@ -1,5 +1,5 @@
 import { KafkaClient } from '@kavka/client'
-import { newerStreamsClasspath } from '../../support/apache-kafka/kafka-tools.ts'
+import { streamsClasspath } from '../../support/apache-kafka/kafka-tools.ts'
 import { eventually } from '../../support/process/eventually.ts'
 import { ProcessCluster } from '../../support/process/process-cluster.ts'
 import { same } from '../check.ts'
@@ -21,7 +21,7 @@ export const warmupsSuite: CompatSuite = {
   name: 'streams groups, warm-up tasks',
   pace: 'long',
   hasOwnClusters: true,
-  install: () => Promise.resolve(void newerStreamsClasspath()),
+  install: () => Promise.resolve(void streamsClasspath()),
   checks: [
     {
       name: 'a second instance of Kafka Streams 4.4 restores state before tasks move to it',
@@ -34,11 +34,10 @@ export const warmupsSuite: CompatSuite = {
 async function scaleOut(numbers: number): Promise<void> {
   const cluster = await ProcessCluster.start({ nodes: 1, properties: settings })
   const client = new KafkaClient({ 'bootstrap.servers': cluster.bootstrap })
-  const application = new CountingApplication(
-    cluster.bootstrap,
-    { 'group.protocol': 'streams', 'replication.factor': '1' },
-    newerStreamsClasspath(),
-  )
+  const application = new CountingApplication(cluster.bootstrap, {
+    'group.protocol': 'streams',
+    'replication.factor': '1',
+  })
   try {
     const topics = ['numbers', 'collected'].map((name) => ({ name, numPartitions: PARTITIONS, replicationFactor: 1 }))
     await client.toController('CreateTopics', { topics, timeoutMs: 30_000 })

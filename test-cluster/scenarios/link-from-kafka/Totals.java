@@ -4,7 +4,7 @@ import org.apache.kafka.streams.*;
 import org.apache.kafka.streams.kstream.*;
 
 /**
- * An exactly-once application for Kafka Streams 2.1 and 4.3, which runs until the standard input ends. It writes two results per input record:
+ * An exactly-once application for Kafka Streams 2.1 and 4.4, which runs until the standard input ends. It writes two results per input record:
  * a hash of the key's values so far, and a count after a repartition. The results of each key do not depend on timing.
  * Arguments: bootstrap servers, input topic, state directory, processing guarantee.
  */

@@ -6,7 +6,7 @@
   <packaging>pom</packaging>
   <properties>
     <kafka>4.3.1</kafka>
-    <log4j>2.25.1</log4j>
+    <log4j>2.26.1</log4j>
   </properties>
   <dependencies>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka}</version></dependency>

@@ -1,11 +1,16 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import type { ChildProcess } from 'node:child_process'
+import { hash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { join } from 'node:path'
 
 const here = fileURLToPath(new URL('.', import.meta.url))
-/** The version whose recorded responses and transcripts are committed. */
+const JAVA_VERSION_MIN = 25
+/**
+ * The version of the broker and the tools, whose recorded responses and transcripts are committed. Kavka's tools
+ * follow it. The poms of Streams and Connect name the latest release.
+ */
 export const RECORDED_KAFKA_VERSION = '4.3.1'
 /** `KAFKA_VERSION` selects another version from Maven Central. */
 export let kafkaVersion = process.env['KAFKA_VERSION'] ?? RECORDED_KAFKA_VERSION
@@ -75,54 +80,46 @@ export type KafkaTool = keyof typeof kafkaTools
  * missing.
  */
 export function kafkaClasspath(): string {
-  return classpathOf('kafka-pom.xml', 'classpath.txt')
+  return classpathOf('kafka-pom.xml')
 }
 
 /** Kafka Streams with the applications of its own system tests. */
 export function streamsClasspath(): string {
-  return classpathOf('streams-pom.xml', 'streams-classpath.txt')
-}
-
-/** The next Kafka Streams release, whose clients report their state restoration progress. */
-export function newerStreamsClasspath(): string {
-  return classpathOf('newer-streams-pom.xml', 'newer-streams-classpath.txt')
+  return classpathOf('streams-pom.xml')
 }
 
 /** Kafka Streams 4.4 with its TopologyTestDriver. */
 export function streamsDriverClasspath(): string {
-  return classpathOf('streams-driver-pom.xml', 'streams-driver-classpath.txt')
+  return classpathOf('streams-driver-pom.xml')
 }
 
 /** Kafka Connect with the file connectors and MirrorMaker. */
 export function connectClasspath(): string {
-  return classpathOf('connect-pom.xml', 'connect-classpath.txt')
+  return classpathOf('connect-pom.xml')
 }
 
 /** Kafka Connect with Debezium's PostgreSQL connector. */
 export function debeziumClasspath(): string {
-  return classpathOf('debezium-pom.xml', 'debezium-classpath.txt')
+  return classpathOf('debezium-pom.xml')
 }
 
 /** The broker, clients and Streams library of Kafka 2.1, with ZooKeeper. */
 function oldKafkaClasspath(): string {
-  return classpathOf('old-kafka-pom.xml', 'old-classpath.txt')
+  return classpathOf('old-kafka-pom.xml')
 }
 
 /** Apache Avro's Java library. */
 export function avroClasspath(): string {
-  return classpathOf('avro-pom.xml', 'avro-classpath.txt')
+  return classpathOf('avro-pom.xml')
 }
 
-function classpathOf(pom: string, kept: string): string {
-  const file = join(kafkaCache, kept)
+function classpathOf(pom: string): string {
+  // The digest makes a changed pom take effect in a checkout that has run the tests before.
+  const file = join(kafkaCache, `${pom}-${hash('sha256', readFileSync(join(here, pom))).slice(0, 12)}.classpath`)
   if (existsSync(file)) return readFileSync(file, 'utf8').trim()
-  for (const [command, option] of [
-    ['java', '-version'],
-    ['mvn', '-version'],
-  ] as const) {
-    if (spawnSync(command, [option]).status !== 0)
-      throw new Error(`Apache Kafka's tools need ${command} (Debian: default-jdk-headless, maven)`)
-  }
+  const javaVersion = /^javac (\d+)/.exec(spawnSync('javac', ['--version'], { encoding: 'utf8' }).stdout ?? '')?.[1]
+  if (Number(javaVersion ?? 0) < JAVA_VERSION_MIN || spawnSync('mvn', ['-version']).status !== 0)
+    throw new Error(`Apache Kafka's tools need JDK ${JAVA_VERSION_MIN} or later and Maven on the PATH`)
   mkdirSync(kafkaCache, { recursive: true })
   const output = `${file}.tmp`
   try {
@@ -133,7 +130,7 @@ function classpathOf(pom: string, kept: string): string {
         '-f',
         join(here, pom),
         ...(kafkaVersion === RECORDED_KAFKA_VERSION ? [] : [`-Dkafka=${kafkaVersion}`]),
-        'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath',
+        'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath',
         `-Dmdep.outputFile=${output}`,
       ],
       { stdio: ['ignore', 2, 2] },
@@ -168,6 +165,8 @@ export const toolFlags = [
   '-XX:+UseSerialGC',
   '-XX:TieredStopAtLevel=1',
   '-XX:-UsePerfData',
+  // The compression libraries load native code, which Java otherwise warns about on stderr.
+  '--enable-native-access=ALL-UNNAMED',
   loggingFlag,
 ]
 

@@ -6,7 +6,7 @@
   <packaging>pom</packaging>
   <properties>
     <streams>4.4.0</streams>
-    <log4j>2.25.1</log4j>
+    <log4j>2.26.1</log4j>
   </properties>
   <dependencies>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams-test-utils</artifactId><version>${streams}</version></dependency>

@@ -5,8 +5,8 @@
   <version>1</version>
   <packaging>pom</packaging>
   <properties>
-    <kafka>4.3.1</kafka>
-    <log4j>2.25.1</log4j>
+    <kafka>4.4.0</kafka>
+    <log4j>2.26.1</log4j>
   </properties>
   <dependencies>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>${kafka}</version></dependency>

@@ -1,6 +1,6 @@
 module kavka.test/schemas
 
-go 1.26.8
+go 1.27.0
 
 require (
 	github.com/hamba/avro/v2 v2.31.0
@@ -8,7 +8,7 @@ require (
 )
 
 require (
-	github.com/go-viper/mapstructure/v2 v2.4.0 // indirect
+	github.com/go-viper/mapstructure/v2 v2.6.0 // indirect
 	github.com/json-iterator/go v1.1.12 // indirect
 	github.com/modern-go/concurrent v0.0.0-20180306012644-bacd9c7ef1dd // indirect
 	github.com/modern-go/reflect2 v1.0.2 // indirect
