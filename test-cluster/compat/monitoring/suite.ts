@@ -189,7 +189,11 @@ async function everyQueryAnswers(servers: readonly PrometheusServer[], load: Wri
 /** Waits until a panel of the cluster dashboard has this value. Null is shown as "unknown". */
 function shows(servers: readonly PrometheusServer[], title: string, value: number | null): Promise<void> {
   const { expression } = queriesOfDashboards().find(({ panel }) => panel === `Kavka: cluster, ${title}`)!
-  return onEach(servers, `${title} is ${value}`, async (server) => (await server.value(expression)) === value)
+  return onEach(servers, `${title} is ${value}`, async (server) => {
+    const shown = await server.value(expression)
+    if (shown === value) return true
+    throw new Error(`shown: ${shown}, problems: ${JSON.stringify(await server.query('kavka_cluster_problems > 0'))}`)
+  })
 }
 
 /** Waits until the named alerts fire, or until no alert fires if `names` is empty. */
