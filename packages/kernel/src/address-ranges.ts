@@ -25,12 +25,26 @@ export function problemOfAddressRange(host: string): string | null {
 
 /** An IPv4 address is never in an IPv6 range, except in an IPv4-mapped one. An invalid range contains nothing. */
 export function isInAddressRange(address: string, host: string): boolean {
+  const network = networkOf(host)
+  return network !== null && networksOf(address, [network.prefixLength]).includes(network.key)
+}
+
+/** Returns null if the range is invalid. Ranges that contain the same addresses have the same key. */
+export function networkOf(host: string): { readonly key: string; readonly prefixLength: number } | null {
   const range = parseRange(host)
+  return range === null ? null : { key: networkKey(range, range.prefixLength), prefixLength: range.prefixLength }
+}
+
+/** Returns the keys of the ranges that contain the address and have one of the prefix lengths. */
+export function networksOf(address: string, prefixLengths: readonly number[]): string[] {
   const [withoutZone = ''] = address.split('%')
   const single = parseRange(`${withoutZone}/${address.includes(':') ? 128 : 32}`)
-  if (range === null || single?.bits !== range.bits) return false
-  const hostBits = BigInt(range.bits - range.prefixLength)
-  return single.value >> hostBits === range.value >> hostBits
+  if (single === null) return []
+  return prefixLengths.filter((length) => length <= single.bits).map((length) => networkKey(single, length))
+}
+
+function networkKey({ bits, value }: Address, prefixLength: number): string {
+  return `${bits}/${prefixLength}/${(value >> BigInt(bits - prefixLength)).toString(16)}`
 }
 
 /** Sockets report IPv4-mapped addresses as IPv4, so `::ffff:10.0.0.0/104` becomes `10.0.0.0/8`. */

@@ -150,7 +150,7 @@ export {
   UNIT_MS,
 } from './units.ts'
 export { DeadlineTimer } from './deadline-timer.ts'
-export { isAddressRange, isInAddressRange, problemOfAddressRange } from './address-ranges.ts'
+export { isAddressRange, isInAddressRange, networkOf, networksOf, problemOfAddressRange } from './address-ranges.ts'
 export { unlimitedReplyMemory } from './reply-memory.ts'
 export type { ReplyMemory } from './reply-memory.ts'
 export { parseBucketUrl } from './config/bucket-location.ts'

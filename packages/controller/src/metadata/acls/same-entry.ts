@@ -1,13 +1,16 @@
 /** ACL equality, ignoring IDs. */
-import { patternKey } from './acls-part.ts'
+import { clientKey, patternKey } from './acls-part.ts'
 import type { AccessControlEntry, Acls } from './acls-part.ts'
+import { hostKey } from './host-keys.ts'
 
 type AclBinding = Omit<AccessControlEntry, 'id'>
 
 /** Uses the index, so the cost does not depend on the number of ACLs. */
 export function hasEntry({ byPattern }: Acls, entry: AclBinding): boolean {
-  const principals = byPattern.get(patternKey(entry.resourceType, entry.patternType, entry.resourceName))
-  return principals?.get(entry.principal)?.some((other) => entryKey(other) === entryKey(entry)) === true
+  const clients = byPattern.get(patternKey(entry.resourceType, entry.patternType, entry.resourceName))
+  const isSame = ({ host, operation, permissionType }: AclBinding): boolean =>
+    host === entry.host && operation === entry.operation && permissionType === entry.permissionType
+  return clients?.get(clientKey(entry.principal, hostKey(entry.host)))?.some(isSame) === true
 }
 
 /** Returns the same key for ACLs that differ only in ID. */

@@ -6,6 +6,7 @@ import { aclsPart, PATTERN_LITERAL, PATTERN_PREFIXED } from './acls-part.ts'
 import type { AccessControlEntry, Acls } from './acls-part.ts'
 import { ALL_OPERATIONS, aclOperations, aclResourceTypes, PERMISSION_ALLOW, PERMISSION_DENY } from './operations.ts'
 import type { AclOperation, AclResourceType } from './operations.ts'
+import { hasEntry } from './same-entry.ts'
 import { StandardAuthorizer } from './standard-authorizer.ts'
 
 const alice = { principal: 'User:alice', host: '10.0.0.1' }
@@ -173,4 +174,44 @@ test.each([
     expect(closed.allows(acls, requester, 'Write', { type: 'Topic', name: 'orders' })).toBe(expected)
     expect(closed.allowsAny(acls, requester, 'Write', 'Topic')).toBe(expected)
   }
+})
+
+test.each<[string, (index: number) => string, string]>([
+  ['IPv4 addresses', (index) => `10.1.${index >> 8}.${index & 255}`, '10.1.0.7'],
+  ['IPv6 addresses', (index) => `2001:db8:0:0:0:0:0:${index.toString(16)}`, '2001:db8::7'],
+  ['CIDR ranges', (index) => `10.${index >> 8}.${index & 255}.0/24`, '10.0.7.99'],
+])('with a list of %s for one topic, no operation reads the ACLs of other hosts', (_, hostAt, host) => {
+  const touched = new Set<string>()
+  const entries = Array.from({ length: 1_000 }, (__, at) =>
+    entry(`allow User:alice@${hostAt(at)} Write Topic orders`, at),
+  )
+  const acls = aclsOf(entries)
+  for (const stored of acls.byId.values()) {
+    const { host: own } = stored
+    Object.defineProperty(stored, 'host', { get: () => touched.add(own) && own })
+  }
+  const orders = { type: 'Topic', name: 'orders' } as const
+  expect([hasEntry(acls, entries[7]!), hasEntry(acls, { ...entries[7]!, host: hostAt(1_000) })]).toEqual([true, false])
+  expect(closed.allows(acls, { ...alice, host }, 'Write', orders)).toBe(true)
+  expect(closed.allowsAny(acls, { ...alice, host }, 'Write', 'Topic')).toBe(true)
+  expect(closed.allows(acls, { ...alice, host: '192.168.0.1' }, 'Write', orders)).toBe(false)
+  const left = aclsPart.records['remove-access-control-entry'].replay(acls, entries[7]!)
+  expect(closed.allows(left, { ...alice, host }, 'Write', orders)).toBe(false)
+  expect([...touched]).toEqual([hostAt(7)])
+})
+
+test('ranges of several lengths apply together, also after another range of the same length is removed', () => {
+  const lines = [
+    'allow User:alice@10.0.0.0/8',
+    'deny User:*@10.0.0.9/24',
+    'deny User:*@10.0.1.0/24',
+    'deny User:*@32/8/a',
+  ]
+  const acls = written(...lines.map((line) => `${line} Read Topic orders`))
+  const left = aclsPart.records['remove-access-control-entry'].replay(acls, { id: testUuid(2) })
+  const allowed = (state: Acls) =>
+    ['10.0.0.1', '10.0.1.1', '10.0.2.1', '11.0.0.1'].filter((host) =>
+      closed.allows(state, { ...alice, host }, 'Read', { type: 'Topic', name: 'orders' }),
+    )
+  expect([allowed(acls), allowed(left)]).toEqual([['10.0.2.1'], ['10.0.1.1', '10.0.2.1']])
 })

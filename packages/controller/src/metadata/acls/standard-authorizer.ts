@@ -1,11 +1,11 @@
 /**
  * Authorizes like Kafka's StandardAuthorizer. Super users are always allowed. Otherwise a matching Deny ACL overrides
  * any Allow ACL. If no ACL matches, access is denied, unless the resource has no ACLs and
- * `allow.everyone.if.no.acl.found` is set. Only ACLs whose pattern matches the resource are examined.
+ * `allow.everyone.if.no.acl.found` is set. Only the ACLs that match the resource and the client are examined.
  */
-import { isAddressRange, isInAddressRange } from '@kavka/kernel'
-import { PATTERN_LITERAL, PATTERN_PREFIXED, patternKey } from './acls-part.ts'
-import type { AccessControlEntry, Acls } from './acls-part.ts'
+import { clientKey, PATTERN_LITERAL, PATTERN_PREFIXED, patternKey } from './acls-part.ts'
+import type { AccessControlEntry, Acls, PatternAcls } from './acls-part.ts'
+import { hostKeysOfClient } from './host-keys.ts'
 import {
   ALL_OPERATIONS,
   aclOperations,
@@ -16,7 +16,6 @@ import {
   WILDCARD_PRINCIPAL,
 } from './operations.ts'
 import type { AclOperation, AclResource, AclResourceType } from './operations.ts'
-import { isSameHost } from './same-host.ts'
 
 export interface StandardAuthorizerOptions {
   /** Principals such as `User:alice`. */
@@ -60,7 +59,7 @@ export class StandardAuthorizer {
     const question = `${operation} ${resource.type} ${host} ${principal.length} ${legacyPrincipal.length} ${principal}${legacyPrincipal}${resource.name}`
     const known = this.#answers.get(question)
     if (known !== undefined) return known
-    const answer = this.#decide(requester, operation, patternsFor(acls, resource))
+    const answer = this.#decide(clientKeysOf(acls, requester), operation, patternsFor(acls, resource))
     this.#answers.set(question, answer)
     return answer
   }
@@ -75,30 +74,23 @@ export class StandardAuthorizer {
     const { principal, legacyPrincipal = '' } = requester
     if (this.#options.superUsers.has(principal) || this.#options.superUsers.has(legacyPrincipal)) return true
     return this.#decide(
-      requester,
+      clientKeysOf(acls, requester),
       operation,
       resources.flatMap((resource) => [...patternsFor(acls, resource)]),
     )
   }
 
-  #decide(
-    requester: Requester,
-    operation: AclOperation,
-    patterns: Iterable<ReadonlyMap<string, readonly AccessControlEntry[]>>,
-  ): boolean {
+  #decide(clientKeys: readonly string[], operation: AclOperation, patterns: Iterable<PatternAcls>): boolean {
     const code = aclOperations[operation]
     let isAllowed = false
     let hasEntries = false
-    for (const principals of patterns) {
+    for (const clients of patterns) {
       hasEntries = true
-      let rule = strongest(
-        ruleOf(principals.get(requester.principal), requester, code),
-        ruleOf(principals.get(WILDCARD_PRINCIPAL), requester, code),
-      )
-      if (requester.legacyPrincipal !== undefined)
-        rule = strongest(rule, ruleOf(principals.get(requester.legacyPrincipal), requester, code))
-      if (rule === 'deny') return false
-      if (rule === 'allow') isAllowed = true
+      for (const key of clientKeys) {
+        const rule = ruleOf(clients.get(key), code)
+        if (rule === 'deny') return false
+        if (rule === 'allow') isAllowed = true
+      }
     }
     return isAllowed || (!hasEntries && this.#options.allowEveryoneIfNoAclFound)
   }
@@ -110,13 +102,14 @@ export class StandardAuthorizer {
   allowsAny(acls: Acls, requester: Requester, operation: AclOperation, type: AclResourceType): boolean {
     if (this.allows(acls, requester, operation, { type, name: 'hardcode' })) return true
     const code = aclOperations[operation]
-    const entries = entriesOfType(acls, requester, aclResourceTypes[type]).filter((entry) => {
-      return (entry.operation === code || entry.operation === ALL_OPERATIONS) && isFrom(entry, requester)
-    })
+    const entries = entriesOfType(acls, requester, aclResourceTypes[type]).filter(
+      (entry) => entry.operation === code || entry.operation === ALL_OPERATIONS,
+    )
     const denied = entries.filter(({ permissionType }) => permissionType === PERMISSION_DENY)
     if (denied.some(isForAll)) return false
+    const deniedPatterns = new Set(denied.map((one) => patternKey(one.resourceType, one.patternType, one.resourceName)))
     const allowed = entries.filter(({ permissionType }) => permissionType === PERMISSION_ALLOW)
-    return allowed.some((entry) => isForAll(entry) || !denied.some((denial) => covers(denial, entry)))
+    return allowed.some((entry) => isForAll(entry) || !isCovered(acls, entry, deniedPatterns))
   }
 }
 
@@ -124,10 +117,7 @@ export function hasDenyFor({ byId }: Acls, principal: string): boolean {
   return [...byId.values()].some((entry) => entry.principal === principal && entry.permissionType === PERMISSION_DENY)
 }
 
-function* patternsFor(
-  { byPattern, prefixLengths }: Acls,
-  { type, name }: AclResource,
-): Generator<ReadonlyMap<string, readonly AccessControlEntry[]>> {
+function* patternsFor({ byPattern, prefixLengths }: Acls, { type, name }: AclResource): Generator<PatternAcls> {
   const typeCode = aclResourceTypes[type]
   const own = byPattern.get(patternKey(typeCode, PATTERN_LITERAL, name))
   if (own !== undefined) yield own
@@ -140,10 +130,9 @@ function* patternsFor(
   }
 }
 
-function ruleOf(entries: readonly AccessControlEntry[] | undefined, requester: Requester, operation: number): Rule {
+function ruleOf(entries: readonly AccessControlEntry[] | undefined, operation: number): Rule {
   let rule: Rule = 'none'
   for (const entry of entries ?? []) {
-    if (!isFrom(entry, requester)) continue
     if (entry.permissionType === PERMISSION_DENY) {
       if (entry.operation === operation || entry.operation === ALL_OPERATIONS) return 'deny'
     } else if (
@@ -157,27 +146,38 @@ function ruleOf(entries: readonly AccessControlEntry[] | undefined, requester: R
   return rule
 }
 
-function strongest(one: Rule, other: Rule): Rule {
-  if (one === 'deny' || other === 'deny') return 'deny'
-  return one === 'allow' ? one : other
+/** The keys of the ACLs that apply to the client. */
+function clientKeysOf({ rangeLengths }: Acls, { principal, legacyPrincipal, host }: Requester): string[] {
+  const keys: string[] = []
+  for (const hostKey of hostKeysOfClient(host, [...rangeLengths.keys()])) {
+    keys.push(clientKey(principal, hostKey), clientKey(WILDCARD_PRINCIPAL, hostKey))
+    if (legacyPrincipal !== undefined) keys.push(clientKey(legacyPrincipal, hostKey))
+  }
+  return keys
 }
 
-function isFrom({ host }: AccessControlEntry, requester: Requester): boolean {
-  if (host === WILDCARD) return true
-  return isAddressRange(host) ? isInAddressRange(requester.host, host) : isSameHost(host, requester.host)
-}
-
-function entriesOfType({ byId }: Acls, { principal, legacyPrincipal }: Requester, type: number): AccessControlEntry[] {
-  const names = [principal, legacyPrincipal, WILDCARD_PRINCIPAL]
-  return [...byId.values()].filter((entry) => entry.resourceType === type && names.includes(entry.principal))
+function entriesOfType(acls: Acls, requester: Requester, type: number): AccessControlEntry[] {
+  const keys = new Set(clientKeysOf(acls, requester))
+  const found: AccessControlEntry[] = []
+  for (const clients of acls.byPattern.values()) {
+    for (const key of clients.size < keys.size ? clients.keys() : keys) {
+      if (!keys.has(key)) continue
+      for (const entry of clients.get(key) ?? []) if (entry.resourceType === type) found.push(entry)
+    }
+  }
+  return found
 }
 
 function isForAll({ patternType, resourceName }: AccessControlEntry): boolean {
   return patternType === PATTERN_LITERAL && resourceName === WILDCARD
 }
 
-/** Whether the Deny ACL covers every resource that `entry` allows. */
-function covers(denial: AccessControlEntry, entry: AccessControlEntry): boolean {
-  if (denial.patternType === PATTERN_PREFIXED) return entry.resourceName.startsWith(denial.resourceName)
-  return entry.patternType === PATTERN_LITERAL && entry.resourceName === denial.resourceName
+/** Whether a denied pattern covers every resource that `entry` allows. */
+function isCovered({ prefixLengths }: Acls, entry: AccessControlEntry, deniedPatterns: ReadonlySet<string>): boolean {
+  const { resourceType: type, patternType, resourceName: name } = entry
+  const isDenied = (length: number): boolean =>
+    deniedPatterns.has(patternKey(type, PATTERN_PREFIXED, name.slice(0, length)))
+  return (
+    deniedPatterns.has(patternKey(type, patternType, name)) || prefixLengths.get(type)?.keys().some(isDenied) === true
+  )
 }
