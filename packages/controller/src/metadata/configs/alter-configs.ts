@@ -200,8 +200,13 @@ function stepped(
 function changedList(text: string, operation: number, value: string): string {
   const items = text.split(',').filter((item) => item !== '')
   const named = value.split(',').filter((item) => item !== '')
-  if (operation === SUBTRACT) return items.filter((item) => !named.includes(item)).join(',')
-  return [...items, ...named.filter((item) => !items.includes(item))].join(',')
+  if (operation === SUBTRACT) return without(items, named).join(',')
+  return [...items, ...without(named, items)].join(',')
+}
+
+function without(items: readonly string[], others: readonly string[]): string[] {
+  const excluded = new Set(others)
+  return items.filter((item) => !excluded.has(item))
 }
 
 function checkOverrides(
