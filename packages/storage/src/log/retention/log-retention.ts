@@ -11,8 +11,11 @@ import { rollSegment } from '../append/segment-roll.ts'
 
 /** Each deletion costs a directory sync on the event loop. */
 const SEGMENTS_AT_ONCE_MAX = 4
-/** A tiered log loses only the segments below its log start offset, which stays within what is uploaded. */
-const UNLIMITED: RetentionLimits = { retentionMs: -1, retentionBytes: -1, cleanupPolicy: [] }
+/**
+ * A tiered log loses only the segments below its log start offset, which stays within what is uploaded. With `delete`,
+ * that includes the active segment, which nothing else rolls on an idle follower.
+ */
+const UNLIMITED: RetentionLimits = { retentionMs: -1, retentionBytes: -1, cleanupPolicy: ['delete'] }
 
 /**
  * Deletes a few segments. Returns the files to remove after `file.delete.delay.ms`, or none if retention is complete.
