@@ -43,10 +43,20 @@ test.each(['wall', 'manual'] as const)(
     await cluster.clock.advance({ minutes: 5 })
     expect(await valuesOf('prices')).toEqual(['3', null, '4'])
     await cluster.clock.advance({ days: 2 })
-    // The next compaction after delete.retention.ms removes the tombstone.
-    await cluster.produce('prices', { key: 'kiwi', value: '5' })
     await cluster.clock.advance({ minutes: 5 })
-    expect(await valuesOf('prices')).toEqual(['3', '4', '5'])
+    expect(await valuesOf('prices')).toEqual(['3', '4'])
+  },
+  TEST_MS_MAX,
+)
+
+test(
+  'an advance beyond max.compaction.lag.ms compacts an idle topic',
+  async () => {
+    cluster = await startCluster()
+    await cluster.createTopic('prices', { config: { 'cleanup.policy': 'compact', 'max.compaction.lag.ms': 60_000 } })
+    await cluster.produce('prices', { key: 'pear', value: '1' }, { key: 'pear', value: '2' })
+    await cluster.clock.advance({ minutes: 5 })
+    expect(await valuesOf('prices')).toEqual(['2'])
   },
   TEST_MS_MAX,
 )

@@ -28,10 +28,10 @@ export class CleanerMetrics {
     return Math.round(this.#clock.monotonicMs() - this.#lookedMs)
   }
 
-  looked(ranges: readonly CleanableRange[]): void {
+  looked(ranges: readonly CleanableRange[], delayMsMax: number): void {
     this.#lookedMs = this.#clock.monotonicMs()
     this.dirtiestPercent = Math.round(100 * Math.max(0, ...ranges.map(({ dirtyRatio }) => dirtyRatio)))
-    this.overdueSecondsMax = Math.round(Math.max(0, ...ranges.map(({ overdueMs }) => overdueMs)) / 1_000)
+    this.overdueSecondsMax = Math.round(delayMsMax / 1_000)
   }
 
   refused(hasLostThread: boolean): void {

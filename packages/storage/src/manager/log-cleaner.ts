@@ -1,8 +1,8 @@
 /**
- * Compacts the logs with `cleanup.policy=compact`, one at a time, dirtiest first. An uncleanable log is skipped for a
- * while.
+ * Compacts the logs with `cleanup.policy=compact`, one at a time: the overdue ones first, then the dirtiest. An
+ * uncleanable log is skipped for a while.
  */
-import { every } from '@kavka/kernel'
+import { every, forEachInSlices } from '@kavka/kernel'
 import type { FileSystem, Logger, Random, Scheduler, TimerHandle } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import type { CleaningRunner } from '../log/cleaner/cleaning-runner.ts'
@@ -37,6 +37,8 @@ interface Candidate {
 const LOOK_INTERVAL_MS_MIN = 100
 /** Coordinator logs are checked often, so that they stay small and load quickly after a failover. */
 const COORDINATORS_INTERVAL_MS = 1_000
+/** A shutdown waits for the running checkpoint, which costs several syncs per log. */
+const LOGS_PER_CHECKPOINT_MAX = 128
 /** An uncleanable log is retried after this time, because the cause may be temporary. */
 const UNCLEANABLE_RETRY_MS = 600_000
 /** Resource shortages, which do not indicate a failed disk. */
@@ -120,7 +122,15 @@ export class LogCleaner {
   }
 
   async #cleanAll(): Promise<void> {
-    for (let next = this.#dirtiest(); next !== null; next = this.#dirtiest()) {
+    const { scheduler, stores } = this.#dependencies
+    for (let sealedMs = -Infinity; ;) {
+      // The round of a busy node may never end.
+      if (scheduler.monotonicMs() - sealedMs >= this.#backoffMs) {
+        for (const store of stores) await this.#sealOverdue(store)
+        sealedMs = scheduler.monotonicMs()
+      }
+      const next = this.#mostUrgent()
+      if (next === null) return
       const { store } = next
       try {
         await this.#cleanLog(next)
@@ -130,26 +140,46 @@ export class LogCleaner {
     }
   }
 
-  #dirtiest(): Candidate | null {
-    if (this.#isStopped || !this.#dependencies.settings().isEnabled) return null
+  get #isRunning(): boolean {
+    return !this.#isStopped && this.#dependencies.settings().isEnabled
+  }
+
+  /** Makes the records that exceed `max.compaction.lag.ms` cleanable. Thousands of logs can be due at once. */
+  async #sealOverdue(store: LogDirectoryStore): Promise<void> {
+    const waiting: DiskLog[] = []
+    await forEachInSlices(this.#dependencies.scheduler, store.logs, (log) => {
+      if (log.cleaner.isCompacted && this.#isRunning && log.cleaner.sealOverdue()) waiting.push(log)
+    })
+    while (waiting.length > 0) {
+      await store.settled()
+      if (!this.#isRunning) return
+      const logs = waiting.splice(0, LOGS_PER_CHECKPOINT_MAX).filter((log) => store.logs.has(log))
+      await store.checkpointRecoveryPoints(logs).catch((error: unknown) => store.directory.fail(error))
+    }
+  }
+
+  #mostUrgent(): Candidate | null {
+    if (!this.#isRunning) return null
     const nowMs = this.#dependencies.scheduler.monotonicMs()
     const candidates: Candidate[] = []
+    let delayMsMax = 0
     for (const store of this.#dependencies.stores) {
       if (store.directory.state === 'offline') continue
       for (const log of store.logs) {
-        if (!log.cleaner.isCompacted || log.cleaner.isUncleanable(nowMs)) continue
+        if (!log.cleaner.isCompacted) continue
+        delayMsMax = Math.max(delayMsMax, log.cleaner.delayMs())
+        if (log.cleaner.isUncleanable(nowMs)) continue
         const range = log.cleaner.range()
         if (range?.isDue !== true) log.cleaner.takeBack()
         if (range !== null) candidates.push({ log, store, range })
       }
     }
-    this.figures.looked(candidates.map(({ range }) => range))
+    this.figures.looked(
+      candidates.map(({ range }) => range),
+      delayMsMax,
+    )
     const due = candidates.filter(({ range }) => range.isDue)
-    return due.length === 0
-      ? null
-      : due.reduce((dirtiest, candidate) =>
-          candidate.range.dirtyRatio > dirtiest.range.dirtyRatio ? candidate : dirtiest,
-        )
+    return due.length === 0 ? null : due.reduce((first, other) => (precedes(other.range, first.range) ? other : first))
   }
 
   async #cleanLog({ log, store }: Candidate): Promise<void> {
@@ -199,6 +229,8 @@ export class LogCleaner {
       await store.compaction
         .writeInBackground('cleanedEndOffset')
         .catch((error: unknown) => store.directory.fail(error))
+    } else if (outcome.kind === 'unchanged') {
+      log.cleaner.end(outcome)
     } else if (outcome.kind === 'stopped' || !isValid) {
       log.cleaner.end(null)
     } else if (outcome.kind === 'corrupt') {
@@ -269,4 +301,8 @@ export class LogCleaner {
     const bytes = Buffer.from(this.#dependencies.random.bytes(16))
     return [bytes.readInt32LE(0), bytes.readInt32LE(4), bytes.readInt32LE(8), bytes.readInt32LE(12)]
   }
+}
+
+function precedes(one: CleanableRange, other: CleanableRange): boolean {
+  return one.overdueMs === other.overdueMs ? one.dirtyRatio > other.dirtyRatio : one.overdueMs > other.overdueMs
 }

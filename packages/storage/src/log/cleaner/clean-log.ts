@@ -18,6 +18,7 @@ import { CleanedTransactions } from './core/cleaned-transactions.ts'
 import { KeyDigest } from './core/key-digest.ts'
 import { OffsetMap } from './core/offset-map.ts'
 import { groupSegments } from './core/segment-groups-plan.ts'
+import { hasRemovableTombstones, NO_TOMBSTONES, tombstoneHorizonMs, withTombstone } from './core/tombstone-expiry.ts'
 import { CorruptSegment, SegmentReader } from './segment-reader.ts'
 
 export interface CleaningPorts {
@@ -81,15 +82,18 @@ class LogCleaning {
   }
 
   async run(): Promise<CleaningOutcome> {
-    if (!(await this.#findLatest())) return { kind: 'stopped' }
     const latest = this.#latest
     const job = this.#job
+    if (job.endOffset === job.firstDirtyOffset) {
+      const outcome = await this.#findTombstones()
+      if (outcome !== null) return outcome
+    } else if (!(await this.#findLatest())) return { kind: 'stopped' }
     const earlier = new EarlierBatches(job.producers)
     if (!(await this.#recall(earlier))) return { kind: 'stopped' }
     const filter = this.#newFilter(earlier.addedTo(job.producers))
     const cleanedEndOffset = latest.latestOffset + 1
     // No key fit in the map, so compaction could never make progress.
-    if (cleanedEndOffset <= job.firstDirtyOffset)
+    if (cleanedEndOffset <= job.firstDirtyOffset && cleanedEndOffset < job.endOffset)
       return { kind: 'refused', problem: 'the keys of one batch do not fit in log.cleaner.dedupe.buffer.size' }
     const segments = job.segments.filter(({ baseOffset }) => baseOffset < cleanedEndOffset)
     for (const group of groupSegments(
@@ -98,7 +102,7 @@ class LogCleaning {
     )) {
       if (!(await this.#cleanGroup(group, filter))) return { kind: 'stopped' }
     }
-    const { recordsRead, recordsKept } = filter
+    const { recordsRead, recordsKept, heldOffset, tombstones } = filter
     const statistics = {
       bytesRead: this.#bytesRead,
       bytesWritten: this.#bytesWritten,
@@ -106,7 +110,22 @@ class LogCleaning {
       recordsKept,
       keyMemoryUse: latest.utilization,
     }
-    return { kind: 'cleaned', cleanedEndOffset, heldOffset: filter.heldOffset, statistics, recalled: earlier.found }
+    return { kind: 'cleaned', cleanedEndOffset, heldOffset, tombstones, statistics, recalled: earlier.found }
+  }
+
+  /** Returns null as soon as it finds a removable tombstone. Only then is the log worth rewriting. */
+  async #findTombstones(): Promise<CleaningOutcome | null> {
+    const { segments, endOffset, nowMs, expiryTimeMs = nowMs, removableEndOffset } = this.#job
+    let tombstones = NO_TOMBSTONES
+    for (const segment of segments) {
+      const how = await this.#read(segment, (batch) => {
+        const horizonMs = batch.lastOffset < endOffset ? tombstoneHorizonMs(batch) : null
+        if (horizonMs !== null) tombstones = withTombstone(tombstones, batch, horizonMs, expiryTimeMs)
+        return hasRemovableTombstones(tombstones, expiryTimeMs, removableEndOffset) ? 'enough' : 'on'
+      })
+      if (how !== 'read') return how === 'stopped' ? { kind: 'stopped' } : null
+    }
+    return { kind: 'unchanged', tombstones }
   }
 
   /** Builds the offset map until it is full or the range ends. Returns false if the pass was stopped. */

@@ -11,11 +11,13 @@ import type { Segment } from '../segment/segment.ts'
 import type { ProducerState } from '../producers/producer-state.ts'
 import type { ProducerEntry } from '../producers/producer-entry.ts'
 import type { CleanedGroup, CleaningJob, CleaningMemory, CleaningOutcome, JobSegment } from './cleaning-job.ts'
-import { cleanableRange } from './core/cleanable-range-plan.ts'
-import type { CleanableRange } from './core/cleanable-range-plan.ts'
+import { cleanableRange, compactionDelayMs, overdueMsOf } from './core/cleanable-range-plan.ts'
+import type { CleanableLog, CleanableRange } from './core/cleanable-range-plan.ts'
 import type { LiveProducer } from './core/batch-filter.ts'
 import type { RecalledProducer } from './core/earlier-batches.ts'
 import type { DigestSecret } from './core/key-digest.ts'
+import { hasRemovableTombstones } from './core/tombstone-expiry.ts'
+import type { TombstoneExpiry } from './core/tombstone-expiry.ts'
 import { SegmentSwap } from './segment-swap.ts'
 
 /**
@@ -23,6 +25,11 @@ import { SegmentSwap } from './segment-swap.ts'
  * `segment.bytes` size of internal topics (100 MiB) takes longer.
  */
 const COORDINATOR_SEGMENT_BYTES = 4 * 1024 * 1024
+/**
+ * Only the segments hold the delete horizons, so a loaded log is read once to find them. The delay keeps these reads
+ * away from a rolling restart, and a busy log learns its horizons from a regular pass in the meantime.
+ */
+const TOMBSTONE_SEARCH_DELAY_MS = 600_000
 
 export class CleanedLog implements LogCompaction {
   readonly #log: LogState
@@ -32,10 +39,14 @@ export class CleanedLog implements LogCompaction {
   #passConfig = { minCompactionLagMs: 0, deleteRetentionMs: 0 }
   #setAside: { readonly problem: string; readonly untilMs: number } | null = null
   #heldOffset: number | null = null
+  /** Of the compacted part. Null until a pass has read it. */
+  #tombstones: TombstoneExpiry | null = null
+  readonly #loadedMs: number
   #cleanedListener: () => void = () => {}
 
   constructor(log: LogState) {
     this.#log = log
+    this.#loadedMs = log.ports.scheduler.wallMs()
   }
 
   /** The reason why the log is uncleanable, or null if none is known. */
@@ -132,23 +143,55 @@ export class CleanedLog implements LogCompaction {
     return log.segments.active.baseOffset > log.recovery.recorded
   }
 
+  /**
+   * Rolls an active segment that has exceeded `max.compaction.lag.ms`, because no append may come to roll it. Returns
+   * true if overdue records are waiting for a recovery point checkpoint.
+   */
+  sealOverdue(): boolean {
+    const log = this.#log
+    if (this.delayMs() === 0 || !log.ports.logDirectory.space.hasSpareRoom) return false
+    log.guarded(() => {
+      const isOverdue = overdueMsOf([log.segments.active], log.config, expiryTimeMs(log.ports.scheduler)) > 0
+      if (isOverdue && log.writer.write()) rollSegment(log, log.logEndOffset)
+    })
+    return log.segments.active.baseOffset > log.recovery.recorded
+  }
+
+  /** See `compactionDelayMs`. */
+  delayMs(): number {
+    const log = this.#log
+    if (!this.isCompacted || log.corruption !== null || log.unavailable() !== null) return 0
+    return log.guarded(() => compactionDelayMs(this.#cleanable(), log.config, expiryTimeMs(log.ports.scheduler))) ?? 0
+  }
+
   /** Returns null if there is nothing to compact. */
   range(): CleanableRange | null {
     const log = this.#log
     const { segments, config } = log
     if (!this.isCompacted || segments.count === 1 || log.corruption !== null || log.unavailable() !== null) return null
     if (!log.access.canCompact) return null
-    // Batches above the recovery point are not compacted, because recovery validates them in their original form.
-    const stableEndOffset = Math.min(log.lastStableOffset, log.recovery.recorded, log.pins.lowest('stableOffset'))
-    const { logStartOffset, logEndOffset } = log
-    const { cleanedEndOffset } = log.compaction
-    return log.guarded(() =>
-      cleanableRange(
-        { segments: segments.all, logStartOffset, logEndOffset, stableEndOffset, cleanedEndOffset },
-        config,
-        expiryTimeMs(log.ports.scheduler),
-      ),
-    )
+    return log.guarded(() => cleanableRange(this.#cleanable(), config, expiryTimeMs(log.ports.scheduler)))
+  }
+
+  #cleanable(): CleanableLog {
+    const log = this.#log
+    const nowMs = expiryTimeMs(log.ports.scheduler)
+    return {
+      segments: log.segments.all,
+      logStartOffset: log.logStartOffset,
+      logEndOffset: log.logEndOffset,
+      // Batches above the recovery point are not compacted, because recovery validates them in their original form.
+      stableEndOffset: Math.min(log.lastStableOffset, log.recovery.recorded, log.pins.lowest('stableOffset')),
+      cleanedEndOffset: log.compaction.cleanedEndOffset,
+      hasRemovableTombstones:
+        this.#tombstones === null
+          ? nowMs >= this.#loadedMs + TOMBSTONE_SEARCH_DELAY_MS
+          : hasRemovableTombstones(this.#tombstones, nowMs, this.#removableEndOffset),
+    }
+  }
+
+  get #removableEndOffset(): number {
+    return Math.min(this.#log.compaction.removableEndOffset, this.#log.pins.lowest('cleanedByAllOffset'))
   }
 
   /**
@@ -182,7 +225,7 @@ export class CleanedLog implements LogCompaction {
       nowMs: log.ports.scheduler.wallMs(),
       expiryTimeMs: expiryTimeMs(log.ports.scheduler),
       deleteRetentionMs: config.deleteRetentionMs,
-      removableEndOffset: Math.min(log.compaction.removableEndOffset, log.pins.lowest('cleanedByAllOffset')),
+      removableEndOffset: this.#removableEndOffset,
       segmentBytes: config.segmentBytes,
       segmentIndexBytes: config.segmentIndexBytes,
       indexIntervalBytes: config.indexIntervalBytes,
@@ -228,11 +271,10 @@ export class CleanedLog implements LogCompaction {
   }
 
   /** Ends the pass. `whole` is its result, or null if it did not complete. */
-  end(
-    whole: Pick<Extract<CleaningOutcome, { kind: 'cleaned' }>, 'cleanedEndOffset' | 'heldOffset' | 'recalled'> | null,
-  ): void {
+  end(whole: Extract<CleaningOutcome, { kind: 'cleaned' | 'unchanged' }> | null): void {
     const log = this.#log
-    if (whole !== null && this.isValid) {
+    if (whole !== null && this.isValid) this.#tombstones = whole.tombstones
+    if (whole?.kind === 'cleaned' && this.isValid) {
       log.compaction.passCompleted(whole.cleanedEndOffset)
       this.#remember(whole.recalled)
       this.#setAside = null

@@ -3,6 +3,7 @@ import type { AbortedTransactionEntry } from '../index/transaction-index.ts'
 import type { LiveProducer } from './core/batch-filter.ts'
 import type { RecalledProducer } from './core/earlier-batches.ts'
 import type { DigestSecret } from './core/key-digest.ts'
+import type { TombstoneExpiry } from './core/tombstone-expiry.ts'
 
 export interface JobSegment {
   readonly baseOffset: number
@@ -22,6 +23,7 @@ export interface CleaningJob {
   readonly segments: readonly JobSegment[]
   /** The first offset that has not been compacted. */
   readonly firstDirtyOffset: number
+  /** Equals `firstDirtyOffset` in a pass that only removes expired tombstones. */
   readonly endOffset: number
   readonly aborted: readonly AbortedTransactionEntry[]
   readonly producers: ReadonlyMap<number, LiveProducer>
@@ -72,9 +74,12 @@ export type CleaningOutcome =
       readonly cleanedEndOffset: number
       /** See `LogCompaction`. */
       readonly heldOffset: number | null
+      readonly tombstones: TombstoneExpiry
       readonly statistics: CleaningStatistics
       readonly recalled: ReadonlyMap<number, RecalledProducer>
     }
+  /** A pass for tombstones found none to remove, and wrote nothing. */
+  | { readonly kind: 'unchanged'; readonly tombstones: TombstoneExpiry }
   | { readonly kind: 'stopped' }
   /** A segment is corrupt. */
   | {

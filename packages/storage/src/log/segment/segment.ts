@@ -62,6 +62,8 @@ export class Segment {
   #largestByEnds: SegmentTimestamp | null = null
   /** Largest timestamp of the first batch; undefined until looked up, null in an empty segment. */
   #firstTimestampMs: number | null | undefined
+  /** When the first batch was appended. For a segment from before a restart, when it was loaded. */
+  #firstAppendMs: number
   #endsWithoutTimestamp = false
   #bytesSinceIndexEntry = 0
   /** True if the in-memory time index ends with the extra entry that sealing adds. */
@@ -81,7 +83,7 @@ export class Segment {
 
   constructor(options: SegmentOptions, ports: SegmentPorts) {
     this.baseOffset = options.baseOffset
-    this.createdMs = ports.clock.wallMs()
+    this.createdMs = this.#firstAppendMs = ports.clock.wallMs()
     this.#sizeBytes = options.sizeBytes
     this.#ports = ports
     this.#indexIntervalBytes = options.indexIntervalBytes
@@ -164,6 +166,12 @@ export class Segment {
     return this.#firstTimestampMs
   }
 
+  /** The time from which the first batch ages. A missing or future timestamp must not postpone a deadline. */
+  get firstActivityMs(): number {
+    const timestampMs = this.firstTimestampMs ?? -1
+    return timestampMs > 0 ? Math.min(timestampMs, this.#firstAppendMs) : this.#firstAppendMs
+  }
+
   /**
    * Compares the largest timestamp of a sealed segment with its batch, because the time index has no checksum. On a
    * mismatch, it rebuilds the indexes and returns false.
@@ -199,7 +207,10 @@ export class Segment {
     const lastOffset = batch.lastOffset
     const maxTimestampMs = batch.recordsMaxTimestampMs
     if (this.#isSealed) this.#unseal()
-    if (this.#sizeBytes === 0) this.#firstTimestampMs = batch.maxTimestampMs
+    if (this.#sizeBytes === 0) {
+      this.#firstTimestampMs = batch.maxTimestampMs
+      this.#firstAppendMs = this.#ports.clock.wallMs()
+    }
     if (maxTimestampMs > this.largestTimestamp.timestampMs)
       this.#largest = { timestampMs: maxTimestampMs, offset: lastOffset }
     if (this.#bytesSinceIndexEntry > indexIntervalBytes) {

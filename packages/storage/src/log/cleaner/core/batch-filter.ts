@@ -14,6 +14,7 @@ import type { KeyDigest } from './key-digest.ts'
 import type { OffsetMap } from './offset-map.ts'
 import { batchWithRecords, emptiedBatch } from './rewritten-batch.ts'
 import type { KeptRecords } from './rewritten-batch.ts'
+import { NO_TOMBSTONES, withTombstone } from './tombstone-expiry.ts'
 
 /** The state of a producer that has not expired. */
 export interface LiveProducer {
@@ -63,6 +64,8 @@ export class BatchFilter {
    * replica.
    */
   heldOffset: number | null = null
+  /** Of the tombstones that were kept. */
+  tombstones = NO_TOMBSTONES
 
   constructor(options: BatchFilterOptions) {
     this.#options = options
@@ -186,12 +189,14 @@ export class BatchFilter {
     if (cursor.fault !== null) return { kind: 'unreadable', problem: cursor.fault.message }
     if (count === 0) return this.#withoutRecords(batch)
     const kept: KeptRecords = { count, maxTimestampMs, pieces }
-    const { latest, nowMs, deleteRetentionMs } = this.#options
+    const { latest, nowMs, expiryTimeMs = nowMs, deleteRetentionMs } = this.#options
     // The values of a tombstone beyond the offset map remain. Their readers need the whole retention to see it.
     const isExpiring = hasTombstones && batch.lastOffset <= latest.latestOffset
     const mustSetHorizon = isMarker || (isExpiring && this.#validHorizonMs(batch) === null)
-    if (count === batch.recordCount && !mustSetHorizon) return UNCHANGED
     const horizonMs = mustSetHorizon ? Math.min(nowMs + deleteRetentionMs, HORIZON_MS_MAX) : null
+    if (isExpiring && !isMarker)
+      this.tombstones = withTombstone(this.tombstones, batch, horizonMs ?? this.#validHorizonMs(batch)!, expiryTimeMs)
+    if (count === batch.recordCount && !mustSetHorizon) return UNCHANGED
     return { kind: 'rewritten', bytes: batchWithRecords(batch, cursor, kept, horizonMs) }
   }
 

@@ -7,8 +7,8 @@ export interface CleanableSegment {
    * The timestamp of the newest record. Read only if `min.compaction.lag.ms` is set, because it may need disk access.
    */
   readonly lastActivityMs: number
-  /** The timestamp of the first batch, or null. Read only if `max.compaction.lag.ms` is set. */
-  readonly firstTimestampMs: number | null
+  /** The time of the first batch. Read only if `max.compaction.lag.ms` is set. */
+  readonly firstActivityMs: number
 }
 
 export interface CleaningLimits {
@@ -26,11 +26,13 @@ export interface CleanableLog {
   readonly stableEndOffset: number
   /** The offset up to which the log is compacted, or null if unknown. */
   readonly cleanedEndOffset: number | null
+  /** True if the compacted part may have tombstones that can be removed now. */
+  readonly hasRemovableTombstones: boolean
 }
 
 export interface CleanableRange {
   readonly firstDirtyOffset: number
-  /** Exclusive. */
+  /** Exclusive. Equals `firstDirtyOffset` if only tombstones are due. */
   readonly endOffset: number
   /** The fraction of the bytes below `endOffset` that has never been compacted. */
   readonly dirtyRatio: number
@@ -41,9 +43,35 @@ export interface CleanableRange {
 
 /** Returns null if there is nothing to compact. */
 export function cleanableRange(log: CleanableLog, limits: CleaningLimits, nowMs: number): CleanableRange | null {
-  const { segments, logStartOffset, logEndOffset, cleanedEndOffset } = log
+  const dirty = dirtyRange(log, limits, nowMs)
+  if (dirty?.isDue === true || !log.hasRemovableTombstones) return dirty
+  // Including the dirty part would set new delete horizons, so each pass would cause another one.
+  const endOffset = firstDirtyOffsetOf(log)
+  if (endOffset <= log.logStartOffset || endOffset > Math.min(log.stableEndOffset, log.segments.at(-1)!.baseOffset))
+    return dirty
+  return { firstDirtyOffset: endOffset, endOffset, dirtyRatio: dirty?.dirtyRatio ?? 0, overdueMs: 0, isDue: true }
+}
+
+/** How far the oldest uncompacted record exceeds `max.compaction.lag.ms`, or 0. It need not be cleanable yet. */
+export function compactionDelayMs(log: CleanableLog, limits: CleaningLimits, nowMs: number): number {
+  const firstDirtyOffset = firstDirtyOffsetOf(log)
+  const isDirty = (index: number): boolean =>
+    (log.segments[index + 1]?.baseOffset ?? log.logEndOffset) > firstDirtyOffset
+  return overdueMsOf(
+    log.segments.values().filter((_, index) => isDirty(index)),
+    limits,
+    nowMs,
+  )
+}
+
+function firstDirtyOffsetOf({ logStartOffset, logEndOffset, cleanedEndOffset }: CleanableLog): number {
   const isKnown = cleanedEndOffset !== null && cleanedEndOffset >= logStartOffset && cleanedEndOffset <= logEndOffset
-  const firstDirtyOffset = isKnown ? cleanedEndOffset : logStartOffset
+  return isKnown ? cleanedEndOffset : logStartOffset
+}
+
+function dirtyRange(log: CleanableLog, limits: CleaningLimits, nowMs: number): CleanableRange | null {
+  const { segments } = log
+  const firstDirtyOffset = firstDirtyOffsetOf(log)
   const sealed = segments.slice(0, -1)
   const dirty = sealed.filter((_, index) => segments[index + 1]!.baseOffset > firstDirtyOffset)
   if (dirty.length === 0) return null
@@ -63,7 +91,7 @@ export function cleanableRange(log: CleanableLog, limits: CleaningLimits, nowMs:
   }
   if (dirtyBytes === 0) return null
   const dirtyRatio = dirtyBytes / (cleanBytes + dirtyBytes)
-  const overdueMs = overdue(dirty, limits, nowMs)
+  const overdueMs = overdueMsOf(dirty, limits, nowMs)
   return {
     firstDirtyOffset,
     endOffset,
@@ -73,13 +101,15 @@ export function cleanableRange(log: CleanableLog, limits: CleaningLimits, nowMs:
   }
 }
 
-function overdue(dirty: readonly CleanableSegment[], { maxCompactionLagMs }: CleaningLimits, nowMs: number): number {
+/** How far the oldest record of the segments exceeds `max.compaction.lag.ms`, or 0. */
+export function overdueMsOf(
+  segments: Iterable<CleanableSegment>,
+  { maxCompactionLagMs }: CleaningLimits,
+  nowMs: number,
+): number {
   // No record can be that old, so skip reading the timestamps.
   if (maxCompactionLagMs >= nowMs) return 0
-  const oldestMs = Math.min(
-    ...dirty.map(({ firstTimestampMs }) =>
-      firstTimestampMs === null || firstTimestampMs <= 0 ? Infinity : firstTimestampMs,
-    ),
-  )
+  let oldestMs = Infinity
+  for (const segment of segments) if (segment.sizeBytes > 0) oldestMs = Math.min(oldestMs, segment.firstActivityMs)
   return Math.max(0, nowMs - maxCompactionLagMs - oldestMs)
 }
