@@ -13,12 +13,12 @@ import type {
   FollowerPosition,
   FollowerStream,
   LeaderAddress,
-  LeaderFrame,
   LeaderPartitionFrame,
   PartitionKey,
   ReplicationTransport,
 } from '../ports.ts'
 import type { ReplicationCounters } from '../replication-counters.ts'
+import { FrameQueue } from './frame-queue.ts'
 import { TruncationQueue } from './truncation-queue.ts'
 import type { ReplicationThrottles } from './replication-throttle.ts'
 
@@ -82,6 +82,7 @@ export class FollowerFetcher {
   #openedMs = 0
   #announceTimer: TimerHandle | null = null
   #announcedAgainMs = -Infinity
+  readonly #frames: FrameQueue
   readonly #truncations: TruncationQueue<Followed, LeaderPartitionFrame>
   readonly #silence = new LeaderSilence()
   readonly #flush: OncePerTick
@@ -91,6 +92,11 @@ export class FollowerFetcher {
   constructor(options: FollowerFetcherOptions, dependencies: FollowerFetcherDependencies) {
     this.#options = options
     this.#dependencies = dependencies
+    this.#frames = new FrameQueue({
+      scheduler: dependencies.scheduler,
+      apply: (entry) => this.#receive(entry),
+      applied: (entries) => this.#returnCredit(entries),
+    })
     this.#truncations = new TruncationQueue((followed, entry) => {
       // The partition may have been removed or re-added since the entry arrived.
       if (this.#partitions.get(entry) === followed) this.#apply(entry, followed)
@@ -209,6 +215,7 @@ export class FollowerFetcher {
 
   #disconnected(): void {
     this.#connection = { kind: 'closed' }
+    this.#frames.clear()
     this.#truncations.clear()
     this.#streamNumber++
     this.#credits = 0
@@ -230,7 +237,7 @@ export class FollowerFetcher {
     const hello = { clusterId, followerId: localId, followerBrokerEpoch: this.#dependencies.brokerEpoch(), leaderId }
     const stream = this.#dependencies.transport.openStream(address, hello, {
       frame: (frame) => {
-        if (number === this.#streamNumber) this.#frame(frame)
+        if (number === this.#streamNumber) this.#frames.add(frame)
       },
       closed: (reason) => {
         if (number === this.#streamNumber) this.#broken(reason)
@@ -260,18 +267,19 @@ export class FollowerFetcher {
     this.#connection = { kind: 'waiting', timer }
   }
 
-  #frame(frame: LeaderFrame): void {
+  #receive(entry: LeaderPartitionFrame): void {
+    let followed = this.#partitions.get(entry)
+    // A failed truncation removes the partition.
+    if (followed !== undefined && this.#truncations.settle(followed)) followed = this.#partitions.get(entry)
+    if (followed === undefined) return
+    if (mayTruncate(entry, followed.hosted)) this.#truncations.add(followed, entry)
+    else this.#apply(entry, followed)
+  }
+
+  #returnCredit(entries: readonly LeaderPartitionFrame[]): void {
     this.#streamBackoff.reset()
     let recordBytes = 0
-    for (const entry of frame.partitions) {
-      for (const { length } of entry.records) recordBytes += length
-      let followed = this.#partitions.get(entry)
-      // A failed truncation removes the partition.
-      if (followed !== undefined && this.#truncations.settle(followed)) followed = this.#partitions.get(entry)
-      if (followed === undefined) continue
-      if (mayTruncate(entry, followed.hosted)) this.#truncations.add(followed, entry)
-      else this.#apply(entry, followed)
-    }
+    for (const entry of entries) for (const { length } of entry.records) recordBytes += length
     // The last partition may have been removed from this fetcher while its frame was being applied.
     if (recordBytes === 0 || this.#connection.kind !== 'open') return
     this.#credits++

@@ -106,6 +106,24 @@ test('a request with thousands of batches is appended over several ticks, and ke
   expect(await Promise.all(responses)).toEqual([names.map(Number), [3_500]])
 })
 
+test('appends that roll their segments are spread over ticks, and keep their order', async () => {
+  const { produce, keys, appended, scheduler } = setUp()
+  // Each append takes half a millisecond.
+  jest.spyOn(scheduler, 'monotonicMs').mockImplementation(() => appended.length / 2)
+  const names = Array.from({ length: 1_500 }, (_, index) => String(index))
+  const counts = [0]
+  const countTick = (): void => {
+    counts.push(appended.length)
+    if (appended.length < names.length) scheduler.soon(countTick)
+  }
+  const responses = [produce(names.map(small)), produce([small('later')])]
+  countTick()
+  await scheduler.advance(0)
+  expect(Math.max(...counts.slice(1).map((count, tick) => count - counts[tick]!))).toBeLessThanOrEqual(100)
+  expect(keys()).toEqual([...names, 'later'])
+  expect(await Promise.all(responses)).toEqual([names.map(Number), [1_500]])
+})
+
 test('a connection recompresses one batch at a time', async () => {
   const { produce, keys, jobs, finishLastJob } = setUp({ compressionType: 'gzip' })
   void produce([large('a', 'none'), large('b', 'none')])

@@ -269,3 +269,28 @@ test('a late duplicate of an old batch does not block later batches of its produ
   }
   expect(answers).toEqual([ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, ErrorCode.NONE])
 })
+
+test('slow appends that one response admits are spread over ticks, and are verified again after a marker', async () => {
+  const scheduler = new VirtualScheduler()
+  const appended: number[] = []
+  jest.spyOn(scheduler, 'monotonicMs').mockImplementation(() => appended.length / 2)
+  const ask = jest.fn(() => Promise.resolve(ErrorCode.NONE))
+  const view = { role: 'leader', leaderEpoch: 0, log: { hasOpenTransaction: () => false, knowsProducer: () => true } }
+  const admission = new TransactionAdmission(
+    { verifies: () => true, retryMs: 20, retryMsMax: 100 },
+    {
+      questions: { ask } as unknown as PartitionVerifier,
+      replicas: { partition: () => view } as unknown as ReplicaManager,
+      scheduler,
+    },
+  )
+  for (let partition = 0; partition < 500; partition++) {
+    const topicPartition = { topic: 't', partition }
+    admission.enter('connection', topicPartition, { ...write, topicPartition }, () => void appended.push(partition))
+  }
+  await new Promise((resolve) => setImmediate(resolve))
+  expect(appended).toHaveLength(20)
+  admission.markerWritten({ topic: 't', partition: 499 }, write.producerId)
+  await scheduler.advance(0)
+  expect([new Set(appended).size, appended.length, ask.mock.calls.length]).toEqual([500, 500, 501])
+})

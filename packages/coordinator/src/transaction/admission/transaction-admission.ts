@@ -2,7 +2,7 @@
  * Prevents hanging transactions by rejecting records for partitions that are not in the producer's transaction. No
  * marker would ever be written for such records, so they would block the last stable offset (LSO).
  */
-import { exponentialBackoffMs, sleep } from '@kavka/kernel'
+import { exponentialBackoffMs, runInline, sleep, TimeSlicer } from '@kavka/kernel'
 import type { Scheduler } from '@kavka/kernel'
 import {
   batchBaseSequence,
@@ -130,22 +130,32 @@ export class TransactionAdmission {
       for (;;) {
         const { errorCode, count } = await this.#answerFor(write, counter)
         if (counter.count !== count) continue
-        const leadership = `${key} ${this.#leaderEpochOf(write.topicPartition)}`
-        const nowMs = this.#deps.scheduler.monotonicMs()
-        // A partition that knows the producer checks sequences itself, and a late duplicate must not block later
-        // batches.
-        const isNew = !this.#knowsProducer(write)
-        const resultCode = isNew ? this.#rejectedBatches.answerTo(leadership, write, errorCode, nowMs) : errorCode
-        const answer = carryOut(resultCode, () => counter.count === count)
-        // The append failed, for example with NOT_ENOUGH_REPLICAS.
-        if (isNew && resultCode === ErrorCode.NONE && !this.isKnown(write))
-          this.#rejectedBatches.note(leadership, write, nowMs)
-        return await answer
+        const finish = () => this.#carryOut(write, errorCode, (code) => carryOut(code, () => counter.count === count))
+        // One response of the coordinator can admit thousands of partitions, and each append can roll a segment.
+        const inline = runInline(this.#deps.scheduler, () => ({ answer: finish() }))
+        if (inline !== null) return await inline.answer
+        const leadership = this.#leadershipOf(write.topicPartition)
+        await new TimeSlicer(this.#deps.scheduler).next()
+        if (counter.count === count && this.#leadershipOf(write.topicPartition) === leadership) return await finish()
       }
     } finally {
       counter.watching--
       if (counter.watching === 0) this.#markerCounters.delete(key)
     }
+  }
+
+  #carryOut<Answer>(write: TransactionalWrite, errorCode: number, carryOut: (errorCode: number) => Answer): Answer {
+    const { topicPartition, producerId } = write
+    const leadership = `${producerKey(topicPartition, producerId)} ${this.#leaderEpochOf(topicPartition)}`
+    const nowMs = this.#deps.scheduler.monotonicMs()
+    // A partition that knows the producer checks sequences itself, and a late duplicate must not block later batches.
+    const isNew = !this.#knowsProducer(write)
+    const resultCode = isNew ? this.#rejectedBatches.answerTo(leadership, write, errorCode, nowMs) : errorCode
+    const answer = carryOut(resultCode)
+    // The append failed, for example with NOT_ENOUGH_REPLICAS.
+    if (isNew && resultCode === ErrorCode.NONE && !this.isKnown(write))
+      this.#rejectedBatches.note(leadership, write, nowMs)
+    return answer
   }
 
   /** The returned `count` is the marker count for which the result is valid. */
@@ -203,6 +213,10 @@ export class TransactionAdmission {
       if (this.#deps.replicas.partition(topicPartition)?.topicId !== topicId) continue
       if (counter.count === count && this.#leaderEpochOf(topicPartition) === leaderEpoch) return { errorCode, count }
     }
+  }
+
+  #leadershipOf(topicPartition: TopicPartition): string {
+    return `${this.#deps.replicas.partition(topicPartition)?.topicId} ${this.#leaderEpochOf(topicPartition)}`
   }
 
   #leaderEpochOf(topicPartition: TopicPartition): number {

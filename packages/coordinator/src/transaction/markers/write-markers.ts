@@ -14,8 +14,8 @@ import type { TransactionAdmission } from '../admission/transaction-admission.ts
 type Marker = WriteTxnMarkersRequest['markers'][number]
 type PartitionResult = WriteTxnMarkersResponse['markers'][number]['topics'][number]['partitions'][number]
 
-/** One append cannot pause. */
-const PARTITIONS_PER_APPEND_MAX = 100
+/** One append cannot pause, and each marker can roll a segment. */
+const PARTITIONS_PER_APPEND_MAX = 25
 
 export interface MarkerWriterServices {
   readonly replicas: ReplicaManager

@@ -1,0 +1,54 @@
+import { VirtualScheduler } from '@kavka/testkit'
+import type { LeaderFrame, LeaderPartitionFrame } from '../ports.ts'
+import { FrameQueue } from './frame-queue.ts'
+
+/** Each entry takes `entryMs`. */
+function setUp(entryMs: number) {
+  const scheduler = new VirtualScheduler()
+  const events: string[] = []
+  jest.spyOn(scheduler, 'monotonicMs').mockImplementation(() => events.length * entryMs)
+  const frames = new FrameQueue({
+    scheduler,
+    apply: ({ records }) => events.push(String(records[0])),
+    applied: () => events.push('credit'),
+  })
+  return { scheduler, events, frames }
+}
+
+const namesOf = (length: number): string[] => Array.from({ length }, (_, index) => String(index))
+const frameOf = (names: readonly string[]): LeaderFrame => ({
+  partitions: names.map(
+    (name) => ({ records: [Buffer.from(name)] }) as Partial<LeaderPartitionFrame> as LeaderPartitionFrame,
+  ),
+})
+
+test('a frame of fast appends is applied at once', () => {
+  const { events, frames } = setUp(0.001)
+  frames.add(frameOf(namesOf(1_500)))
+  expect(events).toEqual([...namesOf(1_500), 'credit'])
+})
+
+test('a frame that rolls many segments is spread over ticks, keeps its records and precedes later frames', () => {
+  const { scheduler, events, frames } = setUp(0.5)
+  const sent = [frameOf(namesOf(1_500)), frameOf(['later']), frameOf([])]
+  for (const frame of sent) frames.add(frame)
+  for (const { records } of sent.flatMap(({ partitions }) => partitions)) records[0]!.fill('?')
+  const counts = [0]
+  const countTick = (): void => {
+    counts.push(events.length)
+    if (events.length < 1_500) scheduler.soon(countTick)
+  }
+  countTick()
+  scheduler.advanceSync(0)
+  expect(Math.max(...counts.slice(1).map((count, tick) => count - counts[tick]!))).toBeLessThanOrEqual(40)
+  expect(events).toEqual([...namesOf(1_500), 'credit', 'later', 'credit', 'credit'])
+})
+
+test('the rest of a frame is dropped with its stream, and returns no credit', () => {
+  const { scheduler, events, frames } = setUp(5)
+  frames.add(frameOf(namesOf(100)))
+  frames.clear()
+  frames.add(frameOf(['new']))
+  scheduler.advanceSync(0)
+  expect(events).toEqual(['0', '1', 'new', 'credit'])
+})
