@@ -2,6 +2,7 @@
 import { apis, ErrorCode, errorCodesIn } from '@kavka/protocol'
 import { casesOf } from './api-cases.ts'
 import { clusterCases } from './cluster-cases.ts'
+import { entryCases } from './entry-cases.ts'
 import { httpCasesOf } from './http-cases.ts'
 import { ALLOW_READ, LargeState, times, TOPIC_RESOURCE } from './large-state.ts'
 import { ATTEMPTS_MAX, judge, measure } from './sweep-case.ts'
@@ -34,7 +35,11 @@ test.each([...apis.values()].filter(({ listeners }) => listeners.includes('broke
 
 test('the HTTP routes', async () => expect(await problemsOf(await httpCasesOf(states.small))).toEqual([]), TIMEOUT_MS)
 
-test.each(clusterCases)('$name', async (one) => expect(await problemsOf([one])).toEqual([]), TIMEOUT_MS)
+test.each([...entryCases, ...clusterCases])(
+  '$name',
+  async (one) => expect(await problemsOf([one])).toEqual([]),
+  TIMEOUT_MS,
+)
 
 test(
   'a request that changes more than 50,000 resources is rejected, and changes nothing',
