@@ -1,6 +1,6 @@
 /**
- * Applies the frames of one stream in order, in time slices. A frame can have thousands of partitions, and each can roll
- * a segment. A frame that waits here has not returned its credit, so flow control bounds the queue.
+ * Applies the frames of one stream in order, in time slices. A frame can have thousands of partitions, and each can
+ * roll a segment. A frame that waits here has not returned its credit, so flow control bounds the queue.
  */
 import { inNextSlice, runInline } from '@kavka/kernel'
 import type { Scheduler } from '@kavka/kernel'
@@ -60,7 +60,9 @@ export class FrameQueue {
 
   readonly #resume = (endMs: number): void => {
     this.#isResuming = false
+    // Writes to all partitions of the stream wait for the queue, so it also takes what is left of the inline time.
     this.#applyUntil(endMs)
+    runInline(this.#dependencies.scheduler, this.#applyUntil)
     this.#resumeLater()
   }
 

@@ -140,9 +140,11 @@ test('a verification is repeated if it raced with a marker of the producer or a 
   expect(await answeredAfter((admission) => admission.markerWritten(topicPartition, producerId))).toEqual([
     ErrorCode.TRANSACTION_ABORTABLE,
   ])
-  expect(await answeredAfter((_admission, partition) => void partition.leaderEpoch++)).toEqual([
-    ErrorCode.TRANSACTION_ABORTABLE,
-  ])
+  expect(
+    await answeredAfter((_admission, partition) => {
+      partition.leaderEpoch++
+    }),
+  ).toEqual([ErrorCode.TRANSACTION_ABORTABLE])
 })
 
 test('no marker is appended between a verification and the records that it admits', async () => {

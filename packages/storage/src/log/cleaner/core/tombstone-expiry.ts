@@ -1,4 +1,4 @@
-/** Tracks when the tombstones that compaction has kept can be removed. An idle log needs a pass for them alone. Pure. */
+/** Tracks when the kept tombstones can be removed. An idle log needs a pass for them alone. Pure. */
 import { batchDeleteHorizonMs, openRecords } from '@kavka/protocol'
 import type { BatchView } from '../../batches/batch-view.ts'
 
