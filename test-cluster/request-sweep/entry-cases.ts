@@ -40,7 +40,7 @@ const aclCases = Object.entries(ACL_LISTS).flatMap(([list, clientAt]): SweepCase
     DeleteAcls: (state) => remove(state, 0),
     DescribeAcls: (state) =>
       state.must('DescribeAcls', { ...ALLOW_READ, ...filter, principalFilter: null, hostFilter: null }),
-    Metadata: (state) => state.must('Metadata', { topics: null, includeTopicAuthorizedOperations: true }),
+    Metadata: (state) => state.must('Metadata', { topics: null }),
   }
   return Object.entries(requests).map(([api, run]) => ({
     name: `${api} with the ${list} of one resource`,

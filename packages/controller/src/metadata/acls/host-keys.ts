@@ -1,4 +1,4 @@
-/** Index keys for the hosts of ACLs. An ACL applies to a client if its key is one of the keys of the client's address. */
+/** Index keys for hosts. An ACL applies to a client if its key is one of the keys of the client's address. */
 import { isAddressRange, networkOf, networksOf } from '@kavka/kernel'
 import { WILDCARD } from './operations.ts'
 

@@ -46,6 +46,8 @@ export class StandardAuthorizer {
   readonly #options: StandardAuthorizerOptions
   readonly #answers = new Map<string, boolean>()
   #cachedFor: Acls | null = null
+  /** One request asks about many resources and operations. */
+  #lastClient: { readonly acls: Acls; readonly requester: Requester; readonly keys: readonly string[] } | null = null
 
   constructor(options: StandardAuthorizerOptions) {
     this.#options = options
@@ -59,7 +61,7 @@ export class StandardAuthorizer {
     const question = `${operation} ${resource.type} ${host} ${principal.length} ${legacyPrincipal.length} ${principal}${legacyPrincipal}${resource.name}`
     const known = this.#answers.get(question)
     if (known !== undefined) return known
-    const answer = this.#decide(clientKeysOf(acls, requester), operation, patternsFor(acls, resource))
+    const answer = this.#decide(this.#keysOf(acls, requester), operation, patternsFor(acls, resource))
     this.#answers.set(question, answer)
     return answer
   }
@@ -74,10 +76,19 @@ export class StandardAuthorizer {
     const { principal, legacyPrincipal = '' } = requester
     if (this.#options.superUsers.has(principal) || this.#options.superUsers.has(legacyPrincipal)) return true
     return this.#decide(
-      clientKeysOf(acls, requester),
+      this.#keysOf(acls, requester),
       operation,
       resources.flatMap((resource) => [...patternsFor(acls, resource)]),
     )
+  }
+
+  #keysOf(acls: Acls, requester: Requester): readonly string[] {
+    const { principal, legacyPrincipal, host } = requester
+    const last = this.#lastClient
+    const isSame = last?.acls === acls && last.requester.host === host && last.requester.principal === principal
+    if (isSame && last.requester.legacyPrincipal === legacyPrincipal) return last.keys
+    this.#lastClient = { acls, requester: { principal, legacyPrincipal, host }, keys: clientKeysOf(acls, requester) }
+    return this.#lastClient.keys
   }
 
   #decide(clientKeys: readonly string[], operation: AclOperation, patterns: Iterable<PatternAcls>): boolean {
