@@ -3,7 +3,7 @@
 // `npm run compat -- --differential [--recorded] [WORD …]`: see differential/README.md.
 import { spawn } from 'node:child_process'
 import { inspect, parseArgs } from 'node:util'
-import { ProcessCluster } from '../support/process/process-cluster.ts'
+import { startKafkaLikeCluster } from '../support/process/kafka-like-cluster.ts'
 import { avroSuite } from './avro/suite.ts'
 import { schemaFormatsSuite } from './schema-formats/suite.ts'
 import type { CompatSuite } from './check.ts'
@@ -113,10 +113,9 @@ if (chosen.length === 0) {
   )
   process.exit(2)
 }
-// Leave min.insync.replicas at its default, as in the Kafka cluster that produced the transcripts.
 const needsCluster =
   values.bootstrap === undefined && chosen.some(({ isApart, hasOwnClusters }) => !isApart && !hasOwnClusters)
-const cluster = needsCluster ? await ProcessCluster.start({ properties: { 'min.insync.replicas': '' } }) : null
+const cluster = needsCluster ? await startKafkaLikeCluster() : null
 let failed = 0
 let passed = 0
 try {

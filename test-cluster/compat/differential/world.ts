@@ -1,6 +1,6 @@
 import { freePorts } from '@kavka/testkit'
 import { KafkaCluster } from '../../support/apache-kafka/kafka-cluster.ts'
-import { ProcessCluster } from '../../support/process/process-cluster.ts'
+import { startKafkaLikeCluster } from '../../support/process/kafka-like-cluster.ts'
 import type { ApiCases } from './case.ts'
 import { Side } from './side.ts'
 import type { Node } from './side.ts'
@@ -58,9 +58,9 @@ export async function startKavka(
   startedMs: number,
 ): Promise<RunningSide> {
   const withLogin = await loginAddress(hasLogin)
-  const cluster = await ProcessCluster.start({
+  const cluster = await startKafkaLikeCluster({
     nodes,
-    properties: { 'min.insync.replicas': '', ...kafkaTestProperties(nodes), ...properties },
+    properties: { ...kafkaTestProperties(nodes), ...properties },
     moreListeners: withLogin.map((address) => `LOGIN://${address}`),
   })
   const controllers = cluster.ports.map(({ host, controller }) => ({ host, port: controller }))

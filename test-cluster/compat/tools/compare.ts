@@ -1,7 +1,8 @@
 // Replays recorded sessions with Kavka's tools and prints the differences. Usage: `node
 // test-cluster/compat/tools/compare.ts [--brief] [--bootstrap HOST:PORT,…] [NAME …]`
 import { parseArgs } from 'node:util'
-import { ProcessCluster } from '../../support/process/process-cluster.ts'
+import { startKafkaLikeCluster } from '../../support/process/kafka-like-cluster.ts'
+import type { ProcessCluster } from '../../support/process/process-cluster.ts'
 import { differencesIn } from './differences.ts'
 import { propertiesOf, sessions } from './sessions.ts'
 
@@ -17,10 +18,7 @@ try {
   for (const session of chosen) {
     const { cluster } = session
     if (cluster !== 'none' && values.bootstrap === undefined && !clusters.has(cluster)) {
-      clusters.set(
-        cluster,
-        await ProcessCluster.start({ properties: { 'min.insync.replicas': '', ...propertiesOf[cluster] } }),
-      )
+      clusters.set(cluster, await startKafkaLikeCluster({ properties: propertiesOf[cluster] }))
     }
     const differences = await differencesIn(session, values.bootstrap ?? clusters.get(cluster)?.bootstrap)
     console.log(`${session.name}: ${differences.length === 0 ? 'the same' : `${differences.length} differ`}`)

@@ -1,4 +1,4 @@
-import { ProcessCluster } from '../../support/process/process-cluster.ts'
+import { startKafkaLikeCluster } from '../../support/process/kafka-like-cluster.ts'
 import type { CompatSuite } from '../check.ts'
 import { differencesIn } from './differences.ts'
 import { runHere } from './run-here.ts'
@@ -24,8 +24,7 @@ export const toolsSuite: CompatSuite = {
 }
 
 async function compareOn(kind: 'open' | 'guarded'): Promise<void> {
-  // Leave min.insync.replicas at its default, as in the recorded Kafka cluster.
-  const cluster = await ProcessCluster.start({ properties: { 'min.insync.replicas': '', ...propertiesOf[kind] } })
+  const cluster = await startKafkaLikeCluster({ properties: propertiesOf[kind] })
   try {
     const problems: string[] = []
     for (const session of inOrder(sessions().filter((one) => one.cluster === kind)))

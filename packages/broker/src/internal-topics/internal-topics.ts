@@ -5,7 +5,7 @@
 import type { MetadataImage } from '@kavka/controller'
 import { sharePartitionOf } from '@kavka/coordinator'
 import type { GroupCoordinator, ShareCoordinator, TransactionCoordinator } from '@kavka/coordinator'
-import { SEGMENT_BYTES_MIN } from '@kavka/kernel'
+import { brokerConfigKeys, SEGMENT_BYTES_MIN } from '@kavka/kernel'
 import type { BrokerConfig } from '@kavka/kernel'
 import { ErrorCode, GROUP_METADATA_TOPIC, SHARE_GROUP_STATE_TOPIC, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
 import { CLUSTER } from '../security/authorizer.ts'
@@ -36,6 +36,7 @@ interface KeyLookup {
 interface TopicSettings {
   readonly numPartitions: number
   readonly replicationFactor: number
+  readonly replicationFactorKey: string
   readonly configs: Readonly<Record<string, string | number>>
 }
 
@@ -60,6 +61,7 @@ export const INTERNAL_TOPICS: readonly InternalTopic[] = [
     settings: (config) => ({
       numPartitions: config.offsetsTopicNumPartitions,
       replicationFactor: config.offsetsTopicReplicationFactor,
+      replicationFactorKey: brokerConfigKeys.offsetsTopicReplicationFactor.name,
       configs: {
         'cleanup.policy': 'compact',
         'compression.type': 'producer',
@@ -76,6 +78,7 @@ export const INTERNAL_TOPICS: readonly InternalTopic[] = [
     settings: (config) => ({
       numPartitions: config.transactionStateLogNumPartitions,
       replicationFactor: config.transactionStateLogReplicationFactor,
+      replicationFactorKey: brokerConfigKeys.transactionStateLogReplicationFactor.name,
       configs: {
         'cleanup.policy': 'compact',
         'compression.type': 'uncompressed',
@@ -100,6 +103,7 @@ export const INTERNAL_TOPICS: readonly InternalTopic[] = [
     settings: (config) => ({
       numPartitions: config.shareCoordinatorStateTopicNumPartitions,
       replicationFactor: config.shareCoordinatorStateTopicReplicationFactor,
+      replicationFactorKey: brokerConfigKeys.shareCoordinatorStateTopicReplicationFactor.name,
       configs: {
         // The share coordinator deletes superseded records itself.
         'cleanup.policy': 'delete',

@@ -8,6 +8,7 @@ import { reportIn, reportRequest } from '@kavka/protocol'
 import type { PlacementPlanReport, PlacementStatusReport, QueryOf } from '@kavka/protocol'
 import type { PlacementDependencies } from './dependencies.ts'
 import type { PlacementRunner } from './placement-runner.ts'
+import { growthIntent } from './replica-growth.ts'
 
 const STALE_PAUSE_MS = 200
 const FAILURE_PAUSE_MS = 5_000
@@ -62,8 +63,13 @@ export class PlacementService {
 
   #hasWork(): boolean {
     const image = this.#deps.image()
-    const isUsed = image.placement.operation !== null || this.#deps.config().kavkaRebalanceContinuousEnable
-    return isUsed && !this.#isStopped && placementRunnerOf(image) === this.#deps.nodeId
+    if (this.#isStopped || placementRunnerOf(image) !== this.#deps.nodeId) return false
+    const config = this.#deps.config()
+    return (
+      image.placement.operation !== null ||
+      config.kavkaRebalanceContinuousEnable ||
+      growthIntent(image, config) !== null
+    )
   }
 
   #wake(): void {

@@ -2,7 +2,7 @@
  * Lowers the replication factor of auto-created topics to 1 on a single-node cluster. Otherwise a node that is
  * configured for several brokers could never create its internal topics, and consumer groups would retry forever. The
  * node first waits briefly for other brokers to start. It lowers the factor only if it is the only controller and no
- * broker of another host has ever registered.
+ * broker of another host has ever registered. The topics gain their other replicas when brokers join.
  */
 import type { Clock, Logger } from '@kavka/kernel'
 import { hostCount } from '@kavka/controller'
@@ -35,7 +35,7 @@ export class LoneBroker {
     if (!this.#hasLogged)
       logger.warn(
         { topic, wanted },
-        'The cluster has only one broker, so auto-created topics get replication factor 1 instead of the configured value',
+        'The cluster has only one broker, so auto-created topics have one replica until more brokers join',
       )
     this.#hasLogged = true
     return 1

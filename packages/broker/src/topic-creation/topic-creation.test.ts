@@ -30,6 +30,7 @@ function setUp(
       changes,
       isServed: (name) => known.has(name),
       audit: { changed: () => {} },
+      replicasMax: () => 2,
       loneBroker: { replicationFactorOf: (_, wanted) => wanted },
     },
   )
@@ -116,7 +117,8 @@ test.each(['__consumer_offsets', '__transaction_state', '__share_group_state'])(
     if (!loaded.ok) throw new Error(JSON.stringify(loaded.error))
     const { creator, topics } = setUp(never, loaded.value.config)
     void creator.create([name])
-    const { configs } = topics[0]!
+    const { configs, replicationFactor } = topics[0]!
+    expect(replicationFactor).toBe(2)
     expect(configs.map((config) => validateTopicConfig(config.name, config.value!))).toEqual(configs.map(() => null))
     expect(configs).toContainEqual({ name: 'segment.bytes', value: '1048576' })
   },

@@ -56,6 +56,8 @@ export interface TopicCreatorDependencies {
   readonly logger: Logger
   readonly audit: Pick<AuditTrail, 'changed'>
   readonly loneBroker: Pick<LoneBroker, 'replicationFactorOf'>
+  /** The highest replication factor that the registered brokers allow. */
+  readonly replicasMax: () => number
   /** The current value of `kavka.default.replication.factor`. */
   readonly replicationFactorOverride?: () => number | null
   readonly scheduler: Scheduler
@@ -158,22 +160,23 @@ export class TopicCreator implements TopicCreation {
     if (internal !== undefined) {
       const valueOf = (key: string, value: string | number): string =>
         String(key === 'min.insync.replicas' && override !== null ? minIsrFor(override, Number(value)) : value)
+      const wanted = override ?? internal.replicationFactor
+      // A configured factor waits for its brokers. The default adapts, and the topic grows with the cluster.
+      const isConfigured = override !== null || explicitConfig.has(internal.replicationFactorKey)
       return {
         name,
         numPartitions: internal.numPartitions,
-        replicationFactor: this.#deps.loneBroker.replicationFactorOf(name, override ?? internal.replicationFactor),
+        replicationFactor: isConfigured
+          ? this.#deps.loneBroker.replicationFactorOf(name, wanted)
+          : Math.min(wanted, Math.max(1, this.#deps.replicasMax())),
         assignments: [],
         configs: Object.entries(internal.configs).map(([key, value]) => ({ name: key, value: valueOf(key, value) })),
       }
     }
     const numPartitions = explicitConfig.has('num.partitions') ? config.numPartitions : -1
-    const replicationFactor = explicitConfig.has('default.replication.factor') ? config.defaultReplicationFactor : -1
-    return {
-      name,
-      numPartitions,
-      replicationFactor: this.#deps.loneBroker.replicationFactorOf(name, override ?? replicationFactor),
-      assignments: [],
-      configs,
-    }
+    const wanted = override ?? (explicitConfig.has('default.replication.factor') ? config.defaultReplicationFactor : -1)
+    // A single node is its own controller, which lowers its default factor and remembers it.
+    const isLowered = this.#deps.loneBroker.replicationFactorOf(name, wanted) < wanted
+    return { name, numPartitions, replicationFactor: isLowered ? -1 : wanted, assignments: [], configs }
   }
 }

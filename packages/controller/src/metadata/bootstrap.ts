@@ -4,6 +4,7 @@ import { clusterOverrides, MIN_INSYNC_REPLICAS } from './effective-configs.ts'
 import type { DecisionContext } from './decision.ts'
 import { resourceOf } from './image.ts'
 import type { ConfigRecord, MetadataRecord } from './records.ts'
+import { initialMinIsrRecords } from './replication-defaults/default-min-isr.ts'
 import { bootstrapFeatures } from './features/supported-features.ts'
 
 /**
@@ -13,7 +14,9 @@ export function bootstrapRecords({ image, settings, rules }: DecisionContext): M
   if (image.features.size > 0) return []
   const ofFeatures = rules.flatMap((rule) => rule.bootstrapRecords ?? [])
   const users = (settings.firstUsers ?? []).map((user) => ({ kind: 'user-scram-credential', ...user }) as const)
-  return [...bootstrapFeatures(), ...clusterMinIsrRecords({ image, settings }), ...ofFeatures, ...users]
+  const byDefault = initialMinIsrRecords({ image, settings })
+  const minIsr = byDefault.length > 0 ? byDefault : clusterMinIsrRecords({ image, settings })
+  return [...bootstrapFeatures(), ...minIsr, ...ofFeatures, ...users]
 }
 
 /**

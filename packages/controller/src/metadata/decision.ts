@@ -33,6 +33,8 @@ export interface ControllerSettings {
   readonly clusterId: string
   readonly nodeId: NodeId
   readonly config: BrokerConfig
+  /** Whether the node's settings leave `min.insync.replicas` to the size of the cluster. */
+  readonly isMinIsrUnset?: boolean
   /** The initial SCRAM users, used only when the cluster is bootstrapped. */
   readonly firstUsers?: readonly UserScramCredentialRecord[]
 }

@@ -23,6 +23,7 @@ import type { MetadataRecord } from '../metadata/records.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { UncleanRecovery } from '../metadata/unclean-recovery/unclean-recovery.ts'
 import { optionalFeatures } from '../metadata/optional-features.ts'
+import { replicationUpkeepRecords } from '../metadata/replication-defaults/upkeep.ts'
 import type { Operation } from './operation.ts'
 import type { ChangeCause } from './metadata-events.ts'
 
@@ -109,6 +110,11 @@ export function overdueElectionDuty(again: () => void): Operation {
 export function uncleanRecoveryDuty(recovery: UncleanRecovery, again: () => void): Operation {
   const cause = { reason: 'unclean-recovery', description: 'the logs of the replicas were compared' }
   return duty(cause, (context) => passOf(recovery.elections(context), again))
+}
+
+export function replicationDefaultsDuty(): Operation {
+  const cause = { reason: 'replication-defaults', description: 'min.insync.replicas follows the number of replicas' }
+  return duty(cause, (context) => decided(replicationUpkeepRecords(context), null))
 }
 
 /** Returns the upkeep of the optional features that may be due. */

@@ -13,7 +13,7 @@ export interface PeriodicDuties {
   expiredBrokers(): readonly BrokerRegistration[]
   fence(broker: BrokerRegistration): void
   recover(): void
-  /** The upkeep of the optional features. */
+  /** The upkeep of the optional features and of the replication defaults. */
   tendTopics(): void
   electPreferred(): void
 }

@@ -19,9 +19,17 @@ import type { BrokerChangeRecord, MetadataRecord } from '../metadata/records.ts'
 import { optionalFeatures } from '../metadata/optional-features.ts'
 import type { ControllerReply, ControllerRequest, ControllerService } from '../ports.ts'
 import type { RoleState } from '../raft/ready.ts'
+import { ReplicationUpkeepCheck } from '../metadata/replication-defaults/upkeep.ts'
 import { VoterChanges } from '../voters/voter-changes.ts'
 import { BrokerWatch } from './broker-watch.ts'
-import { bootstrapDuty, dynamicQuorumDuty, fenceDuty, silenceDuty, topicDuties } from './duties.ts'
+import {
+  bootstrapDuty,
+  dynamicQuorumDuty,
+  fenceDuty,
+  replicationDefaultsDuty,
+  silenceDuty,
+  topicDuties,
+} from './duties.ts'
 import { LeaderElections } from './leader-elections.ts'
 import type { ControllerMetricsView } from './metrics-view.ts'
 import { metricsView, newCounters } from './metrics-view.ts'
@@ -56,6 +64,7 @@ type Activity =
 export class QuorumController implements ControllerService, ReplayObserver {
   readonly metrics: ControllerMetricsView
   readonly mutations: MutationQuotas
+  readonly #replicationUpkeep = new ReplicationUpkeepCheck()
   readonly #settings: ControllerSettings
   readonly #deps: QuorumControllerDependencies
   readonly #sessions: BrokerSessions
@@ -275,7 +284,9 @@ export class QuorumController implements ControllerService, ReplayObserver {
 
   #tendTopics(): void {
     const image = this.#queue()?.speculativeImage
-    if (image !== undefined) for (const due of topicDuties(image, this.#services.scheduler)) this.#run(due)
+    if (image === undefined) return
+    for (const due of topicDuties(image, this.#services.scheduler)) this.#run(due)
+    if (this.#replicationUpkeep.isDue({ image, settings: this.#settings })) this.#run(replicationDefaultsDuty())
   }
 
   #onProposed(records: readonly MetadataRecord[], image: IndexedImage): void {

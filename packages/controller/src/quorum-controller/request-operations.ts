@@ -58,6 +58,7 @@ import { decideAlterClientQuotas } from '../metadata/quotas/alter-client-quotas.
 import { refusalOfAll } from '../metadata/rejection.ts'
 import { decideAlterScramCredentials } from '../metadata/scram/alter-scram-credentials.ts'
 import { decideCreatePartitions } from '../metadata/topics/create-partitions.ts'
+import { clientCreationRecords } from '../metadata/replication-defaults/wanted-replicas.ts'
 import { decideCreateTopics } from '../metadata/topics/create-topics.ts'
 import { decideDeleteTopics } from '../metadata/topics/delete-topics.ts'
 import { createPartitionsAccess, createTopicsAccess, deleteTopicsAccess } from '../metadata/topics/topics-access.ts'
@@ -197,7 +198,8 @@ function decideElections(
 function withAutoCreation(decide: ControllerApi): ControllerApi {
   return (context, request, services) => {
     const decision = decide(context, request, services)
-    if (!isOfNode(request)) return decision
+    if (!isOfNode(request))
+      return { ...decision, records: [...decision.records, ...clientCreationRecords(decision.records)] }
     const added = decision.records
       .filter((record) => record.kind === 'topic')
       .flatMap((topic) => context.rules.flatMap((rule) => rule.recordsAfterAutoCreation?.(context, topic) ?? []))

@@ -83,8 +83,14 @@ export class TestCluster {
   readonly random: Random
   #incarnations = 0
 
-  constructor(options: { readonly properties?: Readonly<Record<string, string>>; readonly seed?: number } = {}) {
-    this.settings = settingsOf(options.properties)
+  constructor(
+    options: {
+      readonly properties?: Readonly<Record<string, string>>
+      readonly seed?: number
+      readonly isMinIsrUnset?: boolean
+    } = {},
+  ) {
+    this.settings = { ...settingsOf(options.properties), isMinIsrUnset: options.isMinIsrUnset ?? false }
     this.random = seededRandom(options.seed ?? 1)
     this.commit(bootstrapRecords(this.context))
   }

@@ -89,8 +89,8 @@ export interface RegistryNode {
   reserveIds(range: ReserveSchemaIdsRequest, timeoutMs: number): Promise<Result<void, string>>
   /** Resolves with true once this node has all metadata that was committed before the call. */
   confirmMetadata(): Promise<boolean>
-  /** Adds running brokers to a partition's replicas until there are `count`, as far as brokers are available. */
-  grownReplicas(replicas: readonly number[], count: number): readonly number[]
+  /** The highest replication factor that the registered brokers allow. */
+  replicasMax(): number
   /** The brokers that coordinate groups. Null stands for an offline partition of `__consumer_offsets`. */
   groupCoordinators(): readonly (number | null)[]
   permissionsOf(caller: RegistryCaller): CallerPermissions

@@ -4,16 +4,16 @@ import { boolean, int, long, optionalString, short } from './config-key.ts'
 export const replicationKeys = {
   numPartitions: int('num.partitions', { default: 1, min: 1, doc: 'Default number of partitions of a new topic.' }),
   defaultReplicationFactor: int('default.replication.factor', {
-    default: 1,
+    default: 3,
     min: 1,
-    doc: 'Default replication factor of a new topic.',
+    doc: 'Default replication factor of a new topic. In a smaller cluster, the topic gains the missing replicas as brokers join.',
   }),
   minInsyncReplicas: int('min.insync.replicas', {
     default: 1,
     min: 1,
     importance: 'HIGH',
     scope: 'cluster-wide',
-    doc: 'Minimum number of in-sync replicas (ISR) for a write with acks=all to succeed.',
+    doc: 'Minimum number of in-sync replicas (ISR) for a write with acks=all to succeed. If it is not set, it becomes 2 in a cluster of three or more brokers.',
   }),
   autoCreateTopicsEnable: boolean('auto.create.topics.enable', {
     default: true,

@@ -76,7 +76,7 @@ export const shareGroupKeys = {
     default: 3,
     min: 1,
     importance: 'HIGH',
-    doc: 'Replication factor of __share_group_state when it is created.',
+    doc: 'Replication factor of __share_group_state.',
   }),
   shareCoordinatorStateTopicMinIsr: short('share.coordinator.state.topic.min.isr', {
     default: 2,

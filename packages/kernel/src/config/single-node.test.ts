@@ -12,7 +12,7 @@ function start(properties: Readonly<Record<string, string>>): LoadedBrokerConfig
 const addresses = ({ listeners }: NodeLayout): string[] =>
   listeners.map(({ name, bindHost, bindPort }) => `${name}://${bindHost}:${bindPort}`)
 
-test('a pre-KRaft file starts a single-node cluster with replication factor 1', () => {
+test('a pre-KRaft file starts a single-node cluster and keeps its replication factors', () => {
   const { config, layout, warnings } = start({
     'broker.id': '0',
     listeners: 'PLAINTEXT://localhost:9092',
@@ -22,8 +22,8 @@ test('a pre-KRaft file starts a single-node cluster with replication factor 1', 
   expect(config).toMatchObject({
     nodeId: 0,
     processRoles: ['broker', 'controller'],
-    defaultReplicationFactor: 1,
-    offsetsTopicReplicationFactor: 1,
+    defaultReplicationFactor: 2,
+    offsetsTopicReplicationFactor: 3,
     kavkaSchemaRegistryTopicReplicationFactor: 3,
     kavkaDefaultReplicationFactor: null,
   })
@@ -31,7 +31,6 @@ test('a pre-KRaft file starts a single-node cluster with replication factor 1', 
   expect(layout.voters).toEqual([{ nodeId: 0, host: 'localhost', port: 0 }])
   expect(warnings).toEqual([
     expect.stringContaining('node 0 runs as a single-node cluster'),
-    'default.replication.factor=2 is reduced to 1 because the cluster has only one broker',
     expect.stringContaining('zookeeper.connect: ignored'),
   ])
 })

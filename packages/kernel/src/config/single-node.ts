@@ -3,22 +3,12 @@
  * tutorials omit the roles, the controllers and the controller listener. A node with such a file runs as a single-node
  * cluster.
  */
-import { brokerConfigKeys } from './broker-keys.ts'
-import { rowsOf } from './config-table.ts'
 import type { Completed } from './earlier-names.ts'
 import { LOOPBACK_HOST, parseListener, parseVoter } from './listeners.ts'
 import type { ListenerAddress, QuorumVoter } from './listeners.ts'
 
 const ANY_HOSTS = new Set(['', '0.0.0.0', '::'])
 const FIRST_NODE_ID = '1'
-/**
- * A single broker cannot satisfy a replication factor above 1. Kavka's own keys are left alone, because the node may
- * grow into a cluster with this file: the schemas topic adapts to the number of brokers, and
- * `kavka.default.replication.factor` would override it.
- */
-const REPLICATION_KEYS = rowsOf(brokerConfigKeys)
-  .map(([, { name }]) => name)
-  .filter((name) => name.endsWith('replication.factor') && !name.startsWith('kavka.'))
 /** Environments often define variables with empty values. For these keys, empty means unset. */
 const MAY_BE_LEFT_EMPTY = new Set(['process.roles', 'controller.quorum.voters', 'controller.quorum.bootstrap.servers'])
 
@@ -61,12 +51,6 @@ function configureStandalone(properties: Map<string, string>, notes: string[]): 
   notes.push(
     `node ${id} runs as a single-node cluster because no other controllers are configured. To add nodes, or if you have added voters already, see 'Grow from one node to three' in docs/start/three-machines.md`,
   )
-  for (const key of REPLICATION_KEYS) {
-    const wanted = properties.get(key)?.trim()
-    if (wanted !== undefined && wanted !== '1')
-      notes.push(`${key}=${wanted} is reduced to 1 because the cluster has only one broker`)
-    properties.set(key, '1')
-  }
 }
 
 function fillInRoles(properties: Map<string, string>, isVoter: boolean): void {

@@ -24,7 +24,7 @@ export const transactionKeys = {
     default: 3,
     min: 1,
     importance: 'HIGH',
-    doc: 'Replication factor of __transaction_state when it is created.',
+    doc: 'Replication factor of __transaction_state.',
   }),
   transactionStateLogMinIsr: int('transaction.state.log.min.isr', {
     default: 2,

@@ -8,6 +8,7 @@ import {
   TopicCreator,
   trashNoteSender,
 } from '@kavka/broker'
+import { placeableHostCount } from '@kavka/controller'
 import type { ClientGate, ControllerGateway, DynamicConfig, Incarnation, TopicCreation } from '@kavka/broker'
 import { PRODUCER_ID_GAP } from '@kavka/controller'
 import type { AuditTrail, MetadataImage, VoterDirectory } from '@kavka/controller'
@@ -217,6 +218,7 @@ function createTopicCreator(
       logger,
       audit,
       loneBroker,
+      replicasMax: () => placeableHostCount(image()),
       replicationFactorOverride: () => dynamicConfig.current.kavkaDefaultReplicationFactor,
     },
   )

@@ -257,7 +257,8 @@ function createController(
 ): QuorumController | null {
   const { config, layout, clusterId } = settings
   if (!layout.isController) return null
-  const own = { clusterId, nodeId: idOf(settings), config, firstUsers: readFirstUsers(layout, fs) }
+  const isMinIsrUnset = !settings.explicit.has('min.insync.replicas')
+  const own = { clusterId, nodeId: idOf(settings), config, isMinIsrUnset, firstUsers: readFirstUsers(layout, fs) }
   const log = loggers.get('org.apache.kafka.controller.QuorumController')
   return new QuorumController(own, {
     ...parts,

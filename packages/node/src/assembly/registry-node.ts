@@ -7,8 +7,8 @@ import {
   authorizerOf,
   CLUSTER_RESOURCE,
   cutOffsetOf,
-  grownReplicas,
   minInsyncReplicas,
+  placeableHostCount,
   readOnlyReason,
   reservedSchemaIds,
   restorableTopic,
@@ -60,7 +60,7 @@ export function registryNodeOf({ config, layout }: NodeSettings, deps: ServiceDe
       return errorCode === ErrorCode.NONE ? success(undefined) : failure(errorMessage ?? errorName(errorCode))
     },
     confirmMetadata: async () => (await broker.catchUp.catchUp()) === 'current',
-    grownReplicas: (replicas, count) => grownReplicas(image(), replicas, count, { activeOnly: true }),
+    replicasMax: () => placeableHostCount(image()),
     groupCoordinators: () => [
       ...new Set(
         image()

@@ -1,6 +1,6 @@
 /** Connects the REST Proxy to this node. Its code is loaded only if it is enabled. */
 import { contextOfNode } from '@kavka/broker'
-import { authorizerOf, hostCount, permissionsOf, resourceKey } from '@kavka/controller'
+import { authorizerOf, permissionsOf, placeableHostCount, resourceKey } from '@kavka/controller'
 import { schemaRulesOf } from '@kavka/kernel'
 import type { BrokerConfig } from '@kavka/kernel'
 import { principalNamesOf } from '@kavka/network'
@@ -85,7 +85,7 @@ function permissionCheck({ config }: NodeSettings, { metadata, audit }: ServiceD
   }
 }
 
-/** The topic is replicated like `__consumer_offsets`, but never more often than there are brokers. */
+/** The topic is replicated like `__consumer_offsets`, and gains replicas as the cluster grows. */
 async function createTopic(
   name: string,
   configs: Readonly<Record<string, string>>,
@@ -96,7 +96,7 @@ async function createTopic(
   const topic = {
     name,
     numPartitions: 1,
-    replicationFactor: Math.min(wanted, hostCount(image())),
+    replicationFactor: Math.min(wanted, placeableHostCount(image())),
     assignments: [],
     configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
   }

@@ -50,12 +50,12 @@ export class TestNodes {
     this.#rolesOf = rolesOf
   }
 
-  /** Starts nodes 1 to `count` concurrently. */
-  async startAll(count: number): Promise<void> {
+  /** Starts nodes 1 to `count` concurrently. With `only`, the others just get their ports. */
+  async startAll(count: number, only?: readonly number[]): Promise<void> {
     const ports = await freePorts(count * 2)
     this.#controllerPorts.push(...ports.slice(0, count))
     this.#clientPorts.push(...ports.slice(count))
-    await Promise.all(Array.from({ length: count }, (_, index) => this.start(index + 1)))
+    await Promise.all((only ?? Array.from({ length: count }, (_, index) => index + 1)).map((id) => this.start(id)))
   }
 
   async start(nodeId: number): Promise<TestNode> {

@@ -31,6 +31,7 @@ import { defaultListText, isInt, isListConfig, problemOfConfig, problemOfLength 
 import { clusterOverrides, MIN_INSYNC_REPLICAS } from '../effective-configs.ts'
 import { storedForm } from '../features/legacy-records.ts'
 import { checkReservationSetting, withReservationSetting } from '../schema-ids/reservation.ts'
+import { operatorMinIsrRecords } from '../replication-defaults/default-min-isr.ts'
 import { elrAfterMinIsrChange } from './min-isr-change.ts'
 
 type AlteredOverrides = Result<Overrides, ApiError>
@@ -111,9 +112,14 @@ function alterResource(
   const after = alter(resource.value, before)
   if (!after.ok) return failed(after.error)
   const error = checkOverrides(context, resource.value, before, after.value)
-  return error === null
-    ? { records: differences(resource.value, before, after.value), error: apiError(ErrorCode.NONE) }
-    : failed(error)
+  if (error !== null) return failed(error)
+  const isOfCluster = resource.value.type === ConfigResourceType.BROKER && resource.value.name === ''
+  const namesMinIsr = isOfCluster && wire.configs.some(({ name }) => name === MIN_INSYNC_REPLICAS)
+  const records = [
+    ...(namesMinIsr ? operatorMinIsrRecords(context) : []),
+    ...differences(resource.value, before, after.value),
+  ]
+  return { records, error: apiError(ErrorCode.NONE) }
 }
 
 /** Checks that the resource exists, has a valid name and can be altered by the controller. */

@@ -22,6 +22,8 @@ import type { PartitionRegistration } from '../image.ts'
 import type { LocatedPartition } from '../partition-index.ts'
 import type { MetadataRecord } from '../records.ts'
 import { allowsUncleanElection } from '../effective-configs.ts'
+import { chosenFactorRecords } from '../replication-defaults/wanted-replicas.ts'
+import { targetReplicas } from '../started-moves.ts'
 import { problemOfReplicas } from './replica-assignment.ts'
 import type { Assignment } from './election.ts'
 import { decidePartition } from './election.ts'
@@ -58,7 +60,12 @@ export function decideAlterReassignments(
     const key = `${topic.id}:${registration.partition}`
     if (altered.has(key)) return failed(apiError(ErrorCode.INVALID_REQUEST, 'The partition is in the request twice.'))
     altered.add(key)
-    return reassign(context, { topic, registration }, wanted.replicas, allowReplicationFactorChange ? 'any' : 'kept')
+    const { replicas } = wanted
+    const outcome = reassign(context, { topic, registration }, replicas, allowReplicationFactorChange ? 'any' : 'kept')
+    const isLowered =
+      outcome.records.length > 0 && replicas !== null && replicas.length < targetReplicas(registration).length
+    if (!isLowered) return outcome
+    return { ...outcome, records: [...chosenFactorRecords(context, topic, replicas.length), ...outcome.records] }
   }
 }
 

@@ -7,7 +7,7 @@ import { isBrokerCordoned } from '../cordons.ts'
 import type { ApiError, DecisionContext } from '../decision.ts'
 import { apiError } from '../decision.ts'
 import { directoriesFor, UNASSIGNED_DIRECTORY } from '../directories.ts'
-import { hostOf } from '../hosts.ts'
+import { hostCount, hostOf } from '../hosts.ts'
 import type { MetadataImage } from '../image.ts'
 import { isActive, isOnFullDisk } from './partition-changes.ts'
 import type { PlacementBroker, PlacementRequest } from '@kavka/placement'
@@ -33,20 +33,28 @@ function placeableBrokers(image: MetadataImage): readonly PlacementBroker[] {
 
 /**
  * Adds replicas to a partition until it has `count`, as far as brokers are available. `random` spreads the choices for
- * many partitions. With `activeOnly`, fenced brokers are no candidates; otherwise they come last.
+ * many partitions. Fenced brokers come last.
  */
 export function grownReplicas(
   image: MetadataImage,
   replicas: readonly number[],
   count: number,
-  { random, activeOnly = false }: { readonly random?: Random; readonly activeOnly?: boolean },
+  { random }: { readonly random?: Random },
 ): NodeId[] {
-  const brokers = placeableBrokers(image).filter(({ id }) => !activeOnly || isActive(image, id))
+  const brokers = placeableBrokers(image)
   const candidates = (random === undefined ? brokers : shuffled(brokers, random)).toSorted(
     (one, other) => Number(other.active) - Number(one.active),
   )
   const existing = replicas.map((id) => locatedBroker(image, id as NodeId))
   return withAddedReplicas(existing, candidates, count).map(({ id }) => id)
+}
+
+/** The highest replication factor that a new topic can have. Brokers that are down count. */
+export function placeableHostCount(image: MetadataImage): number {
+  return hostCount(
+    image,
+    placeableBrokers(image).map(({ id }) => id),
+  )
 }
 
 /** Assigns replicas automatically. */

@@ -232,8 +232,8 @@ test('changing all topics ends with defaults for new topics, once that is safe',
     return cluster.partition(name).replicas.length
   }
   expect(create('new')).toBe(3)
-  cluster.setConfig(ConfigResourceType.BROKER, '', 'kavka.default.replication.factor', null)
-  expect(create('newer')).toBe(1)
+  cluster.setConfig(ConfigResourceType.BROKER, '', 'kavka.default.replication.factor', '2')
+  expect(create('newer')).toBe(2)
 })
 
 test("changing all topics stores the min ISR even if it equals the controller's own setting", () => {

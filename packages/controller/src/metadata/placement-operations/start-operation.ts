@@ -4,11 +4,12 @@ import type { NodeId, PlacementIntent, PlacementOperation } from '@kavka/protoco
 import type { IndexedImage } from '../partition-index.ts'
 import { isActive } from '../partitions/partition-changes.ts'
 import { modeOf, modeRecord, operationRecord, runningOperation } from '../placement-part.ts'
+import { chosenFactorRecords } from '../replication-defaults/wanted-replicas.ts'
 import { accepted, rejected } from './outcome.ts'
 import type { Outcome, PlacementContext } from './outcome.ts'
 
 export function startOperation(
-  { image, nowMs }: PlacementContext,
+  { image, settings, nowMs }: PlacementContext,
   intent: PlacementIntent,
   { throttleBytesPerSecond, isAutomatic }: Pick<PlacementOperation, 'throttleBytesPerSecond' | 'isAutomatic'>,
 ): Outcome {
@@ -37,8 +38,12 @@ export function startOperation(
     throttleBytesPerSecond: throttleBytesPerSecond || (continued?.throttleBytesPerSecond ?? 0),
   }
   const cordoned = intent.type === 'decommission' ? brokers.filter((id) => modeOf(image, id) !== 'decommissioning') : []
+  const named = intent.type === 'replication-factor' && !isAutomatic ? (intent.topics ?? []) : []
+  const chosen = named.flatMap((name) =>
+    chosenFactorRecords({ image, settings }, image.topics.byName.get(name)!, intent.replicationFactor),
+  )
   return accepted(
-    [...cordoned.map((id) => modeRecord(id, 'decommissioning')), operationRecord(operation)],
+    [...cordoned.map((id) => modeRecord(id, 'decommissioning')), ...chosen, operationRecord(operation)],
     operation.id,
   )
 }

@@ -2,7 +2,8 @@
  * CreateTopics (19) v2–7. Each topic succeeds or fails independently. A duplicate name fails and appears once in the
  * response.
  *
- * - A partition count or replication factor of -1 selects the cluster default. Clients send it from v4.
+ * - A partition count or replication factor of -1 selects the cluster default. Clients send it from v4. If the cluster
+ *   is too small for the default factor, the topic gains the missing replicas later.
  * - A manual assignment requires both to be -1, covers partitions 0…n-1, and has the same replica count for each.
  * - v5+ returns the partition count, replication factor and all configs. v7+ also returns the topic ID.
  */
@@ -17,7 +18,7 @@ import type {
   Encodable,
 } from '@kavka/protocol'
 import { problemOfLength } from '../configs/config-schema.ts'
-import { defaultReplicationFactor, clusterOverrides } from '../effective-configs.ts'
+import { defaultReplicationFactor, clusterOverrides, MIN_INSYNC_REPLICAS } from '../effective-configs.ts'
 import { topicConfigValues } from '../configs/topic-config-values.ts'
 import type { ApiError, Decision, DecisionContext } from '../decision.ts'
 import { newTopicId } from '../new-topic-id.ts'
@@ -26,7 +27,9 @@ import type { MetadataRecord } from '../records.ts'
 import { checkTopicName } from '../topic-name-check.ts'
 import { PARTITIONS_PER_REQUEST_MAX } from './limits.ts'
 import type { Replicas } from '../partitions/replica-assignment.ts'
-import { assignedManually, newPartition, placed } from '../partitions/replica-assignment.ts'
+import { assignedManually, newPartition, placeableHostCount, placed } from '../partitions/replica-assignment.ts'
+import { needsLowerMinIsr } from '../replication-defaults/default-min-isr.ts'
+import { noteRecord } from '../replication-defaults/topic-notes.ts'
 
 type TopicResult = Encodable<CreateTopicsResponseCreatableTopicResult>
 
@@ -34,6 +37,8 @@ const DEFAULT = -1
 
 interface CreatedTopic {
   readonly records: readonly MetadataRecord[]
+  /** These do not count toward the limit of a request. */
+  readonly notes?: readonly MetadataRecord[]
   readonly result: TopicResult
 }
 
@@ -54,8 +59,9 @@ export function decideCreateTopics(
   })
   const records = outcomes.flatMap((outcome) => outcome.records)
   if (records.length > PARTITIONS_PER_REQUEST_MAX) return tooMany(request)
+  const notes = outcomes.flatMap((outcome) => outcome.notes ?? [])
   const decision = {
-    ...decided(records, { topics: outcomes.map(({ result }) => result) }),
+    ...decided([...records, ...notes], { topics: outcomes.map(({ result }) => result) }),
     tooLarge: () => tooMany(request).respond(0),
   }
   return request.validateOnly ? withoutRecords(decision) : decision
@@ -91,17 +97,27 @@ function createTopic(
     topic.assignments.length > 0 ? manualAssignment(context, topic) : automaticAssignment(context, topic)
   if (!assignment.ok) return assignment
   taken.set(unifiedTopicName(topic.name), topic.name)
-  return success(createdTopic(context, topic.name, configs.value, assignment.value))
+  return success(createdTopic(context, topic, configs.value, assignment.value))
 }
 
 function createdTopic(
   context: DecisionContext,
-  name: string,
-  configs: ReadonlyMap<string, string>,
+  { name, replicationFactor, assignments }: CreateTopicsRequestCreatableTopic,
+  given: ReadonlyMap<string, string>,
   assignment: readonly Replicas[],
 ): CreatedTopic {
+  const { image, settings } = context
   const topicId = newTopicId(context)
+  const factor = assignment[0]!.length
+  const isDefault = replicationFactor === DEFAULT && assignments.length === 0
+  const wanted = isDefault ? defaultReplicationFactor(image, settings) : factor
+  const lowersMinIsr = !given.has(MIN_INSYNC_REPLICAS) && needsLowerMinIsr(image, factor)
+  const configs = lowersMinIsr ? new Map(given).set(MIN_INSYNC_REPLICAS, '1') : given
   return {
+    notes: [
+      ...(wanted > factor ? [noteRecord(topicId, 'wanted.replicas', `${wanted}`)] : []),
+      ...(lowersMinIsr ? [noteRecord(topicId, 'min.isr.lowered', 'true')] : []),
+    ],
     records: [
       { kind: 'topic', topicId, name },
       ...assignment.map((replicas, partition) => newPartition(context, topicId, partition, replicas)),
@@ -116,7 +132,7 @@ function createdTopic(
       errorCode: ErrorCode.NONE,
       errorMessage: null,
       numPartitions: assignment.length,
-      replicationFactor: assignment[0]!.length,
+      replicationFactor: factor,
       configs: topicConfigValues(context, configs),
     },
   }
@@ -158,7 +174,10 @@ function automaticAssignment(
   }
   return placed(context, {
     partitionCount: numPartitions === DEFAULT ? settings.config.numPartitions : numPartitions,
-    replicationFactor: replicationFactor === DEFAULT ? defaultReplicationFactor(image, settings) : replicationFactor,
+    replicationFactor:
+      replicationFactor === DEFAULT
+        ? Math.min(defaultReplicationFactor(image, settings), Math.max(1, placeableHostCount(image)))
+        : replicationFactor,
   })
 }
 

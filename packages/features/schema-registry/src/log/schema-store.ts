@@ -41,7 +41,7 @@ export class SchemaStore {
     this.#keeper = new TopicKeeper(options, node, this.follower)
     this.#timer = every(node.scheduler, TICK_MS, () => {
       this.follower.refresh()
-      void this.#keeper.keepReplicated()
+      void this.#keeper.keepMinIsr()
       void reservation.keepCurrent()
     })
   }

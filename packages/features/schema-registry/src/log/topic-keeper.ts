@@ -1,5 +1,5 @@
-/** Creates the schemas topic at the first write, and adds replicas to it when the cluster grows. */
-import { alterConfigs, alterReassignments, ClientError, createTopics, throwFirstError } from '@kavka/client'
+/** Creates the schemas topic at the first write, and raises its `min.insync.replicas` once it has enough replicas. */
+import { alterConfigs, ClientError, createTopics } from '@kavka/client'
 import { RejectionLog, success } from '@kavka/kernel'
 import { ConfigResourceType, ErrorCode, errorName } from '@kavka/protocol'
 import type { RegistryNode, RegistryOptions, SchemasTopic } from '../registry-node.ts'
@@ -36,7 +36,7 @@ export class TopicKeeper {
     if (!sole.ok || !sole.value.ok) return sole
     if (this.#node.topic() !== null) return sole
     if (this.#node.isTopicInTrash()) return success(topicInTrash(this.#options))
-    const replicationFactor = Math.max(1, this.#node.grownReplicas([], this.#options.replicationFactor).length)
+    const replicationFactor = Math.max(1, Math.min(this.#options.replicationFactor, this.#node.replicasMax()))
     const configs = { 'cleanup.policy': 'compact', 'unclean.leader.election.enable': 'false' }
     try {
       const topic = { name, partitions: 1, replicationFactor, configs }
@@ -51,11 +51,8 @@ export class TopicKeeper {
     }
   }
 
-  /**
-   * Called periodically. The last step sets `min.insync.replicas` on the topic. After that, the replicas are the
-   * operator's choice, so a cluster can shrink again.
-   */
-  async keepReplicated(): Promise<void> {
+  /** Called periodically. The schemas need two replicas even if the cluster's other topics do not. */
+  async keepMinIsr(): Promise<void> {
     const { scheduler } = this.#node
     if (scheduler.monotonicMs() < this.#nextUpkeepMs || this.#nextStep() === null) return
     this.#nextUpkeepMs = scheduler.monotonicMs() + RETRY_MS
@@ -65,16 +62,14 @@ export class TopicKeeper {
       this.#nextUpkeepMs = 0
     } catch (error) {
       if (!(error instanceof ClientError)) throw error
-      this.#failures.write({}, `Failed to raise the replication of topic ${this.#options.topic}: ${error.message}`)
+      this.#failures.write({}, `Failed to raise min.insync.replicas of topic ${this.#options.topic}: ${error.message}`)
     }
   }
 
   #nextStep(): (() => Promise<void>) | null {
     const topic = this.#node.topic()
     if (topic?.leaderId !== this.#options.nodeId || topic.hasOwnMinIsr || topic.isReassigning) return null
-    const replicas = this.#node.grownReplicas(topic.replicas, this.#options.replicationFactor)
-    if (replicas.length > topic.replicas.length) return () => this.#reassign(replicas)
-    const isComplete = replicas.length >= Math.max(FAULT_TOLERANT_REPLICAS, this.#options.replicationFactor)
+    const isComplete = topic.replicas.length >= Math.max(FAULT_TOLERANT_REPLICAS, this.#options.replicationFactor)
     return isComplete && topic.isr.length >= FAULT_TOLERANT_REPLICAS ? () => this.#setMinIsr(topic) : null
   }
 
@@ -86,14 +81,6 @@ export class TopicKeeper {
     if (!history.hasOwnRecords || history.foreignTailMs !== null) return false
     const sole = await checkSoleWriter(this.#options, this.#node, history)
     return sole.ok && sole.value.ok
-  }
-
-  async #reassign(replicas: readonly number[]): Promise<void> {
-    const { topic: name } = this.#options
-    throwFirstError(
-      await alterReassignments(this.#node.kafka, [{ topic: name, partition: 0, replicas }], ADMIN_TIMEOUT),
-    )
-    this.#node.logger.info({ topic: name, replicas }, `Raising the replication factor of ${name} to ${replicas.length}`)
   }
 
   async #setMinIsr({ minIsr }: SchemasTopic): Promise<void> {

@@ -21,8 +21,6 @@ const nodes = new TestNodes(
 const admin = new RegistryClient(nodes, 1, 'admin:admin-password')
 const paul = new RegistryClient(nodes, 1, 'paul:paul-password')
 const TOPIC = 2
-const BROKER = 4
-const DELETE = 1
 let kafka: KafkaClient
 
 function properties(): Record<string, string> {
@@ -125,27 +123,10 @@ test('the topic gains replicas when the cluster grows, and every node accepts wr
   const id = await second!.register('grown', avro('Grown'))
   expect(await third!.send('GET /subjects/grown/versions/latest')).toMatchObject({ id })
   await eventually(async () => {
+    expect((await kafka.refresh(['_schemas'])).topics[0]!.partitions[0]!.isrNodes).toHaveLength(3)
     const resources = [{ resourceType: TOPIC, resourceName: '_schemas', configurationKeys: ['min.insync.replicas'] }]
     expect((await kafka.toAnyBroker('DescribeConfigs', { resources })).results[0]!.configs[0]!.value).toBe('2')
   })
-  expect((await kafka.refresh(['_schemas'])).topics[0]!.partitions[0]!.isrNodes).toHaveLength(3)
-}, 30_000)
-
-test('the topic grows only to kavka.default.replication.factor', async () => {
-  const replicas = async (): Promise<readonly number[]> =>
-    (await kafka.refresh(['_schemas'])).topics[0]!.partitions[0]!.replicaNodes
-  const factor = { name: 'kavka.default.replication.factor', value: '2', configOperation: 0 }
-  await kafka.toController('IncrementalAlterConfigs', {
-    resources: [{ resourceType: BROKER, resourceName: '', configs: [factor] }],
-  })
-  const topics = [{ name: '_schemas', partitions: [{ partitionIndex: 0, replicas: [1] }] }]
-  await kafka.toController('AlterPartitionReassignments', { topics, timeoutMs: 10_000 })
-  await eventually(async () => expect(await replicas()).toEqual([1]))
-  const noMinIsr = { name: 'min.insync.replicas', value: null, configOperation: DELETE }
-  await kafka.toController('IncrementalAlterConfigs', {
-    resources: [{ resourceType: TOPIC, resourceName: '_schemas', configs: [noMinIsr] }],
-  })
-  await eventually(async () => expect(await replicas()).toHaveLength(2))
 }, 30_000)
 
 test('a second writer without a group stops our writes', async () => {
