@@ -119,6 +119,8 @@ function typeOf({ type, allowed }) {
 }
 
 function defaultOf(row) {
+  // The actual value depends on the user who runs this script.
+  if (row.name === 'log.dir') return code('~/.local/share/kavka/data')
   if (row.default === undefined) return 'derived from other settings'
   const text = row.default === null ? '' : row.format(row.default)
   return text === '' || text === null ? '' : code(text)

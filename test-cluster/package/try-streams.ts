@@ -95,8 +95,8 @@ async function send(producer: Producer, { input }: Round): Promise<void> {
 }
 
 async function runUntil(folder: string, files: readonly string[], isDone: () => boolean): Promise<void> {
-  // The default state directory is in the temporary directory.
-  const env = { ...userEnvironment(folder), TMPDIR: folder }
+  // The default state directory is below this one.
+  const env = { ...userEnvironment(folder), XDG_STATE_HOME: folder }
   const children = files.map((file) =>
     spawn(process.execPath, [file], {
       cwd: folder,

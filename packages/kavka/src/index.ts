@@ -6,7 +6,7 @@
 export interface NodeOptions {
   /** The client port. Default: a free port. */
   readonly port?: number
-  /** The data directory. Default: a temporary directory that is deleted when the node stops. */
+  /** The data directory. Default: a temporary directory that is not synced, and is deleted when the node stops. */
   readonly data?: string
   /**
    * Settings as in Kafka's `server.properties`, for example `{ 'num.partitions': 3 }`. They override the development

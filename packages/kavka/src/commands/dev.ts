@@ -7,6 +7,7 @@ import { ignoredVariablesWarning } from '../node/left-over-variables.ts'
 import { bucketOfSingleNode } from '../node/local-bucket.ts'
 import { localHttpProperties } from '../node/local-console.ts'
 import { parseOverride, settingsOf } from '../node/node-settings.ts'
+import { withoutSyncIfTemporary } from '../node/temporary-data.ts'
 import { wholeNumber } from '../session/client-options.ts'
 import { UsageError } from '../usage-error.ts'
 
@@ -17,7 +18,7 @@ interface DevOptions {
 }
 
 /**
- * `kavka dev`: one combined node for development, without fsync. Its data is deleted on exit unless `--data` is given.
+ * `kavka dev`: one combined node for development. Its data is deleted on exit unless `--data` is given.
  */
 export function addDevCommand(program: Command): void {
   program
@@ -34,7 +35,8 @@ export function addDevCommand(program: Command): void {
     .action(async (options: DevOptions) => {
       const { runNode } = await import('../node/run-node.ts')
       const data = options.data ?? mkdtempSync(join(tmpdir(), 'kavka-dev-'))
-      const properties = new Map([...devProperties(options.port, data), ...options.override.map(parseOverride)])
+      const given = new Map([...devProperties(options.port, data), ...options.override.map(parseOverride)])
+      const properties = withoutSyncIfTemporary(given, options.data === undefined ? data : null)
       const settings = settingsOf(new Map([...properties, ...localHttpProperties(settingsOf(properties))]))
       const leftOver = ignoredVariablesWarning(process.env)
       try {
@@ -60,7 +62,7 @@ function portAdvice(port: number): string {
 /** Not derived from the port, so that the data can be reopened with a different port. */
 const DEV_CLUSTER_ID = 'kavka-dev-cluster-0001'
 
-/** The properties of a development node: no fsync, no initial rebalance delay, replication factor 1. */
+/** The properties of a development node: loopback listeners and no initial rebalance delay. */
 export function devProperties(port: number, dataDirectory: string): ReadonlyMap<string, string> {
   return new Map([
     ['process.roles', 'broker,controller'],
@@ -71,11 +73,7 @@ export function devProperties(port: number, dataDirectory: string): ReadonlyMap<
     ['controller.listener.names', 'CONTROLLER'],
     ['log.dirs', dataDirectory],
     bucketOfSingleNode(dataDirectory),
-    ['log.flush.interval.messages', '9223372036854775807'],
-    ['offsets.topic.replication.factor', '1'],
     ['offsets.topic.num.partitions', '4'],
-    ['share.coordinator.state.topic.replication.factor', '1'],
-    ['transaction.state.log.replication.factor', '1'],
     ['group.initial.rebalance.delay.ms', '0'],
   ])
 }

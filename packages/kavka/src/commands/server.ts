@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { withLastingData } from '../node/lasting-data.ts'
 import { readNodeSettings } from '../node/node-settings.ts'
 import type { LoadedNodeSettings } from '../node/node-settings.ts'
 import { CHILD_VARIABLE, furtherDirectoriesOf } from '../processes/process-names.ts'
@@ -20,7 +21,9 @@ export function addServerCommand(program: Command): void {
     .action(async (file: string | undefined, options: { override: string[]; check?: true }) => {
       if (process.env[CHILD_VARIABLE] !== undefined && process.send !== undefined)
         return (await import('../processes/run-child.ts')).runChild()
-      const settings = readNodeSettings({ file: file ?? null, environment: process.env, overrides: options.override })
+      const settings = withLastingData(
+        readNodeSettings({ file: file ?? null, environment: process.env, overrides: options.override }),
+      )
       if (options.check) return check(settings)
       const { runNode, withNewClusterWarning } = await import('../node/run-node.ts')
       if (settings.config.kavkaProcesses === 1 && furtherDirectoriesOf(settings).length === 0)

@@ -5,10 +5,7 @@ import { ANONYMOUS_CONSOLE } from '../node/local-console.ts'
 /** Not derived from an address, so that the data can be reopened with different ports. */
 const CLUSTER_ID = 'kavka-node-in-process1'
 
-/**
- * The properties of an in-process node: no fsync, no initial rebalance delay, replication factor 1, and free ports by
- * default.
- */
+/** The properties of an in-process node: no initial rebalance delay, and free ports by default. */
 export function propertiesOf(
   { port = 0, properties = {}, console: hasConsole = false }: NodeOptions,
   dataDirectory: string,
@@ -23,11 +20,7 @@ export function propertiesOf(
     ['kavka.http.port', '0'],
     ['log.dirs', dataDirectory],
     bucketOfSingleNode(dataDirectory),
-    ['log.flush.interval.messages', '9223372036854775807'],
-    ['offsets.topic.replication.factor', '1'],
     ['offsets.topic.num.partitions', '4'],
-    ['share.coordinator.state.topic.replication.factor', '1'],
-    ['transaction.state.log.replication.factor', '1'],
     ['group.initial.rebalance.delay.ms', '0'],
     ...(hasConsole ? ANONYMOUS_CONSOLE : []),
     ...Object.entries(properties).map(([key, value]) => [key, String(value)] as const),

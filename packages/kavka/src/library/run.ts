@@ -8,6 +8,7 @@ import type { RunningNode } from '@kavka/node'
 import type { KavkaNode, NodeOptions } from '../index.ts'
 import { createLogger } from '../node/logger.ts'
 import { settingsOf } from '../node/node-settings.ts'
+import { withoutSyncIfTemporary } from '../node/temporary-data.ts'
 import { BUILD } from '../version.ts'
 import { checkNames } from './known-names.ts'
 import type { KnownNames } from './known-names.ts'
@@ -23,7 +24,9 @@ export async function run(options: NodeOptions): Promise<KavkaNode> {
     if (options.data === undefined) rmSync(data, { recursive: true, force: true })
   }
   try {
-    const settings = settingsOf(propertiesOf(options, data))
+    const settings = settingsOf(
+      withoutSyncIfTemporary(propertiesOf(options, data), options.data === undefined ? data : null),
+    )
     const logger = options.log === undefined ? silentLogger : createLogger({ KAVKA_LOG_LEVEL: options.log })
     for (const warning of settings.warnings) logger.warn(warning)
     // A temporary directory is never started again, so nothing about it is remembered.

@@ -29,8 +29,8 @@ export function mountedProperties(
 }
 
 /**
- * Sets the default of `log.dirs` to the data volume of the container image for which the settings were written. Kafka's
- * default is under `/tmp`, and that data is lost when the container is removed.
+ * Sets the default of `log.dirs` to the data volume of the container image for which the settings were written. Data
+ * in the home directory is lost when the container is removed.
  */
 export function withDataOnVolume(
   properties: ReadonlyMap<string, string>,

@@ -13,8 +13,5 @@ log.dirs=/var/lib/kavka
 #   listeners=PLAINTEXT://:9092,CONTROLLER://:9093
 #   advertised.listeners=PLAINTEXT://kafka-1.example.com:9092
 #   controller.quorum.voters=1@kafka-1.example.com:9093,2@kafka-2.example.com:9093,3@kafka-3.example.com:9093
-#   default.replication.factor=3
-#   min.insync.replicas=2
-#   offsets.topic.replication.factor=3
 controller.quorum.voters=1@localhost:9093
 `

@@ -1,6 +1,7 @@
 /** Finds the paths that a node's configuration names, so that the unit's sandbox can admit them. */
 import { isAbsolute, join } from 'node:path'
 import { propertiesOfEnvironment } from '@kavka/kernel'
+import { namesLogDirs, TEMPORARY_DIRECTORY } from '../node/lasting-data.ts'
 import { readNodeSettings } from '../node/node-settings.ts'
 import { readPropertiesFile } from '../node/properties-files.ts'
 import { UsageError } from '../usage-error.ts'
@@ -13,8 +14,6 @@ export interface ServicePaths {
   readonly readFiles: readonly string[]
 }
 
-/** Directories that are cleared at boot or are private to each service. */
-const TEMPORARY_DIRECTORY = /^\/(tmp|var\/tmp|run|dev\/shm)(\/|$)/
 /** A key can have a listener's prefix. */
 const FILE_KEY = /(ssl\.(key|trust)store\.location|kavka\.bucket\.ca\.file)$/
 const FILE_VARIABLE = /^(NODE_EXTRA_CA_CERTS|AWS_\w+_FILE)$/
@@ -22,7 +21,10 @@ const FILE_VARIABLE = /^(NODE_EXTRA_CA_CERTS|AWS_\w+_FILE)$/
 const PROVIDED_VALUE = /\$\{([^}:]*):([^}:]+):([^}]*)\}/g
 
 export function servicePathsOf(file: string, environment: Readonly<Record<string, string>>): ServicePaths {
-  const { layout, config } = readNodeSettings({ file, environment, overrides: [] })
+  const { layout, config, explicit } = readNodeSettings({ file, environment, overrides: [] })
+  // The default depends on the user, and the service runs as another one.
+  if (!namesLogDirs({ explicit }))
+    throw new UsageError(`kavka: ${file} does not set log.dirs, which a service needs; add log.dirs=/var/lib/kavka`)
   const bucketDirectory = config.kavkaBucketUrl?.kind === 'directory' ? config.kavkaBucketUrl.path : null
   for (const path of layout.dataDirectories) checkDirectory('log.dirs', path, '/var/lib/kavka')
   checkDirectory('metadata.log.dir', layout.metadataDirectory, '/var/lib/kavka')

@@ -15,6 +15,7 @@ export { contradictionsOf } from './contradictions.ts'
 export type { HostLimit } from './host-limits.ts'
 export type { UserPassword } from './user-passwords.ts'
 export { listenerConfig, listenerKeyName, listenerKeyOf } from './listener-keys.ts'
+export { defaultLogDir, userDirectoryOf } from './user-directories.ts'
 export { tlsKeys } from './tls-keys.ts'
 export { keysWithoutEffect } from './keys-without-effect.ts'
 export {

@@ -10,6 +10,7 @@ import {
   optionalLong,
   optionalString,
 } from './config-key.ts'
+import { defaultLogDir } from './user-directories.ts'
 
 const DAY_MS = 86_400_000
 export const SCRUB_BYTES_PER_SECOND_MIN = 64 * 1024
@@ -17,11 +18,11 @@ export const SCRUB_BYTES_PER_SECOND_MIN = 64 * 1024
 /** Log directories and the broker-wide defaults of topic settings. */
 export const logKeys = {
   logDir: list('log.dir', {
-    default: ['/tmp/kafka-logs'],
+    default: [defaultLogDir(process.env)],
     importance: 'HIGH',
     nonEmpty: true,
     holds: 'path',
-    doc: 'The log directory. Used if log.dirs is not set.',
+    doc: 'The log directory. Used if log.dirs is not set. XDG_DATA_HOME replaces ~/.local/share in the default.',
   }),
   logDirs: list('log.dirs', {
     default: [],

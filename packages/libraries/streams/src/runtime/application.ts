@@ -204,7 +204,8 @@ export class Application implements MetricsSource {
   }
 
   async #openDirectory(releases: (() => unknown)[]): Promise<StateDirectory> {
-    const { stateDirectory, cacheBytesMax } = this.#settings
+    const { stateDirectory, stateWarning, cacheBytesMax } = this.#settings
+    if (stateWarning !== null) this.logger.warn(stateWarning)
     const disk = await this.#deps.openDisk(stateDirectory, (reason) =>
       this.logger.warn(`Rebuilding the state in ${stateDirectory} from the changelogs: ${reason}`),
     )

@@ -5,7 +5,7 @@ import type { KafkaConfig } from '@kavka/client-api'
 export interface StreamsConfig extends KafkaConfig {
   /** The group ID, and the prefix of internal topics and transactional IDs. */
   applicationId: string
-  /** The parent of the application's state directory. Default: `kavka-streams` in the temporary directory. */
+  /** The parent of the application's state directory. Default: `~/.local/state/kavka/streams`. */
   stateDir?: string | undefined
   /** Default: `exactly_once`. */
   processingGuarantee?: 'exactly_once' | 'at_least_once' | undefined

@@ -1,4 +1,5 @@
 import {
+  defaultLogDir,
   describeConfigError,
   parseProperties,
   readTextFile,
@@ -21,7 +22,7 @@ export function readStorageSettings(file: string): StorageSettings {
   if (!provided.ok) throw new Exit(1, `${provided.error.map(describeConfigError).join('\n')}\n`)
   const properties = provided.value
   const lists = [
-    properties.get('log.dirs') ?? properties.get('log.dir') ?? '/tmp/kafka-logs',
+    properties.get('log.dirs') ?? properties.get('log.dir') ?? defaultLogDir(process.env),
     properties.get('metadata.log.dir') ?? '',
   ]
   const [logs, metadata] = lists.map((list) =>

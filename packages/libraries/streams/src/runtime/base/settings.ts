@@ -1,12 +1,12 @@
 /** Validates the options of `KafkaStreams` and fills in their defaults. */
-import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import { parseBrokerAddress } from '@kavka/client'
 import { CONNECTION_OPTIONS } from '@kavka/client-api/connection'
 import { similarNames } from '@kavka/kernel'
 import { COMPRESSION_CODECS } from '@kavka/protocol'
 import type { HostInfo, StreamsConfig } from '../../types/application.ts'
 import { StreamsError } from '../../types/errors.ts'
+import { defaultStateDir } from './default-state-dir.ts'
 
 const MIB = 1_048_576
 /** The longest delay of a Node.js timer. */
@@ -43,19 +43,22 @@ export type Settings = ReturnType<typeof settingsOf>
 
 export function settingsOf(config: StreamsConfig) {
   checkNames(config)
-  const { stateDir = join(tmpdir(), 'kavka-streams'), deadLetterTopic, lateRecordTopic, registry, signal } = config
-  if (typeof stateDir !== 'string' || stateDir === '') throw invalid('stateDir', 'a path', stateDir)
+  const { stateDir, deadLetterTopic, lateRecordTopic, registry, signal } = config
+  if (stateDir !== undefined && (typeof stateDir !== 'string' || stateDir === ''))
+    throw invalid('stateDir', 'a path', stateDir)
   if (registry !== undefined && typeof registry?.registerMetric !== 'function')
     throw invalid('registry', 'a Registry of prom-client', registry)
   if (signal !== undefined && typeof signal?.addEventListener !== 'function')
     throw invalid('signal', 'an AbortSignal', signal)
   const applicationId = topicName('applicationId', config.applicationId)
+  const state = stateDir === undefined ? defaultStateDir(applicationId) : { path: stateDir, warning: null }
   const isExactlyOnce = oneOf(config, 'processingGuarantee', ['exactly_once', 'at_least_once']) === 'exactly_once'
   const integer = (name: keyof StreamsConfig, fallback: number, min = 0): number =>
     integerOf(name, config[name], fallback, min)
   return {
     applicationId,
-    stateDirectory: resolve(stateDir, applicationId),
+    stateDirectory: resolve(state.path, applicationId),
+    stateWarning: state.warning,
     isExactlyOnce,
     commitIntervalMs: integer('commitInterval', isExactlyOnce ? 100 : 1_000),
     transactionTimeoutMs: integer('transactionTimeout', 10_000, 1),
