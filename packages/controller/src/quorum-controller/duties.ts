@@ -6,6 +6,7 @@ import type { SilenceEvidence } from '../liveness/evidence.ts'
 import { UNRESPONSIVE_MS, VOTER_LEASE_MS } from '../liveness/timing.ts'
 import type { BrokerSessions } from '../metadata/brokers/broker-sessions.ts'
 import { fenceBroker } from '../metadata/brokers/broker-transitions.ts'
+import { elrAfterMinIsrChange } from '../metadata/configs/min-isr-change.ts'
 import type { Decision, DecisionContext } from '../metadata/decision.ts'
 import { decided } from '../metadata/decision.ts'
 import { storedForm } from '../metadata/features/legacy-records.ts'
@@ -114,7 +115,10 @@ export function uncleanRecoveryDuty(recovery: UncleanRecovery, again: () => void
 
 export function replicationDefaultsDuty(): Operation {
   const cause = { reason: 'replication-defaults', description: 'min.insync.replicas follows the number of replicas' }
-  return duty(cause, (context) => decided(replicationUpkeepRecords(context), null))
+  return duty(cause, (context) => {
+    const configs = replicationUpkeepRecords(context)
+    return decided([...elrAfterMinIsrChange(context, configs), ...configs], null)
+  })
 }
 
 /** Returns the upkeep of the optional features that may be due. */

@@ -1,8 +1,7 @@
 /** The periodic work of the active controller for the replication defaults. */
-import { elrAfterMinIsrChange } from '../configs/min-isr-change.ts'
 import type { DecisionContext } from '../decision.ts'
 import type { MetadataImage } from '../image.ts'
-import type { ConfigRecord, MetadataRecord } from '../records.ts'
+import type { ConfigRecord } from '../records.ts'
 import { minIsrChanges } from './default-min-isr.ts'
 import { orphanedNotes } from './topic-notes.ts'
 import { endedGrowth } from './wanted-replicas.ts'
@@ -12,10 +11,9 @@ type Context = Pick<DecisionContext, 'image' | 'settings'>
 /** Keeps a pass within one log entry. */
 const CHANGES_PER_PASS_MAX = 200
 
-/** The records must be committed atomically. */
-export function replicationUpkeepRecords(context: DecisionContext): MetadataRecord[] {
-  const configs = dueChanges(context).take(CHANGES_PER_PASS_MAX).toArray().flat()
-  return [...elrAfterMinIsrChange(context, configs), ...configs]
+/** The records must be committed atomically, after the ELR changes that they require. */
+export function replicationUpkeepRecords(context: Context): ConfigRecord[] {
+  return dueChanges(context).take(CHANGES_PER_PASS_MAX).toArray().flat()
 }
 
 /** Spares an idle cluster the scan of its topics. */
