@@ -115,22 +115,6 @@ export const storageMutants: readonly Mutant[] = [
     title: 'a clean shutdown reports its broker epoch to the next startup only',
   },
   {
-    name: 'a stray log expires by its age alone',
-    file: 'packages/storage/src/manager/stray-expiry.ts',
-    find: 'if (!isRedundant || !this.#isActive',
-    replace: 'if (!this.#isActive',
-    test: 'packages/storage/src/manager/stray-expiry.test.ts',
-    title: 'a stray log stays if no leader responds',
-  },
-  {
-    name: 'a stray log expires if the leader has other records at its offsets',
-    file: 'packages/storage/src/manager/replicated-records.ts',
-    find: '    if (!expected.equals(await bytesAt(fs, path, position, expected.length))) return false\n',
-    replace: '',
-    test: 'packages/storage/src/manager/stray-expiry.test.ts',
-    title: 'a stray log stays if the leader has another record at the same offset and epoch',
-  },
-  {
     name: 'records without a topic ID are assigned to the recreated topic',
     file: 'packages/storage/src/manager/partition-logs.ts',
     find: '    if (hasOrphanedRecords(held))\n',

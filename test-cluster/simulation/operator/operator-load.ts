@@ -123,7 +123,7 @@ const VARIED: Readonly<Record<string, readonly string[]>> = {
   'log.index.interval.bytes': ['200'],
 }
 
-const SHORT_STRAY_RETENTION = { 'kavka.stray.log.retention.ms': '1000', 'log.retention.check.interval.ms': '1000' }
+const FREQUENT_RETENTION = { 'log.retention.check.interval.ms': '1000' }
 
 export function pickFrom<T>(random: Random, values: readonly T[]): T {
   return values[random.below(values.length)]!
@@ -193,8 +193,7 @@ function chooseOperator(random: Random): OperatorLoad {
               ? { 'min.insync.replicas': '2' }
               : {}),
             ...(theme === 'metadata' && random.below(2) === 0 ? { 'kavka.topic.trash.retention.ms': '15000' } : {}),
-            // D1 has no exemption for this expiry, so it must spare every last copy.
-            ...(random.below(2) === 0 ? SHORT_STRAY_RETENTION : {}),
+            ...(random.below(2) === 0 ? FREQUENT_RETENTION : {}),
             // Every deleted topic is evicted at once.
             ...(theme === 'trash' && random.below(8) === 0 ? { 'kavka.topic.trash.min.free.disk.percent': '100' } : {}),
             // Otherwise the disk fills with deleted segments, as it does in Kafka.

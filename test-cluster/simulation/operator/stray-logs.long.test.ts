@@ -1,4 +1,4 @@
-/** The expiry of stray and set-aside logs, in whole clusters on the virtual clock. Node 1 is the controller. */
+/** Stray and set-aside logs never expire. The tests run whole clusters on the virtual clock. Node 1 is the controller. */
 import { ApiKey } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import { verdictsOf } from '../faults/diagnosis.ts'
@@ -11,7 +11,7 @@ const [FIRST, SECOND, THIRD] = [1, 2, 3] as [NodeId, NodeId, NodeId]
 const RETENTION_MS = 3_000
 const OPTIONS = {
   nodeCount: 3,
-  segmentBytes: 1_500_000,
+  // The setting is accepted, and has no effect.
   properties: { 'kavka.stray.log.retention.ms': String(RETENTION_MS) },
 }
 const ONLY = { value: Buffer.from('the only copy') }
@@ -60,22 +60,14 @@ async function electWithoutTail(cluster: TieredCluster): Promise<void> {
   })
 }
 
-test('the stray log of a reassigned replica expires, because the leader has its records', () =>
+test('the stray log of a reassigned replica stays, although the leader has its records', () =>
   withTieredCluster(OPTIONS, async (cluster) => {
     await cluster.createTopic('orders', {}, [THIRD, SECOND])
-    // The comparison spans responses, segments and leader epochs.
-    await cluster.produce('orders', 5, { valueBytes: 400_000 })
-    await cluster.failOver('orders')
-    await cluster.heal()
-    await cluster.produce('orders', 2)
+    await cluster.produce('orders', 3, ONLY)
     await cluster.hosts.stop(THIRD, 'clean')
-    await cluster.produce('orders', 2)
     await moveAwayFromThird(cluster)
-    expect(await reported(cluster)).toEqual([expect.stringMatching(/orders-0\..*-stray$/)])
-    const { disk } = cluster.cluster.machine(THIRD)
-    await cluster.until(() => ![...filesIn(disk)].some((path) => path.includes('/orders-0')))
-    expect(await reported(cluster)).toEqual([])
-    expect(await cluster.readAll('orders')).toEqual(range(0, 9))
+    expect(await expectKept(cluster, THIRD, 3)).toMatch(/orders-0\..*-stray$/)
+    expect(await cluster.readAll('orders')).toEqual(range(0, 3))
   }))
 
 test('the log of a topic that restored metadata lacks stays until the operator removes it', () =>

@@ -345,7 +345,7 @@ export const logKeys = {
     default: 30 * DAY_MS,
     min: -1,
     scope: 'cluster-wide',
-    doc: 'Time after which a running broker deletes a stray or set-aside log, if the leader of the partition has all its records. Any other such log stays until you remove it or its topic is erased. -1 turns this expiry off.',
+    doc: 'Accepted for compatibility; has no effect. A stray or set-aside log stays until you remove it or its topic is erased.',
   }),
   kavkaOpenFilesMax: int('kavka.open.files.max', {
     default: 10000,

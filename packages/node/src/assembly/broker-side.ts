@@ -7,7 +7,7 @@ import { lineageRules } from '@kavka/lineage'
 import { FetchSessionCache, ReplicaManagerShell } from '@kavka/replication'
 import { LogManager, logManagerDefaults } from '@kavka/storage'
 import type { BatchWorkers, LogCleanerSettings } from '@kavka/storage'
-import { BrokerMembership, leaderReader, requestReplicaBatches, TrashedReplicas } from '@kavka/broker'
+import { BrokerMembership, requestReplicaBatches, TrashedReplicas } from '@kavka/broker'
 import type { DynamicConfig, PlacementService } from '@kavka/broker'
 import { PeerProbes } from './peer-probes.ts'
 import type { NodeTransport } from '../world/node-transport.ts'
@@ -87,7 +87,6 @@ export async function openLogs(
       // The topic's own settings are unknown until the metadata arrives, so nothing may expire or be compacted before.
       configOf: (topic) => ({ ...dynamicConfig.topicConfig(topic), cleanupPolicy: [] }),
       retentionCheckIntervalMs: config.logRetentionCheckIntervalMs,
-      strayRetentionMs: () => dynamicConfig.current.kavkaStrayLogRetentionMs,
       highWatermarkCheckpointIntervalMs: config.replicaHighWatermarkCheckpointIntervalMs,
       recoveryPointCheckpointIntervalMs: Math.max(FLUSH_CHECK_INTERVAL_MS, config.logFlushOffsetCheckpointIntervalMs),
       logStartOffsetCheckpointIntervalMs: Math.max(
@@ -182,7 +181,6 @@ export function createBrokerSide(
     { logs, replicas, dynamicConfig, isCurrentBroker, servingChanges },
     deps,
   )
-  logs.compareStraysWith(leaderReader(coordinators.channels.channel('repair'), () => loader.publishedImage, scheduler))
   watchDirectories(logs, membership, deps)
   const placement = createPlacement(metadata, { channels: coordinators.channels, dynamicConfig, isCurrentBroker }, deps)
   const { features, tiering, backup } = createFeatures(

@@ -34,7 +34,7 @@ export function inactiveLogs(
 }
 
 /** Returns null if the directory has no readable topic ID. Throws file system errors. */
-export function inactiveLogAt(fs: FileSystem, path: string): Omit<InactiveLog, 'kind'> | null {
+function inactiveLogAt(fs: FileSystem, path: string): Omit<InactiveLog, 'kind'> | null {
   const textOf = (file: string): string => readWithFillerIfExists(fs, `${path}/${file}`)?.toString() ?? ''
   const topicId = parsePartitionMetadata(textOf(PARTITION_METADATA_FILE))
   if (!topicId.ok) return null

@@ -38,8 +38,6 @@ export interface LogManagerOptions {
   readonly configOf: (topic: string) => LogConfig
   /** `log.retention.check.interval.ms` */
   readonly retentionCheckIntervalMs: number
-  /** `kavka.stray.log.retention.ms`; -1 means unlimited. */
-  readonly strayRetentionMs: () => number
   /** `replica.high.watermark.checkpoint.interval.ms` */
   readonly highWatermarkCheckpointIntervalMs: number
   /** `log.flush.offset.checkpoint.interval.ms` */
@@ -93,7 +91,6 @@ export const logManagerDefaults = {
   voterDirectory: null,
   hostRecord: null,
   retentionCheckIntervalMs: 300_000,
-  strayRetentionMs: (): number => 30 * 86_400_000,
   highWatermarkCheckpointIntervalMs: 5_000,
   recoveryPointCheckpointIntervalMs: 60_000,
   logStartOffsetCheckpointIntervalMs: 60_000,

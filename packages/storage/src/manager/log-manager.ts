@@ -44,12 +44,11 @@ import type { LogStartupError, OpenedLogDirectories } from './open-log-directori
 import type { PartitionLog } from '../partition-log.ts'
 import { PartitionLogs } from './partition-logs.ts'
 import type { StorageError } from './partition-logs.ts'
-import type { ReadLeader } from './replicated-records.ts'
 import { RetentionRounds } from './retention-rounds.ts'
 import { removeUnfinishedCopies, setAsideBytes } from './set-aside-directories.ts'
 import type { ScrubberDependencies } from './scrub/directory-scrubber.ts'
 import { Scrubber } from './scrub/scrubber.ts'
-import { StrayExpiry } from './stray-expiry.ts'
+import { StrayLogs } from './stray-logs.ts'
 import { TrashBin } from './trash-bin.ts'
 import { DeletionGate } from '../log/deletion/deletion-gate.ts'
 import type { ReplicaDeletionReason } from '../log/deletion/deletion-reasons.ts'
@@ -88,8 +87,7 @@ export class LogManager {
   readonly #logs: PartitionLogs
   readonly #removals: DelayedRemovals
   readonly #retention: RetentionRounds
-  readonly #strays: readonly StrayExpiry[]
-  #readLeader: ReadLeader = () => Promise.resolve({ kind: 'unknown' })
+  readonly #strays: readonly StrayLogs[]
   #cleaner: LogCleaner | null = null
   #scrubber: Scrubber | null = null
   #timers: readonly TimerHandle[] = []
@@ -152,9 +150,7 @@ export class LogManager {
     })
     const strandedMoves = (): ReadonlySet<string> => this.moves.strandedPaths
     const binPorts = { fs, gate, random, logger, removals: this.#removals, strandedMoves }
-    const readLeader: ReadLeader = (log, wanted) => this.#readLeader(log, wanted)
-    const strayPorts = { ...binPorts, scheduler, readLeader, retentionMs: options.strayRetentionMs }
-    this.#strays = stores.map(({ directory }) => new StrayExpiry(directory, strayPorts))
+    this.#strays = stores.map(({ directory }) => new StrayLogs(directory, { fs, scheduler, logger, strandedMoves }))
     this.#bins = new Map(stores.map((store) => [store, new TrashBin(store, binPorts)]))
     this.trash = new LogTrash([...this.#bins.values()], { logs: this.#logs, fs, guard, scheduler, logger })
     this.#retention = new RetentionRounds({
@@ -218,11 +214,6 @@ export class LogManager {
   /** The stray and set-aside logs, halves of moves and `*.corrupt` files of each log directory. */
   strayPaths(): (readonly [directory: string, paths: readonly string[]])[] {
     return this.#strays.map((strays) => [strays.directory.path, strays.paths()])
-  }
-
-  /** Until this call, no stray log with records expires. */
-  compareStraysWith(readLeader: ReadLeader): void {
-    this.#readLeader = readLeader
   }
 
   journals(): (readonly [directory: string, statistics: JournalStatistics])[] {
@@ -390,7 +381,7 @@ export class LogManager {
       verifyDirectory: (path: string) => bound.verify(path),
       applyRetention: () => {
         this.#retention.begin()
-        for (const strays of this.#strays) void strays.check()
+        for (const strays of this.#strays) strays.warn()
       },
     }
     const { fs, scheduler, random, logger, createCleaningRunner } = { ...this.#deps, fs: this.#fs }

@@ -119,7 +119,7 @@ export class DeletionGate {
   }
 
   /** Removes a file that does not belong to a loaded segment. */
-  deleteFile(path: string, reason: ErasureReason | 'disk-move' | 'stray-retention'): void {
+  deleteFile(path: string, reason: ErasureReason | 'disk-move'): void {
     this.#note(path, reason)
     this.#ports.fs.removeFile(path)
   }

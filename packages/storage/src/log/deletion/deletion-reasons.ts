@@ -13,8 +13,6 @@ export type ReplicaDeletionReason =
   | 'reassignment'
   /** The files are the obsolete side of a move between log directories. The other side is complete. */
   | 'disk-move'
-  /** `kavka.stray.log.retention.ms` has passed, and the leader of the partition has the same bytes. */
-  | 'stray-retention'
   /** The log has never held a record. */
   | 'empty'
 

@@ -1,7 +1,6 @@
 import { buildBatch } from '@kavka/protocol'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
 import { chosenSeeds } from '@kavka/testkit'
-import { offsetFileName } from '../../files/log-directory-names.ts'
 import type { DiskLog } from '../../log/disk-log.ts'
 import { play } from '../../testing/cleaned-log-story.ts'
 import { LogFixture, PARTITION, TOPIC_ID } from '../../testing/log-fixture.ts'
@@ -43,7 +42,6 @@ async function start(): Promise<{ fixture: LogFixture; log: DiskLog; limit: { by
       logDirs: DISKS,
       moveBytesPerSecond: () => limit.bytesPerSecond,
       tailCacheBytesMax: 0,
-      strayRetentionMs: () => 100_000,
     },
   })
   const log = await fixture.log()
@@ -240,15 +238,10 @@ describe.each([
     expect(directories(fixture).filter((name) => !name.startsWith(failed))).toEqual([])
   })
 
-  test('expires only when the leader has its records', async () => {
+  test('stays, and is reported', async () => {
     const fixture = await stranded()
     await fixture.scheduler.advance(950_000)
     expect(directories(fixture)).toContain(half)
-    const path = fixture.manager.strayPaths().flatMap(([, paths]) => paths)[0]!
-    fixture.manager.compareStraysWith(async (_log, { firstOffset }) => {
-      return { kind: 'batches', records: fixture.fs.peek(`${path}/${offsetFileName(firstOffset, '.log')}`) }
-    })
-    await fixture.scheduler.advance(300_000)
-    expect(directories(fixture).filter((name) => !name.startsWith(failed))).toEqual([])
+    expect(fixture.manager.strayPaths().flatMap(([, paths]) => paths)).toHaveLength(1)
   })
 })
