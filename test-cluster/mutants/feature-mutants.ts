@@ -11,6 +11,14 @@ export const featureMutants: readonly Mutant[] = [
     title: 'restored during a bucket outage, on another broker',
   },
   {
+    name: 'a broker takes a bare mount point for its bucket',
+    file: 'packages/features/tiering/src/bucket/bucket-identity.ts',
+    find: "await this.#expect(markerKey(id), 'its marker')",
+    replace: "await this.#expect(markerKey(id), 'its marker').then((one) => (one.ok ? one : DONE))",
+    test: 'test-cluster/simulation/tiering/bucket-identity.test.ts',
+    title: 'at a reboot gets no tiered records',
+  },
+  {
     name: 'a restored log keeps its producer sequences',
     file: 'packages/features/lineage/src/prepare-log.ts',
     find: 'log.forgetProducersBelow(offset)',

@@ -1,6 +1,7 @@
-/** Runs the commands that administer topics and brokers inside another program, such as the cluster simulation. */
+/** Runs the commands for topics, brokers and the bucket inside another program, such as the cluster simulation. */
 import type { KafkaClient } from '@kavka/client'
 import { addBrokerCommands } from './commands/broker/index.ts'
+import { addBucketCommands } from './commands/bucket/index.ts'
 import { addRebalanceCommand } from './commands/cluster/rebalance.ts'
 import { addTopicCommands } from './commands/topic/index.ts'
 import { emptyProgram } from './empty-program.ts'
@@ -13,6 +14,7 @@ import type { ClientOptions } from './session/client-options.ts'
 export async function runEmbedded(words: readonly string[], client: KafkaClient): Promise<unknown> {
   const program = emptyProgram()
   addTopicCommands(program)
+  addBucketCommands(program)
   addBrokerCommands(program)
   addRebalanceCommand(program.command('cluster'))
   let result: unknown

@@ -115,7 +115,7 @@ export interface TieringReport {
 /** The replicas of one broker and role whose tiered storage fails or lags for the same cause. */
 export interface TieringTrouble {
   /** `local`: the local log is unreadable. With `open-transaction` and `slow`, uploads lag without an error. */
-  readonly cause: StoreErrorKind | 'corrupt' | 'local' | 'open-transaction' | 'slow'
+  readonly cause: StoreErrorKind | 'corrupt' | 'unmarked' | 'local' | 'open-transaction' | 'slow'
   readonly isLeader: boolean
   /** The error of one of the replicas. */
   readonly message: string | null

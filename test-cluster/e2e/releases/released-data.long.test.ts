@@ -69,6 +69,7 @@ const WITH_ACLS = {
 
 /** The registry adds this setting in the background once it has loaded the schemas of an earlier release. */
 const RESERVED_IDS = 'kavka.schema.registry.reserved.ids'
+const BUCKET_ID = 'kavka.bucket.id'
 const WITH_REGISTRY = { 'kavka.schema.registry.enable': 'true', 'kavka.schema.registry.allow.anonymous': 'true' }
 /** The dynamic quorum of format 3 and later has these ports in its metadata log. */
 const CONTROLLER_PORTS = [46_593, 46_594, 46_595]
@@ -264,7 +265,8 @@ function testsOfEveryFormat(): void {
   test('broker settings are preserved', async () => {
     for (const [broker, configs] of Object.entries(expected.brokerConfigs)) {
       const found = await setAtRunTime(BROKER, broker)
-      expect([broker, found]).toEqual([broker, { [RESERVED_IDS]: found[RESERVED_IDS], ...configs }])
+      const ofKavka = { [RESERVED_IDS]: found[RESERVED_IDS], [BUCKET_ID]: found[BUCKET_ID] }
+      expect([broker, found]).toEqual([broker, { ...ofKavka, ...configs }])
     }
   })
 

@@ -129,6 +129,7 @@ export const predicateNames = [
   'B15 RestoreEqualsPoint',
   'B16 PointHasEarlierWrites',
   'B17 CarriedPartitionKeepsItsRecords',
+  'B18 WriteNeedsMarker',
   'B15 RestoreCompletes',
   'D1 LastCopySurvives',
   'D2 RecordStaysInItsTopic',

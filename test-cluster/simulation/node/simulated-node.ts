@@ -191,7 +191,7 @@ export class SimulatedNode {
         const store = observer === null ? this.store : observedStore(this, observer)
         return this.#deps.isStoreOnDisk ? StoreOnDisk.open(store, disk, directory) : Promise.resolve(store)
       },
-      openObjectStore: () => world.bucket.connect(process),
+      openObjectStore: () => world.mounts.connect(this.id, process),
       processes: { id: 1, host: `node-${this.id}`, incarnation: () => null },
       lockFile: () => () => {},
       mountPointOf: (path) => disk.mountPointOf(path),

@@ -1,4 +1,4 @@
-/** Stray and set-aside logs never expire. The tests run whole clusters on the virtual clock. Node 1 is the controller. */
+/** Stray and set-aside logs in whole clusters on the virtual clock. Node 1 is the controller. */
 import { ApiKey } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import { verdictsOf } from '../faults/diagnosis.ts'

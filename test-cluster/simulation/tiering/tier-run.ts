@@ -6,6 +6,7 @@ import { startObjectLosses } from './object-losses.ts'
 import { startStoreFaults } from './store-faults.ts'
 import { runTierAdmin } from './tier-admin.ts'
 import type { TierLoad } from './tier-load.ts'
+import { startUnmounts } from './unmounts.ts'
 
 const ADMIN_ADDRESS = 96
 const READER_ADDRESS = 97
@@ -31,6 +32,8 @@ export class TierRun {
     // A restore point that uses a lost object stays damaged, and the operator's ledger cannot excuse failed reads.
     if (load.losesObjects === true && tierHistory !== null && cluster.swarm.backup === null)
       ends.push(startObjectLosses(cluster))
+    // The operator can restore metadata from before the bucket had an ID.
+    if (cluster.swarm.operator === null) ends.push(startUnmounts(cluster))
     this.heal = () => ends.forEach((end) => end())
     if (cluster.swarm.backup?.hasTiers === false) return
     void runTierAdmin(this.#admin, load, topics)

@@ -181,6 +181,7 @@ export const probeNames = [
   'producers filled the disks',
   'another program filled a disk',
   'bucket faulty',
+  'bucket unmounted',
   'records only in the bucket',
   'retention passed uploaded records',
   'manifest version contested',

@@ -10,6 +10,7 @@ import type { Universe } from '@kavka/testkit'
 import type { ExemptionName } from '../invariants/exemptions.ts'
 import { ILLEGAL_STATE } from '../invariants/predicates.ts'
 import type { PredicateName } from '../invariants/predicates.ts'
+import { BucketMounts } from './bucket-mounts.ts'
 import { EventHash, hashOf } from './event-hash.ts'
 import { Probes } from './probes.ts'
 
@@ -32,6 +33,7 @@ export class World implements Universe {
   readonly bucket: MemoryObjectStore
   /** Called just before a write to the bucket takes effect. */
   readonly bucketWatchers: NonNullable<MemoryObjectStore['onWrite']>[] = []
+  readonly mounts: BucketMounts
   readonly #seed: number
   readonly #only: string | null
   /** True after an ignored illegal state, which makes the rest of the run meaningless. */
@@ -53,6 +55,7 @@ export class World implements Universe {
     this.#only = options.only ?? null
     this.bucket = new MemoryObjectStore({}, { scheduler: this.scheduler, random: this.random('bucket') })
     this.bucket.onWrite = (operation, key) => this.bucketWatchers.forEach((watch) => watch(operation, key))
+    this.mounts = new BucketMounts(this)
   }
 
   get nowMs(): number {

@@ -11,6 +11,7 @@ export type { Bucket, Outcome, TierError } from './bucket/bucket.ts'
 export { encodeChecked } from './bucket/checked-json.ts'
 export {
   attemptPrefix,
+  backupOwnerKey,
   BACKUPS_PREFIX,
   ChunkSuffix,
   LAYOUT_VERSION,

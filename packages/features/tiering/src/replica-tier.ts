@@ -6,7 +6,7 @@ import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
 import type { MissingBatches, ReplicaBatches, TimestampedOffset } from '@kavka/storage'
-import { isLost } from './bucket/bucket.ts'
+import { isLost, isOutage } from './bucket/bucket.ts'
 import type { TierError } from './bucket/bucket.ts'
 import { partitionPrefix } from './bucket/layout.ts'
 import { FollowerDeletion } from './follower-deletion.ts'
@@ -38,8 +38,6 @@ export interface TierProblem {
 export class ReplicaTier {
   readonly tierId: Uuid
   readonly view: PartitionView
-  /** Why the background work of this replica fails, or null. */
-  problem: TierProblem | null = null
   /** A requested check of the objects is `running` until the leader has repaired what it can, or has failed. */
   audit: 'wanted' | 'running' | 'done' = 'done'
   readonly elected: () => void
@@ -54,6 +52,7 @@ export class ReplicaTier {
   })
   readonly #downloads = new Signal()
   #leader: { readonly epoch: number; readonly work: TierLeader } | null = null
+  #problem: TierProblem | null = null
   #isLoadingProducers = false
   #reportedRead: { readonly kind: TierError['kind']; readonly atMs: number } | null = null
 
@@ -85,6 +84,11 @@ export class ReplicaTier {
     })
   }
 
+  /** Why the background work of this replica fails, or null. */
+  get problem(): TierProblem | null {
+    return this.#context.identity.problem ?? this.#problem
+  }
+
   get state(): TierPartition | null {
     const tier = this.#context.image().tiers.byId.get(this.tierId)
     return tier?.partitions.get(this.view.topicPartition.partition) ?? null
@@ -112,7 +116,7 @@ export class ReplicaTier {
     if (found === null) return failure(ErrorCode.REQUEST_TIMED_OUT)
     if (found.ok) return found
     this.#reportRead(found.error)
-    return failure(found.error.kind === 'unavailable' ? ErrorCode.REQUEST_TIMED_OUT : errorCodeOf(found.error))
+    return failure(isOutage(found.error) ? ErrorCode.REQUEST_TIMED_OUT : errorCodeOf(found.error))
   }
 
   async raiseStartOffset(startOffset: number, timeoutMs: number): Promise<number> {
@@ -185,7 +189,9 @@ export class ReplicaTier {
   async follow(): Promise<boolean> {
     const { state } = this
     if (state === null || state.manifestVersion === 0) return false
-    const read = await this.#stored.manifest(state)
+    // The manifest may be cached, or be in a copy of the bucket.
+    const identified = await this.#context.identity.check('read')
+    const read = identified.ok ? await this.#stored.manifest(state) : identified
     const isObsolete = (): boolean =>
       this.state?.manifestVersion !== state.manifestVersion || this.view.role !== 'follower'
     if (read.ok) this.#noteProblem(null)
@@ -198,7 +204,7 @@ export class ReplicaTier {
   resigned(): void {
     if (this.#leader === null) return
     this.#leader = null
-    this.problem = null
+    this.#problem = null
   }
 
   #leadership(): () => boolean {
@@ -261,10 +267,12 @@ export class ReplicaTier {
   }
 
   #noteProblem(error: StepError | null): void {
+    // `BucketIdentity` reports this once for all replicas.
+    if (error?.kind === 'unmarked') return
     const { logger, scheduler } = this.#context
     const partition = topicPartitionName(this.view.topicPartition)
-    const before = this.problem
-    this.problem = error && { ...error, sinceMs: before?.sinceMs ?? scheduler.wallMs() }
+    const before = this.#problem
+    this.#problem = error && { ...error, sinceMs: before?.sinceMs ?? scheduler.wallMs() }
     if (error === null) {
       if (before !== null)
         logger.info({ event: 'tiering-resumed', partition }, `Tiered storage of partition ${partition} works again`)

@@ -2,7 +2,7 @@ import type { BrokerConfig, Logger, Random, Scheduler, Signal, TopicConfig } fro
 import type { ControllerChannel, MetadataImage } from '@kavka/controller'
 import type { NodeId } from '@kavka/protocol'
 import type { BatchWorkers } from '@kavka/storage'
-import type { Bucket } from './bucket/bucket.ts'
+import type { Bucket, BucketGuard } from './bucket/bucket.ts'
 import type { TransferLimits } from './bucket/transfer-limits.ts'
 import type { DownloadMemory } from './read/download-memory.ts'
 
@@ -24,6 +24,8 @@ export interface TieringPorts {
 /** What the partitions of a broker share. */
 export interface TieringContext extends TieringPorts {
   readonly bucket: Bucket
+  /** Guards `bucket`, and `bucketAt` for the same URL. */
+  readonly identity: BucketGuard
   /** A bucket at any location, with this broker's endpoint and credentials. It counts its requests separately. */
   readonly bucketAt: (url: string) => Bucket
   readonly memory: DownloadMemory

@@ -5,6 +5,7 @@ import { emptyImage, tierOf, wholeClusterRestore } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
 import type { Uuid } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
+import { BucketIdentity } from './bucket/bucket-identity.ts'
 import { Bucket } from './bucket/bucket.ts'
 import type { TierError } from './bucket/bucket.ts'
 import { TransferLimits } from './bucket/transfer-limits.ts'
@@ -43,18 +44,20 @@ export class Tiering {
   readonly #stores = new Map<string, ObjectStore>()
   readonly #buckets = new Map<string, Bucket>()
   #image: MetadataImage = emptyImage
+  #isIdentifying = false
   #timer: TimerHandle | null = null
 
   constructor(dependencies: TieringDependencies) {
     this.#dependencies = dependencies
     const { scheduler, config } = dependencies
     const stopped = new Signal()
+    const shared = { ...dependencies, stopped, changes: new Signal(), image: () => this.#image }
+    const ownStore = (access: 'read' | 'write') => this.#openStore(config().kavkaBucketUrl?.url, access)
+    const identity = new BucketIdentity(new Bucket(ownStore), shared)
     this.context = {
-      ...dependencies,
-      stopped,
-      changes: new Signal(),
-      image: () => this.#image,
-      bucket: new Bucket((access) => this.#openStore(config().kavkaBucketUrl?.url, access)),
+      ...shared,
+      identity,
+      bucket: new Bucket(ownStore, identity),
       bucketAt: (url) => this.#bucketAt(url),
       memory: new DownloadMemory(() => config().kavkaRemoteCacheBytes, scheduler),
       uploads: new TransferLimits({
@@ -145,6 +148,7 @@ export class Tiering {
 
   #round(): void {
     if (this.context.stopped.count > 0) return
+    void this.#identify()
     for (const tierId of this.#shared) if (!this.#image.tiers.byId.has(tierId)) this.#shared.delete(tierId)
     const checked = new Set(this.#shared)
     for (const tier of this.replicas()) {
@@ -162,6 +166,14 @@ export class Tiering {
       })
     }
     void this.#eraser.erase()
+  }
+
+  /** Marks the bucket before the first segment closes, and lets an idle broker report an unmounted share. */
+  async #identify(): Promise<void> {
+    if (this.#isIdentifying) return
+    this.#isIdentifying = true
+    await this.context.identity.check('write')
+    this.#isIdentifying = false
   }
 
   async #run(tier: ReplicaTier, work: () => Promise<void>): Promise<void> {
@@ -183,7 +195,9 @@ export class Tiering {
   }
 
   #bucketAt(url: string): Bucket {
-    return this.#buckets.getOrInsertComputed(url, () => new Bucket((access) => this.#openStore(url, access)))
+    const { config, identity } = this.context
+    const guard = url === config().kavkaBucketUrl?.url ? identity : undefined
+    return this.#buckets.getOrInsertComputed(url, () => new Bucket((access) => this.#openStore(url, access), guard))
   }
 
   #openStore(url: string | undefined, access: 'read' | 'write'): Result<ObjectStore, TierError> {

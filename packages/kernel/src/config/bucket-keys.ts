@@ -3,7 +3,7 @@ import type { Result } from '../result.ts'
 import { parseBucketEndpoint, parseBucketUrl } from './bucket-location.ts'
 import type { BucketLocation } from './bucket-location.ts'
 import type { ConfigError } from './config-error.ts'
-import { key, oneOf, optionalString, password } from './config-key.ts'
+import { key, oneOf, optionalString, password, string } from './config-key.ts'
 import type { ConfigKey } from './config-key.ts'
 import type { ConfigValues } from './config-table.ts'
 
@@ -11,6 +11,11 @@ import type { ConfigValues } from './config-table.ts'
 export const bucketKeys = {
   kavkaBucketUrl: optional<BucketLocation>('kavka.bucket.url', parseBucketUrl, ({ url }) => url, {
     doc: 'The bucket of this cluster: s3://BUCKET/PREFIX, or a directory that all nodes share, as file:///DIRECTORY or a path that starts with / or ./. Use the same location on all nodes, and a separate prefix for each cluster. Default: no bucket; `kavka dev` and `kavka cluster` use a local directory.',
+  }),
+  kavkaBucketId: string('kavka.bucket.id', {
+    default: '',
+    scope: 'cluster-wide',
+    doc: "The ID in the name of the bucket's marker. The brokers set it at the first use of the bucket, and `kavka bucket adopt` replaces it. Do not set it yourself.",
   }),
   kavkaBucketEndpoint: optional('kavka.bucket.endpoint', parseBucketEndpoint, String, {
     doc: 'The address of an S3-compatible store, such as https://minio.example.com:9000. Default: Amazon S3 in the configured region.',

@@ -12,10 +12,11 @@ const handlers = [
   scrubLogsHandler(unused),
 ]
 
-test('CheckBucket needs Alter on the cluster to delete orphans, and Describe on a topic that it names', () => {
+test('CheckBucket needs Alter on the cluster to delete orphans or adopt, and Describe on a topic that it names', () => {
   const { access } = handlers.find(({ apiKey }) => apiKey === ApiKey.CheckBucket)!
   const needs = (request: object) => access!.needs(request as never, {} as never).map(([permission]) => permission)
   expect(needs({ topic: null, deleteOrphans: false })).toEqual(['Describe Cluster'])
+  expect(needs({ topic: null, adopt: true })).toEqual(['Alter Cluster'])
   expect(needs({ topic: 'orders', deleteOrphans: true })).toEqual(['Alter Cluster', 'Describe Topic'])
 })
 

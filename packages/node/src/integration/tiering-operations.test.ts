@@ -95,6 +95,18 @@ test('the lag grows while the store is down (KAFKA-19530, KAFKA-19995), and heal
   await until(async () => (await verdicts()).length === 0)
 }, 30_000)
 
+test('a node that starts before the share is mounted uploads nothing to the mount point', async () => {
+  await cluster.stop(1)
+  renameSync(bucket, `${bucket}-unmounted`)
+  mkdirSync(bucket)
+  await cluster.start(1)
+  await reaches('kavka_remote_failing_partitions{cause="unmarked"}', 1)
+  expect(await verdicts()).toMatchObject([{ kind: 'tiering-failed', reason: 'bucket-marker' }])
+  expect(readdirSync(bucket)).toEqual([])
+  renameSync(`${bucket}-unmounted`, bucket)
+  await until(async () => (await verdicts()).length === 0)
+}, 30_000)
+
 test('the bucket check finds a missing object and deletes an orphan', async () => {
   const check = (body: object) => client.toBroker(1, 'CheckBucket', body)
   expect(await check({ verify: true })).toMatchObject({

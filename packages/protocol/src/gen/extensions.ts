@@ -1648,6 +1648,7 @@ export interface CheckBucketRequest {
   readonly verify: boolean
   readonly deleteOrphans: boolean
   readonly from: CheckBucketRequestPosition | null
+  readonly adopt: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1663,7 +1664,7 @@ export interface CheckBucketRequestPosition {
 export const checkBucketRequestCodec: MessageCodec<CheckBucketRequest> = defineCodec({
   name: 'CheckBucketRequest',
   apiKey: 10009,
-  versions: [0, 0],
+  versions: [0, 1],
   flexibleFrom: 0,
   functions: () => {
     function defaultCheckBucketRequest(): CheckBucketRequest {
@@ -1672,6 +1673,7 @@ export const checkBucketRequestCodec: MessageCodec<CheckBucketRequest> = defineC
         verify: false,
         deleteOrphans: false,
         from: null,
+        adopt: false,
       }
     }
 
@@ -1680,11 +1682,12 @@ export const checkBucketRequestCodec: MessageCodec<CheckBucketRequest> = defineC
       const verify: boolean = r.bool()
       const deleteOrphans: boolean = r.bool()
       const from: CheckBucketRequestPosition | null = (r.int8() < 0 ? null : readCheckBucketRequestPosition(r, v))
+      const adopt: boolean = v <= 0 ? false : r.bool()
       const unknownTags = r.unknownTags()
       if (unknownTags !== undefined) {
-        return { topic, verify, deleteOrphans, from, unknownTags }
+        return { topic, verify, deleteOrphans, from, adopt, unknownTags }
       }
-      return { topic, verify, deleteOrphans, from }
+      return { topic, verify, deleteOrphans, from, adopt }
     }
 
     function writeCheckBucketRequest(w: Writer, x: Encodable<CheckBucketRequest>, v: number): void {
@@ -1699,6 +1702,12 @@ export const checkBucketRequestCodec: MessageCodec<CheckBucketRequest> = defineC
       else {
         w.int8(1)
         writeCheckBucketRequestPosition(w, from, v)
+      }
+      const adopt = x.adopt ?? false
+      if (v <= 0) {
+        if (adopt) w.lacks('adopt', v)
+      } else {
+        w.bool(adopt)
       }
       w.unknownTagsOnly(x.unknownTags)
     }
@@ -1790,7 +1799,7 @@ export interface CheckBucketResponsePosition {
 export const checkBucketResponseCodec: MessageCodec<CheckBucketResponse> = defineCodec({
   name: 'CheckBucketResponse',
   apiKey: 10009,
-  versions: [0, 0],
+  versions: [0, 1],
   flexibleFrom: 0,
   functions: () => {
     function defaultCheckBucketResponse(): CheckBucketResponse {

@@ -21,7 +21,8 @@ export interface ClusterSettings {
 }
 
 /** These broker settings describe one deployment, or can hold its secrets. */
-const OF_DEPLOYMENT = /^(listener|ssl\.|sasl\.|kavka\.backup\.|kavka\.trace\.|kavka\.default\.replication\.factor$)/
+const OF_DEPLOYMENT =
+  /^(listener|ssl\.|sasl\.|kavka\.backup\.|kavka\.bucket\.|kavka\.trace\.|kavka\.default\.replication\.factor$)/
 
 /** A value of these in the new cluster does not show a choice of the operator. */
 const SET_BY_KAVKA = [MIN_INSYNC_REPLICAS, brokerConfigKeys.kavkaSchemaRegistryReservedIds.name]

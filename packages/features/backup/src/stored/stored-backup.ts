@@ -12,6 +12,7 @@ import type { BackupPoint } from '@kavka/controller'
 import type { Uuid } from '@kavka/protocol'
 import {
   attemptPrefix,
+  backupOwnerKey,
   BACKUPS_PREFIX,
   encodeChecked,
   LAYOUT_VERSION,
@@ -45,7 +46,7 @@ export class StoredBackup {
   }
 
   get ownerKey(): string {
-    return `${this.prefix}backup.json`
+    return backupOwnerKey(this.backupId)
   }
 
   get summariesPrefix(): string {

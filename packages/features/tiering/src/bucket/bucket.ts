@@ -5,11 +5,22 @@ import { crc32c } from '@kavka/protocol'
 import { decodeChecked } from './checked-json.ts'
 
 export interface TierError {
-  readonly kind: StoreErrorKind | 'corrupt'
+  /** `unmarked`: the location is not the cluster's bucket. */
+  readonly kind: StoreErrorKind | 'corrupt' | 'unmarked'
   readonly message: string
 }
 
 export type Outcome<T> = Promise<Result<T, TierError>>
+
+/** Confirms that the store is the cluster's bucket. */
+export interface BucketGuard {
+  /** Set from a check that finds another place until one finds the cluster's bucket. `sinceMs` is a wall time. */
+  readonly problem: (TierError & { readonly sinceMs: number }) | null
+  /** On the operator's command: makes the store the cluster's bucket, unless it is that already. */
+  adopt(): Outcome<void>
+  /** A success within the last `ageMsMax` counts. */
+  check(access: 'read' | 'write', ageMsMax?: number): Outcome<void>
+}
 
 export interface RequestCounts {
   requests: number
@@ -19,6 +30,8 @@ export interface RequestCounts {
 
 export type BucketCounts = Readonly<Record<'put' | 'get' | 'delete' | 'list', RequestCounts>>
 
+/** The check after one write also serves as the check before the next one. */
+const CHECK_AGE_MS_MAX = 100
 const CACHED_JSON_BYTES_MAX = 8 * 2 ** 20
 
 /** True if repeating the request cannot help, because the object itself is the problem. */
@@ -26,20 +39,30 @@ export function isLost({ kind }: TierError): boolean {
   return kind === 'not-found' || kind === 'corrupt'
 }
 
+/** True if a reader should wait for the bucket to return. */
+export function isOutage({ kind }: TierError): boolean {
+  return kind === 'unavailable' || kind === 'unmarked'
+}
+
 export class Bucket {
   readonly counts: BucketCounts = { put: noCounts(), get: noCounts(), delete: noCounts(), list: noCounts() }
   readonly #store: (access: 'read' | 'write') => Result<ObjectStore, TierError>
+  readonly #guard: BucketGuard | undefined
   /** Least recently used first. Objects are immutable, so an entry never becomes stale. */
   readonly #json = new Map<string, { readonly content: Outcome<object>; sizeBytes: number }>()
   #jsonBytes = 0
 
-  /** `store` is called for each request, so that nothing is loaded before the first one. */
-  constructor(store: (access: 'read' | 'write') => Result<ObjectStore, TierError>) {
+  /**
+   * `store` is called for each request, so that nothing is loaded before the first one. With a `guard`, nothing is
+   * written to another place, and no object counts as missing because that place lacks it.
+   */
+  constructor(store: (access: 'read' | 'write') => Result<ObjectStore, TierError>, guard?: BucketGuard) {
     this.#store = store
+    this.#guard = guard
   }
 
   async put(key: string, parts: readonly Buffer[]): Outcome<void> {
-    const result = await this.#request('put', (store) => store.put(key, parts))
+    const result = await this.#request('put', (store) => this.#write(() => store.put(key, parts)))
     if (result.ok) for (const { length } of parts) this.counts.put.bytes += length
     return result
   }
@@ -83,11 +106,14 @@ export class Bucket {
   delete(keys: readonly string[]): Outcome<void> {
     if (keys.length === 0) return Promise.resolve(success(undefined))
     for (const key of keys) this.#forget(key)
-    return this.#request('delete', (store) => store.delete(keys))
+    return this.#request('delete', (store) => this.#write(() => store.delete(keys)))
   }
 
   list(prefix: string, token?: string): Outcome<ObjectPage> {
-    return this.#request('list', (store) => store.list(prefix, token))
+    return this.#request('list', async (store) => {
+      const page = await store.list(prefix, token)
+      return page.ok ? this.#confirmed('read', page) : page
+    })
   }
 
   /** Deletes the listed objects that `isObsolete` selects, and returns their number. */
@@ -131,9 +157,25 @@ export class Bucket {
   }
 
   async #get(key: string, range?: { readonly position: number; readonly length: number }): Outcome<Buffer> {
-    const result = await this.#request('get', (store) => store.get(key, range))
+    const result = await this.#request<Buffer>('get', async (store) => {
+      const read = await store.get(key, range)
+      return !read.ok && read.error.kind === 'not-found' ? this.#confirmed('read', read) : read
+    })
     if (result.ok) this.counts.get.bytes += result.value.length
     return result
+  }
+
+  /** A share can be unmounted between the first check and the write, so only the second one makes the write count. */
+  async #write(send: () => Outcome<void>): Outcome<void> {
+    const checked = this.#guard && (await this.#guard.check('write', CHECK_AGE_MS_MAX))
+    if (checked?.ok === false) return checked
+    const written = await send()
+    return written.ok ? this.#confirmed('write', written) : written
+  }
+
+  async #confirmed<T>(access: 'read' | 'write', result: Result<T, TierError>): Outcome<T> {
+    const checked = this.#guard && (await this.#guard.check(access))
+    return checked?.ok === false ? checked : result
   }
 
   async #request<T>(operation: keyof BucketCounts, send: (store: ObjectStore) => Outcome<T>): Outcome<T> {

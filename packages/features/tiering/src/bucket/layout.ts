@@ -24,6 +24,16 @@ export interface Attempt {
   readonly manifestAttempt: string
 }
 
+/** A marker is never deleted, because another cluster or a cold backup of the metadata may have its ID. */
+export function markerKey(bucketId: string): string {
+  return `markers/${bucketId}.json`
+}
+
+/** The object that a backup writes first. */
+export function backupOwnerKey(backupId: Uuid): string {
+  return `${BACKUPS_PREFIX}data/${backupId}/backup.json`
+}
+
 export function clusterPrefix(clusterId: string): string {
   return `${LAYOUT_PREFIX}${clusterId.replaceAll(/[^\w-]/g, '_')}/`
 }

@@ -84,7 +84,14 @@ class Fixture {
     const all: Findings[] = []
     let from: CheckBucketRequest['from'] = null
     do {
-      const request: CheckBucketRequest = { topic: null, verify: false, deleteOrphans: false, ...options, from }
+      const request: CheckBucketRequest = {
+        topic: null,
+        verify: false,
+        deleteOrphans: false,
+        adopt: false,
+        ...options,
+        from,
+      }
       const page = await checkBucket(ports, request, [{ topic: 'orders', isInTrash: false, tier: tier() }])
       if (!page.ok) throw new Error(page.error.message)
       all.push(page.value)

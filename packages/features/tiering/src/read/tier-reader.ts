@@ -5,7 +5,7 @@ import type { TierPartition } from '@kavka/controller'
 import { ErrorCode } from '@kavka/protocol'
 import type { Offset } from '@kavka/protocol'
 import type { BatchWorkers, LogReadOutcome, LogReadRequest, TimestampedOffset } from '@kavka/storage'
-import { isLost } from '../bucket/bucket.ts'
+import { isLost, isOutage } from '../bucket/bucket.ts'
 import type { Outcome, TierError } from '../bucket/bucket.ts'
 import { findBlock } from '../manifest/manifest-search.ts'
 import type { LocatedBlock } from '../manifest/manifest-search.ts'
@@ -63,7 +63,7 @@ export class TierReader {
     const failed = this.#failures.get(startOffset)
     if (clock.monotonicMs() >= (failed?.retryMs ?? 0)) void this.#load(startOffset)
     // An outage is only latency to a client.
-    if (failed === undefined || failed.error.kind === 'unavailable')
+    if (failed === undefined || isOutage(failed.error))
       return { kind: 'read', records: [], sizeBytes: 0, nextOffset: startOffset, isLoading: true }
     return { kind: 'failed', errorCode: errorCodeOf(failed.error), message: failed.error.message }
   }

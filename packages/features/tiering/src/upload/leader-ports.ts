@@ -2,7 +2,7 @@
 import type { Clock, Logger, Random, TopicConfig } from '@kavka/kernel'
 import type { TierPartition } from '@kavka/controller'
 import type { PartitionView } from '@kavka/replication'
-import type { TierError } from '../bucket/bucket.ts'
+import type { BucketGuard, TierError } from '../bucket/bucket.ts'
 import type { Transfers } from '../bucket/transfer-limits.ts'
 import type { StoredPartition } from '../manifest/stored-partition.ts'
 import type { TierChange } from './tier-commits.ts'
@@ -14,6 +14,7 @@ export interface LeaderPorts {
   readonly clusterId: string
   readonly view: PartitionView
   readonly stored: StoredPartition
+  readonly identity: BucketGuard
   readonly uploads: Transfers
   readonly clock: Clock
   readonly random: Random

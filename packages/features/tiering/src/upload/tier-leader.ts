@@ -265,6 +265,8 @@ export class TierLeader {
     const isInBucket = await this.audit.hasRange(tier, log.logStartOffset, found.value.endOffset)
     if (!isInBucket.ok) return isInBucket
     if (!isInBucket.value) return success(undefined)
+    const identified = await this.#dependencies.identity.check('write')
+    if (!identified.ok) return identified
     this.#retainedMs = clock.monotonicMs()
     this.#deleteLocallyBefore(found.value.endOffset)
     return success(undefined)

@@ -7,10 +7,9 @@ import { clientCommand, wholeNumber } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { UsageError } from '../../usage-error.ts'
+import { addAdoptCommand } from './adopt.ts'
+import { chooseBroker, REQUEST_LIMITS } from './bucket-requests.ts'
 import { CheckReport } from './check-report.ts'
-
-/** A request takes a few seconds, but the store's retries and the download quota can prolong its last step. */
-const TIMEOUT_MS = 600_000
 
 interface CheckOptions extends ClientOptions {
   readonly topic?: string
@@ -20,7 +19,7 @@ interface CheckOptions extends ClientOptions {
 }
 
 export function addBucketCommands(program: Command): void {
-  const bucket = program.command('bucket').description('check the bucket of tiered storage and the backup')
+  const bucket = program.command('bucket').description('check or replace the bucket of tiered storage and the backup')
   clientCommand(
     bucket,
     'check',
@@ -41,21 +40,19 @@ export function addBucketCommands(program: Command): void {
         return { json: report.json(), text: report.text() }
       }),
     )
+  addAdoptCommand(bucket)
 }
 
 async function check(client: KafkaClient, options: CheckOptions): Promise<CheckReport> {
   const { topic = null, verify = false, deleteOrphans = false } = options
-  const running = (await client.refresh([])).brokers.map(({ nodeId }) => nodeId as number)
-  const broker = options.via ?? Math.min(...running)
-  if (!running.includes(broker)) throw new UsageError(`kavka: broker ${broker} is not running`)
+  const broker = await chooseBroker(client, options.via)
   const report = new CheckReport({ broker, verify, deleteOrphans })
-  const limits = { timeoutMs: TIMEOUT_MS, requestTimeoutMs: TIMEOUT_MS, shouldGiveUp: () => true }
   let from: CheckBucketResponse['next'] = null
   try {
     do {
       const body = { topic, verify, deleteOrphans, from }
       const page: CheckBucketResponse = await client.toBroker(broker, 'CheckBucket', body, {
-        ...limits,
+        ...REQUEST_LIMITS,
         errorOf: () => ErrorCode.NONE,
       })
       throwUnlessNone(page.errorCode, page.errorMessage)

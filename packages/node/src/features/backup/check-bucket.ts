@@ -1,4 +1,4 @@
-/** Serves CheckBucket, the request of `kavka bucket check`. */
+/** Serves CheckBucket, the request of `kavka bucket check` and `kavka bucket adopt`. */
 import { BACKUP_POSITION, oldestTierManifest, PointCheck, reportLosses } from '@kavka/backup'
 import type { Backup } from '@kavka/backup'
 import { CLUSTER } from '@kavka/broker'
@@ -13,10 +13,10 @@ const CATCH_UP_ATTEMPTS = 5
 
 export const checkBucketHandler = (tiering: Tiering, backup: Backup): ExtensionHandler<'CheckBucket'> => ({
   apiKey: ApiKey.CheckBucket,
-  versions: [0, 0],
+  versions: [0, 1],
   access: {
-    needs: ({ topic, deleteOrphans }) => [
-      [deleteOrphans ? 'Alter Cluster' : 'Describe Cluster', CLUSTER],
+    needs: ({ topic, deleteOrphans, adopt }) => [
+      [deleteOrphans || adopt ? 'Alter Cluster' : 'Describe Cluster', CLUSTER],
       ...(topic === null ? [] : [['Describe Topic', topic] as const]),
     ],
     refused: (errorCode) => ({ errorCode }),
@@ -39,6 +39,10 @@ async function respond(
   const bucket = config.kavkaBucketUrl?.url
   if (bucket === undefined)
     return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: `Broker ${nodeId} has no bucket (kavka.bucket.url)` }
+  const { identity } = tiering.context
+  const identified = await (request.adopt ? identity.adopt() : identity.check('read'))
+  if (!identified.ok) return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, errorMessage: identified.error.message }
+  if (request.adopt) return { bucket }
   if (request.from?.tierId === BACKUP_POSITION.tierId) {
     const isWanted = (topic: string): boolean => (request.topic ?? topic) === topic && isVisible(topic)
     const point = await new PointCheck(backup.context, request.verify).run(request.from, isWanted)

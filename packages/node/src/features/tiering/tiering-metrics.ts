@@ -76,7 +76,7 @@ function sumsByTopic(statuses: readonly ReplicaStatus[], valueOf: (status: Repli
 }
 
 function failuresIn({ troubles }: TieringReport): GaugeSample[] {
-  return ['unavailable', 'denied', 'misconfigured', 'not-found', 'corrupt', 'local'].map((cause) => [
+  return ['unavailable', 'denied', 'misconfigured', 'unmarked', 'not-found', 'corrupt', 'local'].map((cause) => [
     troubles.reduce((sum, one) => sum + (one.cause === cause ? one.partitions : 0), 0),
     cause,
   ])

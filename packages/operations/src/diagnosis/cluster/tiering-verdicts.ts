@@ -35,6 +35,11 @@ const EXPLANATIONS: Readonly<Record<TieringTrouble['cause'], Explanation>> = {
     why: 'The bucket settings do not work',
     fix: `Correct the kavka.bucket.* settings, and restart the brokers. ${DOCTOR}`,
   },
+  unmarked: {
+    reason: 'bucket-marker',
+    why: "kavka.bucket.url does not lead to the cluster's bucket, so nothing is uploaded and local segments are kept",
+    fix: 'Mount the share, or correct kavka.bucket.url and restart the broker. If you have replaced or emptied the bucket, run `kavka bucket adopt`.',
+  },
   'not-found': { ...LOST, why: 'An object is missing from the bucket' },
   corrupt: { ...LOST, why: 'An object in the bucket is corrupt', fix: `Run \`${CHECK_COMMAND} --verify\`.` },
   local: {

@@ -67,6 +67,7 @@ export const VERDICT_REASONS = [
   'configuration',
   'bucket-unavailable',
   'bucket-denied',
+  'bucket-marker',
   'bucket-object',
   'open-transaction',
   'link-source',

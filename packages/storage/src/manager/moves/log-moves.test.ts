@@ -38,11 +38,7 @@ async function start(): Promise<{ fixture: LogFixture; log: DiskLog; limit: { by
   const limit = { bytesPerSecond: 10_000 }
   const fixture = new LogFixture({
     config: { segmentBytes: 5_000, retentionMs: -1 },
-    manager: {
-      logDirs: DISKS,
-      moveBytesPerSecond: () => limit.bytesPerSecond,
-      tailCacheBytesMax: 0,
-    },
+    manager: { logDirs: DISKS, moveBytesPerSecond: () => limit.bytesPerSecond, tailCacheBytesMax: 0 },
   })
   const log = await fixture.log()
   append(log, 20, 1)
