@@ -29,8 +29,11 @@ export class FollowerProgress {
   hasAdvanced = false
   /** Set by `ReplicaDelays` from a long delay until that delay has halved. The leader avoids waiting for it. */
   isStraggler = false
-  /** Whether it has been in the ISR in this leader epoch, and has not restarted since. */
-  hasBeenInIsr: boolean
+  /**
+   * `copied` once it has been in the ISR or was sent the log end, until it restarts. No throttle applies then.
+   * `throttled` if a throttle has paused the copy before that.
+   */
+  backlog: 'copying' | 'throttled' | 'copied'
   lateness = new Lateness()
   #sampledEnd: number
   #sampledMs: number
@@ -38,7 +41,7 @@ export class FollowerProgress {
   /** An ISR member is assumed to be caught up at the time of the election. */
   constructor(id: NodeId, start: { readonly inSync: boolean; readonly leaderEnd: number; readonly nowMs: number }) {
     this.id = id
-    this.hasBeenInIsr = start.inSync
+    this.backlog = start.inSync ? 'copied' : 'copying'
     this.caughtUpMs = start.inSync ? start.nowMs : Number.NEGATIVE_INFINITY
     this.#sampledEnd = start.leaderEnd
     this.#sampledMs = start.nowMs
@@ -50,7 +53,7 @@ export class FollowerProgress {
     // A replica that restarts with fewer records must not hold back the high watermark.
     if (brokerEpoch !== this.brokerEpoch && durableEnd < this.durableEnd) this.caughtUpMs = Number.NEGATIVE_INFINITY
     if (brokerEpoch !== this.brokerEpoch) this.forgetLateness()
-    if (brokerEpoch !== (this.brokerEpoch ?? brokerEpoch)) this.hasBeenInIsr = false
+    if (brokerEpoch !== (this.brokerEpoch ?? brokerEpoch)) this.backlog = 'copying'
     if (durableEnd > this.durableEnd) this.hasAdvanced = true
     this.durableEnd = durableEnd
     this.logStart = logStart
@@ -75,8 +78,17 @@ export class FollowerProgress {
    * new member gets the full lag time to catch up.
    */
   joinedIsr(nowMs: number): void {
-    this.hasBeenInIsr = true
+    this.backlog = 'copied'
     this.caughtUpMs = Math.max(this.caughtUpMs, nowMs)
+  }
+
+  /** A paused follower is caught up again only when it reaches the log end offset of its last pause. */
+  pause(leaderEnd: number, nowMs: number): void {
+    if (this.backlog === 'copying') this.backlog = 'throttled'
+    this.caughtUpMs = Number.NEGATIVE_INFINITY
+    this.#sampledEnd = leaderEnd
+    this.#sampledMs = nowMs
+    this.forgetLateness()
   }
 
   forgetLateness(): void {

@@ -239,6 +239,12 @@ export class LeaderState {
     this.#followers.get(id)?.disconnect(this.#logEnd, nowMs)
   }
 
+  /** A throttle at either end has paused the follower, so the high watermark stops waiting for it to join the ISR. */
+  paused(id: NodeId, nowMs: number): LeaderStep {
+    if (!inMaximalIsr(this.#isr, id)) this.#followers.get(id)?.pause(this.#logEnd, nowMs)
+    return step(this.#advanceHighWatermark(nowMs), null)
+  }
+
   /** The periodic check for lagging followers. It also adds followers that a metadata change has made eligible. */
   checkIsr(nowMs: number): LeaderStep {
     const proposal = this.#maybeShrink(nowMs) ?? this.#maybeExpandAny(nowMs)

@@ -121,7 +121,7 @@ export class ReplicaDelays {
     return (
       state.waitsFor(follower, nowMs) ||
       (isStraggler && state.isEligible(follower)) ||
-      (connected && this.#facts.isDemoted(id))
+      (connected && follower.backlog !== 'throttled' && this.#facts.isDemoted(id))
     )
   }
 

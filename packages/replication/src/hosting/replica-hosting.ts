@@ -259,6 +259,7 @@ export class ReplicaHosting {
     const { current } = partition
     if (current.kind === 'follower' && current.state !== null) {
       if (current.state !== stateBefore) this.#fetchers.follow(partition, current.state.leaderId)
+      else this.#fetchers.reviewThrottle(partition)
     } else {
       this.#fetchers.unfollow(partition)
     }

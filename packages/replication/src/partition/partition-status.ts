@@ -15,6 +15,8 @@ export abstract class PartitionStatus {
   lineage = NO_LINEAGE
   /** False while the replica copies its backlog after a start or a reassignment. */
   hasBeenInIsr = false
+  /** True once it has received the log end of a leader. The leader may then wait for it, even outside the ISR. */
+  hasReachedLeaderEnd = false
   readonly #localId: NodeId
   #registration: PartitionRegistration
   #current: PartitionRole = { kind: 'follower', state: null }

@@ -88,12 +88,14 @@ export class Partition extends PartitionStatus implements PartitionView {
     return [...elr, ...lastKnownElr].includes(follower) || (state !== null && inMaximalIsr(state.isrState, follower))
   }
 
-  /** Whether the follower is outside the ISR only because it was late, and has no backlog of its own to copy. */
-  isReturning(follower: NodeId): boolean {
-    const progress = this.leaderState?.follower(follower)
-    if (progress === undefined) return this.hasBeenInIsr
+  /** A throttle only limits the copy of a backlog. It must report each pause with `followerPaused`. */
+  isExemptFromThrottle(follower: NodeId): boolean {
+    const state = this.leaderState
+    if (state === null) return this.hasBeenInIsr || this.hasReachedLeaderEnd
+    const progress = state.follower(follower)
+    if (progress === null) return false
     const isDemoted = this.#dependencies.isDemoted(follower) && !this.registration.addingReplicas.includes(follower)
-    return isDemoted || progress?.hasBeenInIsr === true
+    return isDemoted || progress.backlog === 'copied' || inMaximalIsr(state.isrState, follower)
   }
 
   /** Returns the offset up to which consumers can read at this isolation level. */
@@ -217,6 +219,11 @@ export class Partition extends PartitionStatus implements PartitionView {
 
   followerDisconnected(follower: NodeId): void {
     this.leaderState?.disconnected(follower, this.#nowMs())
+  }
+
+  followerPaused(follower: NodeId): void {
+    const state = this.leaderState
+    if (state !== null) this.#take(state.paused(follower, this.#nowMs()))
   }
 
   /** Called periodically and after changes in eligibility, configuration or liveness. */

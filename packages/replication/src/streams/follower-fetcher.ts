@@ -166,6 +166,13 @@ export class FollowerFetcher {
     this.#flush.request()
   }
 
+  /** Resumes a paused partition at once if its throttle has ended, because the leader may be waiting for it. */
+  reviewThrottle(partition: Partition): void {
+    const followed = this.#partitions.get(partition)
+    if (followed?.announce !== 'when-allowed') return
+    if (this.#dependencies.throttle.waitMs(partition, this.#options.localId) === 0) this.#announce(followed)
+  }
+
   /** Skips the backoff, because new metadata indicates that the leader may be reachable. */
   retryNow(): void {
     if (this.#connection.kind === 'waiting') {
@@ -317,7 +324,7 @@ export class FollowerFetcher {
           followed.reportsCleaned = true
           this.acknowledge(followed.hosted)
         }
-        if (sizeBytes > 0) this.#throttle(followed, sizeBytes)
+        this.#throttle(followed, entry, sizeBytes)
         return
       case 'restarted':
         this.#announce(followed)
@@ -331,11 +338,14 @@ export class FollowerFetcher {
   }
 
   /** Removes a replica from the stream while it exceeds the throttle. In-flight data is still applied. */
-  #throttle(followed: Followed, sizeBytes: number): void {
+  #throttle(followed: Followed, { logEndOffset }: LeaderPartitionFrame, sizeBytes: number): void {
     const { throttle } = this.#dependencies
     const { localId } = this.#options
-    throttle.take(followed.hosted, localId, sizeBytes)
-    if (followed.announce !== 'done' || throttle.waitMs(followed.hosted, localId) === 0) return
+    const { hosted } = followed
+    if (sizeBytes > 0) throttle.take(hosted, localId, sizeBytes)
+    hosted.hasReachedLeaderEnd ||= hosted.hasLog && hosted.log.logEndOffset >= logEndOffset
+    if (followed.announce !== 'done') return this.reviewThrottle(hosted)
+    if (sizeBytes === 0 || throttle.waitMs(hosted, localId) === 0) return
     followed.announce = 'when-allowed'
     followed.hasAcknowledgment = false
     followed.isQueued = false

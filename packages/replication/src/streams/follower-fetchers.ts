@@ -44,6 +44,10 @@ export class FollowerFetchers {
     this.#followed.get(partition)?.acknowledge(partition)
   }
 
+  reviewThrottle(partition: Partition): void {
+    this.#followed.get(partition)?.reviewThrottle(partition)
+  }
+
   /** `reconnect` if the leader re-registered or moved, and `retry` for any other change. */
   leaderChanged(leaderId: NodeId, change: 'reconnect' | 'retry'): void {
     const fetcher = this.#fetchers.get(leaderId)

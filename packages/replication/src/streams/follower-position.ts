@@ -1,4 +1,5 @@
 /** The leader's state for one partition on a follower's stream. */
+import type { TimerHandle } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { NodeId, Uuid } from '@kavka/protocol'
 import type { LogReadOutcome, PartitionLog } from '@kavka/storage'
@@ -58,8 +59,8 @@ export class ServedPosition implements FollowerPositionListener, PartitionKey {
   inDataQueue = false
   inUpdateQueue = false
   isReading = false
-  /** True while the position is throttled. */
-  isHeldBack = false
+  /** Set while the position is throttled. */
+  heldBack: TimerHandle | null = null
   /** The result of a file read that completed in the background. */
   readAhead: LogReadOutcome | null = null
   #closed = false
@@ -94,6 +95,14 @@ export class ServedPosition implements FollowerPositionListener, PartitionKey {
     return nextOffset < (isWithheld ? hosted.log.logStartOffset : hosted.log.logEndOffset)
   }
 
+  /** Ends the follower's backlog if it has been sent every record. */
+  noteLogEnd(): void {
+    const state = this.hosted?.leaderState ?? null
+    if (state === null || this.nextOffset < state.logEnd) return
+    const follower = state.follower(this.#owner.followerId)
+    if (follower !== null) follower.backlog = 'copied'
+  }
+
   updateArrived(): void {
     // Retention may have passed a follower whose records are withheld.
     if (this.announced.space !== undefined) this.dataArrived()
@@ -112,6 +121,7 @@ export class ServedPosition implements FollowerPositionListener, PartitionKey {
       hosted.followerConnected(this.#owner.followerId)
       this.#sentHighWatermark = -1
       this.acknowledge(this.announced)
+      this.noteLogEnd()
       this.dataArrived()
     }
     // An earlier acknowledgment in this epoch must not add the emptied replica to the ISR.

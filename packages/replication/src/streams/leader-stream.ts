@@ -100,6 +100,8 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
       if (!isPlausible(position, served)) return this.close('position out of bounds')
       if (position.intent === 'restart') this.#restart(position)
       else served?.acknowledge(position, nowMs)
+      // The acknowledgment may have made the follower a candidate for the ISR.
+      if (served !== undefined) this.#reviewThrottle(served)
     }
     if (this.#withData.length > 0) this.#flush.request()
   }
@@ -135,12 +137,13 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
   partitionChanged(partition: Partition): void {
     const position = this.#positions.get(partition)
     if (position === undefined) return
-    if (position.hosted === partition) position.reconsider()
-    else this.#restart(position.announced)
+    if (position.hosted !== partition) return this.#restart(position.announced)
+    position.reconsider()
+    this.#reviewThrottle(position)
   }
 
   dataArrived(position: ServedPosition): void {
-    if (position.inDataQueue || position.isReading || position.isHeldBack || position.isClosed) return
+    if (position.inDataQueue || position.isReading || position.heldBack !== null || position.isClosed) return
     position.inDataQueue = true
     this.#withData.push(position)
     this.#flush.request()
@@ -175,6 +178,8 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
     if (position === undefined) return
     this.#detach(position)
     this.#positions.delete(key)
+    // A follower applies its own throttle by taking the partition off the stream.
+    position.hosted?.followerPaused(this.followerId)
   }
 
   #detach(position: ServedPosition): void {
@@ -234,19 +239,31 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
     this.#unsent.add(outcome.sizeBytes, outcome.memory)
     this.#dependencies.counters.bytesOut += outcome.sizeBytes
     this.#dependencies.throttle.take(position.hosted!, this.followerId, outcome.sizeBytes)
+    position.noteLogEnd()
     return entry
   }
 
   /** A throttled position is requeued when the throttle allows it. */
   #isHeldBack(position: ServedPosition): boolean {
-    const waitMs = position.hosted === null ? 0 : this.#dependencies.throttle.waitMs(position.hosted, this.followerId)
+    const waitMs = this.#throttleMs(position)
     if (waitMs === 0) return false
-    position.isHeldBack = true
-    this.#dependencies.scheduler.after(waitMs, () => {
-      position.isHeldBack = false
-      this.dataArrived(position)
-    })
+    position.heldBack = this.#dependencies.scheduler.after(waitMs, () => this.#release(position))
+    position.hosted!.followerPaused(this.followerId)
     return true
+  }
+
+  #throttleMs({ hosted, isClosed }: ServedPosition): number {
+    return hosted === null || isClosed ? 0 : this.#dependencies.throttle.waitMs(hosted, this.followerId)
+  }
+
+  #reviewThrottle(position: ServedPosition): void {
+    if (position.heldBack !== null && this.#throttleMs(position) === 0) this.#release(position)
+  }
+
+  #release(position: ServedPosition): void {
+    position.heldBack?.cancel()
+    position.heldBack = null
+    this.dataArrived(position)
   }
 
   /** Returns null if there is nothing to read or a file read has been started. */

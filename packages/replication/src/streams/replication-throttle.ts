@@ -1,7 +1,8 @@
 /**
  * Throttles replicas that are catching up, so that a reassignment leaves bandwidth for clients (KIP-73).
- * `leader.replication.throttled.*` limits sending, and `follower.replication.throttled.*` limits receiving. ISR members
- * are never throttled. Neither is a member that left because it was late, or it could never return.
+ * `leader.replication.throttled.*` limits sending, and `follower.replication.throttled.*` limits receiving. A replica
+ * that the leader waits for is never throttled, and a throttled one is neither waited for nor measured. Both ends lift
+ * the throttle with the first frame that reaches the leader's log end.
  */
 import { SlidingRate, TokenBucket } from '@kavka/kernel'
 import type { Allowance, Clock } from '@kavka/kernel'
@@ -30,7 +31,7 @@ export interface ThrottleDependencies {
 export interface ThrottledPartition {
   readonly topicPartition: { readonly topic: string; readonly partition: number }
   readonly isr: readonly NodeId[]
-  isReturning?(follower: NodeId): boolean
+  isExemptFromThrottle?(follower: NodeId): boolean
 }
 
 export class ReplicationThrottle {
@@ -74,7 +75,7 @@ export class ReplicationThrottle {
 
   #isThrottled(hosted: ThrottledPartition, follower: NodeId): boolean {
     const { topic, partition } = hosted.topicPartition
-    if (hosted.isr.includes(follower) || hosted.isReturning?.(follower) === true) return false
+    if (hosted.isr.includes(follower) || hosted.isExemptFromThrottle?.(follower) === true) return false
     const replicas = this.#dependencies.replicasOf(topic)
     return replicas[0] === '*' || replicas.includes(`${partition}:${this.#options.localId}`)
   }
