@@ -75,13 +75,6 @@ test('the node keeps serving clients, peers and files, logs the descriptor short
   const load = await WriteLoad.start({ bootstrap: cluster.bootstrap, topic: 'orders', partitions: 6 })
   const isWhole = async (): Promise<boolean> =>
     (await load.client.partitions('orders')).every(({ isrNodes }) => isrNodes.length === 3)
-  // The controller demotes a broker that stays at its connection limit. That broker then leaves the ISRs.
-  const isDemoted = (): boolean =>
-    [1, 2, 3].some((id) => /"brokerId":1,"reason":"connections"/.test(cluster.node(id).log()))
-  const hasRejoined = async (): Promise<boolean> =>
-    (await load.client.partitions('orders')).every(
-      ({ isrNodes }) => isrNodes.includes(2) && isrNodes.includes(3) && (isrNodes.includes(1) || isDemoted()),
-    )
   try {
     await eventually(isWhole, { what: 'all are in sync' })
     await idleConnections.come(2 * DESCRIPTORS_MAX, null)
@@ -96,7 +89,7 @@ test('the node keeps serving clients, peers and files, logs the descriptor short
     await cluster.node(2).signal('SIGKILL')
     cluster.node(2).launch()
     await cluster.node(2).serving()
-    await eventually(hasRejoined, { what: 'a node that comes back rejoins the ISRs' })
+    await eventually(isWhole, { what: 'a node that comes back rejoins the ISRs' })
     const nowMs = performance.now()
     await eventually(() => load.allWroteSince(nowMs), { what: 'every partition is written to' })
 

@@ -27,7 +27,7 @@ export function rollingRestartsAndUnreachableBroker(): Promise<void> {
 export function crashesAndSlowDisk(directory: string): Promise<void> {
   const disk = new LibcFaults(compileLibcFaults(directory), 2)
   const options = {
-    // A demoted broker stays in an ISR of two, so it keeps delaying the writes of the healthy leaders.
+    // With two replicas, the slow broker stays in the ISR, so it keeps delaying the writes of the healthy leaders.
     properties: { 'default.replication.factor': '2', 'min.insync.replicas': '1' },
     launching: (nodeId: number) => (nodeId === 2 ? { environment: disk.environment } : {}),
   }

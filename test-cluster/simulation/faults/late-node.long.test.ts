@@ -81,7 +81,7 @@ test.each([
   [1_500, 1_000],
   [2_500, 300],
 ])(
-  'the leader of the only busy partition is demoted if it pauses for %d ms and runs for %d ms',
+  'the leader of the only busy partition is reported if it pauses for %d ms and runs for %d ms',
   (pausedMs, runningMs) =>
     withThreeNodes(async (scene) => {
       const [sick] = scene.others
@@ -89,7 +89,7 @@ test.each([
       await scene.write(10_000, { ...OFTEN, names })
       keepPausing(scene.test.cluster, sick, { pausedMs, runningMs })
       await scene.write(12_000, { ...OFTEN, names })
-      expect(scene.degraded).toEqual([`${sick} event-loop true`])
+      expect(scene.degraded).toEqual([`${sick} event-loop false`])
     }),
 )
 

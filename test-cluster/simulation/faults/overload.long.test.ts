@@ -101,9 +101,10 @@ test.each([5, 20])('nodes that share a drive with full flushes of %d ms, as on m
 test('a broker with a small fraction of the CPU of its peers is demoted', () =>
   withTieredCluster(THREE, async (test) => {
     await test.createTopic('orders', {}, [2, 3, 1])
+    await test.createTopic('followed', {}, [3, 1, 2])
     setCapacity(test.cluster, { cpu: { ...SMALL_CPU, cores: 1 } })
     test.cluster.node(2 as NodeId)!.process.cpu.cost = { ...SMALL_CPU, cores: 0.02 }
-    write(test, 'orders', { writers: 10, pauseMs: 100 })
+    for (const topic of ['orders', 'followed']) write(test, topic, { writers: 10, pauseMs: 100 })
     await test.until(() => test.leaderOf('orders') !== 2)
     expect([...test.hosts.image.degraded]).toMatchObject([[2, { cause: 'event-loop', isDemoted: true }]])
   }))

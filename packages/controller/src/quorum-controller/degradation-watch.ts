@@ -2,6 +2,7 @@
 import { every } from '@kavka/kernel'
 import type { Scheduler, TimerHandle } from '@kavka/kernel'
 import type { BrokerHeartbeatRequest, NodeId } from '@kavka/protocol'
+import type { SilenceEvidence } from '../liveness/evidence.ts'
 import { decided, decidedInParts } from '../metadata/decision.ts'
 import type { ControllerSettings } from '../metadata/decision.ts'
 import { isDemoted } from '../metadata/degradation-part.ts'
@@ -67,6 +68,12 @@ export class DegradationWatch implements TimerHandle {
     if (image.brokers.get(id)?.epoch !== brokerEpoch) return
     this.#brokers.report(image, id, vitals ?? null, this.#nowMs)
     this.#leaseOffsets.set(id, Math.max(currentMetadataOffset, leaseOffset ?? -1))
+  }
+
+  fencedAsSilent({ brokerId, brokerEpoch, fromMs, untilMs }: SilenceEvidence): void {
+    const image = this.#deps.committedImage()
+    if (image.brokers.get(brokerId)?.epoch === brokerEpoch)
+      this.#brokers.fencedAsSilent(image, brokerId, Math.round(untilMs - fromMs), this.#nowMs)
   }
 
   #review(): void {

@@ -166,7 +166,11 @@ export class QuorumController implements ControllerService, ReplayObserver {
   }
 
   fenceSilent(evidence: SilenceEvidence): void {
-    this.#run(silenceDuty(evidence, this.#sessions, () => this.#counters.silentBrokersFenced++))
+    const onFencing = (): void => {
+      this.#counters.silentBrokersFenced++
+      if (this.#activity.kind === 'active') this.#activity.degradation.fencedAsSilent(evidence)
+    }
+    this.#run(silenceDuty(evidence, this.#sessions, onFencing))
   }
 
   /** Ends the background work. A driver that has failed reports no last role change, which would do that. */

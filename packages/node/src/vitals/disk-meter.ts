@@ -72,8 +72,8 @@ export class DiskMeter {
     const all = this.#directories
     for (const meter of [this.metadataWrites, ...all]) meter.sample(nowMs, tickMs)
     const slow = all.filter(({ syncs, reads }) => Math.max(syncs.delayMs, syncs.stallMs, reads.stallMs) >= LATE_MS)
-    const bytesPerSecond = Math.max(0, ...slow.map((one) => one.bytesPerSecond))
-    const syncsPerSecond = Math.max(0, ...slow.map(({ syncs }) => syncs.operationsPerSecond))
+    // The work of fast disks shows the controller whether the load of a slow peer can be carried.
+    const working = slow.length > 0 ? slow : all
     return {
       diskStallMs: Math.max(
         this.metadataWrites.stallMs,
@@ -81,8 +81,11 @@ export class DiskMeter {
       ),
       diskDelayMs: Math.max(...all.map((one) => one.syncs.delayMs)),
       diskPauseMs: Math.max(...all.map((one) => one.syncs.delays.pauseMs)),
-      diskBytesPerSecond: bytesPerSecond,
-      work: { diskBytesPerSecond: bytesPerSecond, syncsPerSecond },
+      diskBytesPerSecond: Math.max(0, ...slow.map((one) => one.bytesPerSecond)),
+      work: {
+        diskBytesPerSecond: Math.max(...working.map((one) => one.bytesPerSecond)),
+        syncsPerSecond: Math.max(...working.map(({ syncs }) => syncs.operationsPerSecond)),
+      },
     }
   }
 }

@@ -50,7 +50,7 @@ export class LoopMeter {
   }
 
   get workMsPerSecond(): number {
-    return this.#work.perSecond
+    return this.#work.perSecondOrAverage
   }
 
   /** Unlike the medians, this follows a change within a second. */

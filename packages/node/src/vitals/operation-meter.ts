@@ -34,7 +34,7 @@ export class OperationMeter {
   }
 
   get operationsPerSecond(): number {
-    return this.#operations.perSecond
+    return this.#operations.perSecondOrAverage
   }
 
   track<T>(operation: Promise<T>, bytes = 0): Promise<T> {

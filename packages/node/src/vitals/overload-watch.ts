@@ -103,7 +103,7 @@ function strainOf(vitals: Vitals, utilizationPercent: number, before: Strain | n
   const { diskDelayMs, loopDelayMs, cpuMsPerSecond, work } = vitals
   const isSlowAt = (resource: Strain['resource'], measure: typeof SLOW_DISK): boolean => {
     const share = before?.resource === resource && before.isSlow ? RECOVERY_SHARE : 1
-    return isOverloaded(vitals, [{ ...measure, threshold: share * measure.threshold }])
+    return isOverloaded(vitals, { ...measure, threshold: share * measure.threshold })
   }
   if (isSlowAt('disk', SLOW_DISK)) {
     const { diskBytesPerSecond: bytesPerSecond, syncsPerSecond } = work!

@@ -2,7 +2,7 @@
  * The history of one broker registration on the active controller. Fencing does not change it.
  *
  *   healthy ──a finding lasts──▶ degraded ──it is slow or halted, and within the minority──▶ demoted
- *   healthy ◀──a round without one── degraded ◀──its place is needed, or the demotion did not help── demoted
+ *   healthy ◀──a round without one── degraded ◀──its place is needed── demoted
  *   healthy ◀────────────────a stable period, which doubles with each relapse──────────────────── demoted
  */
 import { assert, exponentialBackoffMs } from '@kavka/kernel'
@@ -10,7 +10,7 @@ import type { Degradation, Symptom } from '@kavka/protocol'
 import type { Finding } from './observed-broker.ts'
 
 const STABLE_MS = 10_000
-export const STABLE_MS_MAX = 600_000
+const STABLE_MS_MAX = 600_000
 const RELAPSE_MEMORY_MS = 3_600_000
 
 type State = { readonly kind: 'healthy' } | { readonly kind: 'degraded' | 'demoted'; readonly symptom: Symptom }
@@ -28,6 +28,7 @@ export class BrokerHistory {
   /** The start of the stable period. */
   #unwellMs: number
   #demotionsMs: readonly number[] = []
+  #silentMs = -Infinity
   /** The kind of the lasting finding in the last review. */
   verdict: Finding['kind'] | null = null
 
@@ -76,6 +77,15 @@ export class BrokerHistory {
     assert(this.#state.kind === 'demoted', 'only a demotion lingers')
     this.#unwellMs = Math.max(this.#unwellMs, atMs)
     if (cause !== null && this.#state.symptom.cause === 'replication') this.#enter({ kind: 'demoted', symptom: cause })
+  }
+
+  /** A fencing for silence counts as a stall if it is a relapse. A single interruption proves no fault. */
+  fellSilent(symptom: Symptom, nowMs: number): void {
+    if (!this.isDemoted && nowMs - this.#silentMs < RELAPSE_MEMORY_MS) {
+      this.#enter({ kind: 'degraded', symptom })
+      this.verdict = 'halted'
+    }
+    this.#silentMs = this.#unwellMs = nowMs
   }
 
   demote(nowMs: number): void {

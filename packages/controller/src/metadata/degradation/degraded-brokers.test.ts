@@ -29,10 +29,12 @@ const HEALTHY: Vitals = {
 }
 const HUNG = { diskStallMs: 3_000, ...work({ diskBytesPerSecond: 1e4, syncsPerSecond: 0 }) }
 const SLOW = { diskDelayMs: 800, diskPauseMs: 900, ...work({ diskBytesPerSecond: 1e5, syncsPerSecond: 5 }) }
-const BULK = { diskDelayMs: 800, diskPauseMs: 900, ...work({ diskBytesPerSecond: 8e6, syncsPerSecond: 5 }) }
+/** Both disks are slow and have much work. `BULK` has clearly more than the healthy peers. */
+const CAPPED = { diskDelayMs: 800, diskPauseMs: 900, ...work({ syncsPerSecond: 5 }) }
+const BULK = { ...CAPPED, ...work({ diskBytesPerSecond: 12e6, syncsPerSecond: 5 }) }
 const IDLE = work({ diskBytesPerSecond: 0, syncsPerSecond: 1 })
 const STARVED = { loopDelayMs: 400, diskDelayMs: 500, cpuMsPerSecond: 40 }
-const QUEUED = { diskDelayMs: 57, diskPauseMs: 100, ...work({ isSaturated: true }) }
+const QUEUED = { diskDelayMs: 57, diskPauseMs: 100, cpuMsPerSecond: 950, ...work({ isSaturated: true }) }
 const busy = (diskDelayMs: number, syncsPerSecond: number): Partial<Vitals> => ({
   diskDelayMs,
   diskPauseMs: 3 * diskDelayMs,
@@ -41,7 +43,8 @@ const busy = (diskDelayMs: number, syncsPerSecond: number): Partial<Vitals> => (
 const AT_QUOTA = { loopDelayMs: 80, loopPauseMs: 90, cpuMsPerSecond: 200 }
 
 function work(changes: Partial<typeof WORK>): Partial<Vitals> {
-  return { work: { ...WORK, ...changes } }
+  const changed = { ...WORK, ...changes }
+  return { work: changed, diskBytesPerSecond: changed.diskBytesPerSecond }
 }
 
 function stalls(byFollower: Readonly<Record<number, number>>): Partial<Vitals> {
@@ -89,43 +92,52 @@ function watched(count = 3, hasBrokenLink = false) {
 
 test.each<[string, Reports, string]>([
   ['a hung disk', { 1: stalls({ 2: 3_000, 3: 0 }), 2: HUNG }, '2 disk-hung demoted'],
-  ['a slow disk', { 2: SLOW }, '2 disk-slow demoted'],
-  ['a slow disk with much work', agreed([0, 100, 1], { 2: BULK }), '2 disk-slow demoted'],
+  ['a slow disk that makes its broker late', agreed([0, 90, 0], { 2: SLOW }), '2 disk-slow demoted'],
+  ['a slow disk without a late share', { 2: SLOW }, '2 disk-slow'],
+  ['a slow disk with as much work as its peers', agreed([0, 100, 1], { 2: CAPPED }), '2 disk-slow demoted'],
+  ['a slow disk with more bytes than its peers', agreed([0, 90, 1], { 2: BULK }), ''],
+  ['a slow disk with more syncs than its peers', agreed([0, 90, 1], { 2: busy(220, 500) }), ''],
+  ['a late event loop with more work than its peers', agreed([0, 40, 0], { 2: AT_QUOTA }), ''],
+  [
+    'a late event loop with less work than a peer',
+    agreed([0, 40, 0], { 1: { cpuMsPerSecond: 300 }, 2: AT_QUOTA }),
+    '2 event-loop demoted',
+  ],
   ['a distant follower behind a proxy', agreed([0, 100, 0]), ''],
   ['a hung disk with much work', agreed([0, 30, 0], { 2: { diskStallMs: 3_000 } }), '2 disk-hung demoted'],
   ['a stuttering process', agreed([1, 56, 0], { 2: { loopPauseMs: 600 } }), '2 event-loop demoted'],
   ['a lossy network', { 1: late(0, 50, 0), 2: late(30, 0, 30), 3: late(0, 50, 0) }, '2 replication demoted'],
   ['the lossy network of the only leader', { 2: late(30, 0, 30) }, '2 replication demoted'],
   ['one lossy link', { 1: late(0, 40, 0), 2: late(40, 0, 0), 3: late(0, 0, 0) }, '2 replication demoted'],
-  ['a late share below the threshold', agreed([0, 19, 0], { 2: AT_QUOTA }), ''],
-  ['a late share that is not five times the others', agreed([7, 30, 0], { 2: BULK }), ''],
+  ['a late share below the threshold', agreed([0, 19, 0], { 2: CAPPED }), ''],
+  ['a late share that is not five times the others', agreed([7, 30, 0], { 2: CAPPED }), ''],
   ['one leader with a late and a fairly late follower', { 1: late(0, 22, 10) }, ''],
   ['a broker that falls behind on equally saturated disks', agreed([0, 60, 0], { 1: BULK, 2: BULK, 3: BULK }), ''],
   ['one leader on saturated disks', { 1: { ...BULK, ...late(30, 30, 30) }, 2: BULK, 3: BULK }, ''],
   ['short disk delays behind a saturated event loop', agreed([0, 22, 0], { 2: QUEUED }), ''],
+  ['the busiest of three busy event loops', agreed([0, 22, 0], { 1: { cpuMsPerSecond: 960 }, 2: QUEUED }), ''],
   ['short disk delays without saturation', agreed([0, 22, 0], { 2: { ...QUEUED, work: WORK } }), '2 disk-slow demoted'],
-  ['disk pauses under saturation', agreed([0, 22, 0], { 2: { ...QUEUED, diskPauseMs: 900 } }), '2 disk-slow demoted'],
-  ['a slow disk under saturation', agreed([0, 22, 0], { 2: { ...QUEUED, diskDelayMs: 100 } }), '2 disk-slow demoted'],
-  ['the busiest of three full disks', agreed([0, 50, 0], { 1: busy(65, 47), 2: busy(220, 50), 3: busy(72, 48) }), ''],
   [
-    'a slow disk that completes fewer syncs than its busy peers',
-    agreed([0, 50, 0], { 1: busy(65, 47), 2: busy(220, 30), 3: busy(72, 48) }),
+    'a saturated broker that does clearly less work than its peers',
+    agreed([0, 22, 0], { 2: { ...QUEUED, diskPauseMs: 900, cpuMsPerSecond: 78 } }),
     '2 disk-slow demoted',
   ],
+  ['the busiest of three full disks', agreed([0, 50, 0], { 1: busy(65, 47), 2: busy(220, 50), 3: busy(72, 48) }), ''],
   [
     'a slow disk that completes as many syncs as its fast peers',
     agreed([0, 50, 0], { 1: busy(5, 47), 2: busy(220, 50), 3: busy(5, 48) }),
     '2 disk-slow demoted',
   ],
-  ['a broker that copies a backlog', agreed([0, 90, 0], { 2: { ...BULK, isCatchingUp: true } }), ''],
+  ['a broker that copies a backlog', agreed([0, 90, 0], { 2: { ...CAPPED, isCatchingUp: true } }), ''],
   ['a slow disk that delays no write', agreed([0, 1, 0], { 2: SLOW }), '2 disk-slow'],
-  ['a starved process', { 2: STARVED }, '2 event-loop demoted'],
-  ['a wrong clock', { 2: { clockOffsetMs: -3e9 } }, '2 clock'],
   [
-    'a low connection limit',
-    { 2: { refusedConnections: 9, ...work({ connectionsMax: 500 }) } },
-    '2 connections demoted',
+    'a starved process that is late',
+    agreed([0, 90, 0], { 2: { ...STARVED, loopPauseMs: 450 } }),
+    '2 event-loop demoted',
   ],
+  ['a starved process without a late share', { 2: STARVED }, '2 event-loop'],
+  ['a wrong clock', { 2: { clockOffsetMs: -3e9 } }, '2 clock'],
+  ['a low connection limit', { 2: { refusedConnections: 9, ...work({ connectionsMax: 500 }) } }, '2 connections'],
   ['a connection storm at equal limits', { 2: { refusedConnections: 9 } }, '2 connections'],
   ['a hot partition at equal CPU quotas', { 1: { cpuMsPerSecond: 190 }, 2: AT_QUOTA, 3: { cpuMsPerSecond: 150 } }, ''],
   ['a disk that is busy with many syncs', { 2: { diskDelayMs: 800 } }, ''],
@@ -135,7 +147,7 @@ test.each<[string, Reports, string]>([
   ['a saturated follower', { 3: stalls({ 1: 0, 2: 3_000 }), 2: work({ isSaturated: true }) }, ''],
   ['a saturated leader', { 2: { ...stalls({ 1: 3_000, 3: 3_000 }), ...work({ isSaturated: true }) } }, ''],
   ['a busy follower of 0.5.0', { 3: stalls({ 1: 0, 2: 3_000 }), 2: { ...AT_QUOTA, work: null } }, ''],
-  ['a slow disk of 0.5.0', { 2: { ...SLOW, diskBytesPerSecond: 1e5, work: null } }, '2 disk-slow demoted'],
+  ['a slow disk of 0.5.0', { 2: { ...SLOW, diskBytesPerSecond: 1e5, work: null } }, '2 disk-slow'],
   ['a hung disk beside brokers of 0.5.0', { 1: { work: null }, 2: HUNG, 3: { work: null } }, '2 disk-hung demoted'],
   ['an unreachable leader', { 2: stalls({ 1: 3_000, 3: 1_500 }) }, '2 replication demoted'],
   [
@@ -200,6 +212,19 @@ test('a demotion and its relapses survive fencing', () => {
     expect(after(60_000, { 2: 'silent' })).toBe('2 replication demoted')
     cluster.commit([brokerChange(broker, { fenced: false })])
     expect([after(stableMs - 500, {}), after(1_000, {})]).toEqual(['2 replication demoted', ''])
+  }
+})
+
+test('a broker is demoted from its second fencing for silence in an hour, for a period that doubles', () => {
+  const { cluster, brokers, after } = watched()
+  const fallSilent = (): string => {
+    brokers.fencedAsSilent(cluster.image, 2 as NodeId, 1_500, cluster.nowMs)
+    return after(500, {})
+  }
+  expect([fallSilent(), after(3_600_000, {}), fallSilent()]).toEqual(['', '', ''])
+  for (const stableMs of [10_000, 20_000]) {
+    expect([fallSilent(), after(stableMs - 1_000, {})]).toEqual(['2 replication demoted', '2 replication demoted'])
+    expect(after(1_000, {})).toBe('')
   }
 })
 
@@ -271,7 +296,7 @@ test('a demotion ends if all brokers are equally slow, although the demoted one 
 test('idle brokers neither accuse nor excuse a busy one', () => {
   const idle = { 1: IDLE, 2: IDLE, 3: IDLE }
   expect(watched(6).after(4_000, { ...idle, 4: BULK, 5: BULK, 6: BULK })).toBe('')
-  expect(watched(6).after(4_000, { ...idle, 4: SLOW })).toBe('4 disk-slow demoted')
+  expect(watched(6).after(4_000, { ...idle, 4: CAPPED, 5: late(0, 0, 0, 90) })).toBe('4 disk-slow demoted')
 })
 
 test('a wrong clock does not prolong a demotion', () => {
@@ -291,24 +316,20 @@ test('a demotion for a wrong clock by a controller of 0.5.0 is lifted', () => {
 test.each([
   { cause: 'disk-slow', symptom: BULK },
   { cause: 'event-loop', symptom: AT_QUOTA },
-])('if $cause follows the load, the demotion is undone and not repeated', ({ cause, symptom }) => {
+])('if $cause follows the load, no broker is demoted', ({ symptom }) => {
   const { after } = watched()
   const on = (id: number): Reports =>
     agreed(
       [1, 2, 3].map((other) => (other === id ? 40 : 0)),
       { [id]: symptom },
     )
-  expect(after(4_000, on(3))).toBe(`3 ${cause} demoted`)
-  expect([after(3_000, on(2)), after(5_000, on(2)), after(700_000, on(3))]).toEqual(['', '', ''])
-  expect(after(4_000, { 1: STARVED })).toBe('1 event-loop demoted')
-  after(600_000, {})
-  expect(after(4_000, on(3))).toBe(`3 ${cause} demoted`)
+  expect([3, 2, 1, 3].map((id) => after(10_000, on(id)))).toEqual(['', '', '', ''])
 })
 
 test('a demotion stays if the broker is still slow, although it or another broker is busy', () => {
   const { after } = watched()
-  after(4_000, { 2: SLOW })
-  expect(after(20_000, agreed([0, 90, 0], { 2: BULK, 3: BULK }))).toBe('2 disk-slow demoted')
+  after(4_000, agreed([0, 90, 0], { 2: SLOW }))
+  expect(after(20_000, agreed([0, 90, 0], { 2: CAPPED, 3: BULK }))).toBe('2 disk-slow demoted')
 })
 
 test.each([

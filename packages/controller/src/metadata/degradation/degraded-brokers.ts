@@ -8,18 +8,16 @@ import type { MetadataImage } from '../image.ts'
 import { isActive } from '../partitions/partition-changes.ts'
 import type { Reachability } from '../reachability.ts'
 import type { MetadataRecord } from '../records.ts'
-import { BrokerHistory, STABLE_MS_MAX } from './broker-history.ts'
-import { compareBrokers, minorityOf, sharesSlowness } from './compare-brokers.ts'
+import { BrokerHistory } from './broker-history.ts'
+import { compareBrokers, isLateFromLoad, minorityOf } from './compare-brokers.ts'
 import { lateShares } from './late-shares.ts'
 import type { LateShare } from './late-shares.ts'
 import type { Finding, ObservedBroker, Vitals } from './observed-broker.ts'
-import { causeOfLateness, isOverloaded } from './symptoms.ts'
+import { causeOfLateness } from './symptoms.ts'
 import { LATE_PERCENT, scaledStallMs, STALL_MS, SUSPECT_STALL_MS, VITALS_INTERVAL_MS, WINDOW_MS } from './thresholds.ts'
 
 /** The allowance for the delivery of a heartbeat. */
 const DELIVERY_MS = 2 * VITALS_INTERVAL_MS
-/** Lateness that appears elsewhere later than this after a demotion has another cause. */
-const TRIAL_MS = 60_000
 
 type Shares = readonly LateShare[]
 
@@ -38,10 +36,6 @@ export class DegradedBrokers {
   /** Within this time, every running broker reports once. */
   readonly #roundMs: number
   readonly #watched = new Map<NodeId, Watched>()
-  /** The last demotion of an overloaded broker. */
-  #trial: { readonly id: NodeId; readonly endMs: number } | null = null
-  /** The last time at which the lateness was known to follow the load. */
-  #followsLoadMs = -Infinity
 
   constructor({ nodeId, config }: ControllerSettings, reachability: Pick<Reachability, 'hasBrokenLink'>) {
     this.#nodeId = nodeId
@@ -55,6 +49,12 @@ export class DegradedBrokers {
     Object.assign(this.#watchedOf(image, id, nowMs), { vitals, reportedMs: nowMs })
   }
 
+  /** A silent host is fenced before its streams count as stalled, and would be waited for again after each return. */
+  fencedAsSilent(image: MetadataImage, id: NodeId, silentMs: number, nowMs: number): void {
+    const peers = [...image.brokers.keys()].filter((other) => other !== id && isActive(image, other))
+    this.#watchedOf(image, id, nowMs).history.fellSilent({ cause: 'replication', value: silentMs, peers }, nowMs)
+  }
+
   /** Returns the records that bring the image up to date. Call it every `VITALS_INTERVAL_MS`. */
   review(image: MetadataImage, nowMs: number): MetadataRecord[] {
     for (const id of this.#watched.keys()) if (!image.brokers.has(id)) this.#watched.delete(id)
@@ -62,11 +62,12 @@ export class DegradedBrokers {
     const active = all.filter(({ id }) => isActive(image, id))
     const shares = [...lateShares(active, this.#stallMsMin)]
     const findings = compareBrokers(active, shares, this.#stallMsMin)
+    // A fencing since the last review may have left a verdict, which this review replaces.
+    this.#demoteMinority(all, shares, nowMs)
     for (const broker of all) {
       const { history } = this.#watched.get(broker.id)!
-      const found = findings.get(broker.id) ?? null
-      const finding = this.#followsLoad(broker, found, shares, nowMs) ? null : found
-      if (history.isDemoted) this.#prolong(image, broker.id, active, shares, nowMs)
+      const finding = findings.get(broker.id) ?? null
+      if (history.isDemoted) this.#prolong(image, broker, active, shares, nowMs)
       // A broker that keeps pausing reports only between its pauses.
       else if (finding === null && broker.vitals === null && history.verdict === null) continue
       // The peers' reports of the same moment must arrive first. Brokers report stalls without waiting for a round.
@@ -89,26 +90,14 @@ export class DegradedBrokers {
   }
 
   /** A demoted broker has less work and no followers, so weaker signs show that it has not recovered. */
-  #prolong(image: MetadataImage, id: NodeId, active: readonly ObservedBroker[], shares: Shares, nowMs: number): void {
-    const { vitals, silentMs } = this.#observed(image, id, nowMs)
+  #prolong(image: MetadataImage, one: ObservedBroker, active: ObservedBroker[], shares: Shares, nowMs: number): void {
+    const { id, vitals, silentMs } = one
     const { history } = this.#watched.get(id)!
     const isCutOff = history.degradation!.cause === 'replication' && this.#reachability.hasBrokenLink(image, id)
     if (isCutOff || !isActive(image, id) || silentMs > 2 * this.#roundMs) history.lingered(nowMs)
     // A share still shows lateness that ended some seconds ago.
-    if (isLate(id, shares) && !sharesSlowness(id, active, this.#stallMsMin))
+    if (isLate(id, shares) && !isLateFromLoad(one, active, this.#stallMsMin))
       history.lingered(nowMs - WINDOW_MS / 2, causeOfLateness(vitals, this.#stallMsMin))
-  }
-
-  /** If lateness moves from one overloaded broker to another, no demotion helps until the overload has ended. */
-  #followsLoad({ id, vitals }: ObservedBroker, found: Finding | null, shares: Shares, nowMs: number): boolean {
-    if (found?.kind !== 'slow' || !isOverloaded(vitals)) return false
-    const trial = this.#trial
-    const hasMoved = trial !== null && nowMs < trial.endMs && trial.id !== id && !isLate(trial.id, shares)
-    if (!hasMoved && nowMs - this.#followsLoadMs >= STABLE_MS_MAX) return false
-    const former = hasMoved ? this.#watched.get(trial.id)?.history : undefined
-    if (former?.isDemoted === true) former.reinstate()
-    this.#followsLoadMs = nowMs
-    return true
   }
 
   /** Demotes a minority of the hosts at most. A demoted broker that is fenced or recovering gives way to a sick one. */
@@ -126,7 +115,6 @@ export class DegradedBrokers {
       if (history.isDemoted === hosts.includes(broker.host)) continue
       if (history.isDemoted) history.reinstate()
       else history.demote(nowMs)
-      if (history.isDemoted && isOverloaded(broker.vitals)) this.#trial = { id: broker.id, endMs: nowMs + TRIAL_MS }
     }
   }
 

@@ -3,23 +3,25 @@
  *
  *   A broker is a straggler if it is late for 20% of the time, and five times as much as the other brokers.
  */
-import type { NodeId } from '@kavka/protocol'
 import type { LateShare } from './late-shares.ts'
-import type { Finding } from './observed-broker.ts'
-import { causeOfLateness, isOverloaded } from './symptoms.ts'
+import type { Finding, ObservedBroker } from './observed-broker.ts'
+import { causeOfLateness } from './symptoms.ts'
 import { LATE_PERCENT, OUTLIER_RATIO, WINDOW_MS } from './thresholds.ts'
-
-type Shares = readonly LateShare[]
 
 /** A demoted broker explains the lateness of its links. */
 const isOpen = ({ leader, replica }: LateShare): boolean => !leader.isDemoted && !replica.isDemoted
 
 /** Names one broker. The next one follows when that one is demoted. `hostsMax` hosts can be sick at the same time. */
-export function findStraggler(shares: Shares, stallMsMin: number, hostsMax: number): [NodeId, Finding] | null {
+export function findStraggler(
+  shares: LateShare[],
+  stallMsMin: number,
+  hostsMax: number,
+): [ObservedBroker, Finding] | null {
   const worstFirst = shares.filter(isOpen).toSorted((a, b) => b.latePercent - a.latePercent)
-  const byHost = [...grouped(worstFirst, ({ suspect }) => [suspect.host]).values()]
+  const byHost = [...Map.groupBy(worstFirst, ({ suspect }) => suspect.host).values()]
   const late = shares.filter(({ latePercent }) => latePercent >= LATE_PERCENT)
-  const candidates = [...grouped(late, ({ causes }) => causes)].flatMap(([broker, own]) => {
+  const candidates = [...new Set(late.flatMap(({ causes }) => causes))].flatMap((broker) => {
+    const own = late.filter(({ causes }) => causes.includes(broker))
     const peers = new Set(
       own.flatMap(({ leader, replica }) => [leader.id, replica.id]).filter((id) => id !== broker.id),
     )
@@ -29,8 +31,8 @@ export function findStraggler(shares: Shares, stallMsMin: number, hostsMax: numb
     const isHalted = stallMs >= stallMsMin && own.some((one) => isOpen(one) && one.stallMs > 0)
     const isOthers = ({ causes }: LateShare): boolean => causes.every(({ host }) => host !== broker.host)
     const rivals = byHost.filter((ofHost) => OUTLIER_RATIO * (ofHost.find(isOthers)?.latePercent ?? 0) > percent)
-    // A stall needs no comparison. Several overloaded brokers probably share one load.
-    if (!isHalted && rivals.length >= (isOverloaded(broker.vitals) ? 1 : Math.max(1, hostsMax))) return []
+    // A stall needs no comparison.
+    if (!isHalted && rivals.length >= Math.max(1, hostsMax)) return []
     const isUnreachable = own.some(({ suspect, replica }) => suspect === broker && replica !== broker)
     // Demoting either end of one link helps. A demoted controller would cost an election.
     const rank = [isHalted, peers.size, isUnreachable, !broker.isController, broker.id].map(Number)
@@ -41,11 +43,5 @@ export function findStraggler(shares: Shares, stallMsMin: number, hostsMax: numb
   const { broker, value, isHalted } = found
   const peers = [...found.peers].toSorted((a, b) => a - b)
   const symptom = causeOfLateness(broker.vitals, stallMsMin) ?? { cause: 'replication', value, peers }
-  return [broker.id, { symptom, kind: isHalted || symptom.cause === 'disk-hung' ? 'halted' : 'slow' }]
-}
-
-function grouped<Key>(shares: Shares, keysOf: (share: LateShare) => readonly Key[]): Map<Key, LateShare[]> {
-  const groups = new Map<Key, LateShare[]>()
-  for (const share of shares) for (const key of keysOf(share)) groups.getOrInsert(key, []).push(share)
-  return groups
+  return [broker, { symptom, kind: isHalted || symptom.cause === 'disk-hung' ? 'halted' : 'slow' }]
 }

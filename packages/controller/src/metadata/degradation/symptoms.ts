@@ -13,7 +13,7 @@ export interface Meter {
   isBusy(vitals: Vitals): boolean
 }
 
-const movesBytes = (vitals: Vitals): boolean => (vitals.work ?? vitals).diskBytesPerSecond > 1024 * 1024
+const movesBytes = (vitals: Vitals): boolean => vitals.diskBytesPerSecond > 1024 * 1024
 
 export const SLOW_DISK: Meter = {
   cause: 'disk-slow',
@@ -40,8 +40,8 @@ export function hasSymptom(meter: Meter, vitals: Vitals): boolean {
   return meter.of(vitals) >= meter.threshold
 }
 
-export function isOverloaded(vitals: Vitals | null, meters = [SLOW_DISK, LATE_LOOP]): boolean {
-  return vitals !== null && meters.some((meter) => hasSymptom(meter, vitals) && meter.isBusy(vitals))
+export function isOverloaded(vitals: Vitals, meter: Meter): boolean {
+  return hasSymptom(meter, vitals) && meter.isBusy(vitals)
 }
 
 /** Names the resource that makes a broker late. Null if its meters show nothing. */

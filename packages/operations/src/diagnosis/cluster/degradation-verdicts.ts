@@ -15,7 +15,7 @@ const FIXES: Readonly<Record<DegradationCause, string>> = {
 }
 
 const DEMOTION_RULE =
-  'A demotion needs a majority of healthier brokers that can take the load, and kavka.broker.demotion.enable=true.'
+  'A demotion needs stalled or late replicas, a majority of healthier brokers that can take the load, and kavka.broker.demotion.enable=true.'
 
 export function degradationVerdicts({ brokers }: ClusterEvidence): Verdict[] {
   return brokers.flatMap(({ id, degradation }) => {
