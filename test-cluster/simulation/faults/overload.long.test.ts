@@ -102,6 +102,8 @@ test('a broker with a small fraction of the CPU of its peers is demoted', () =>
   withTieredCluster(THREE, async (test) => {
     await test.createTopic('orders', {}, [2, 3, 1])
     await test.createTopic('followed', {}, [3, 1, 2])
+    // The event loop is measured only after the warm-up.
+    await test.sleep(10_000)
     setCapacity(test.cluster, { cpu: { ...SMALL_CPU, cores: 1 } })
     test.cluster.node(2 as NodeId)!.process.cpu.cost = { ...SMALL_CPU, cores: 0.02 }
     for (const topic of ['orders', 'followed']) write(test, topic, { writers: 10, pauseMs: 100 })
