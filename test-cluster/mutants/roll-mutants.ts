@@ -39,7 +39,7 @@ export const rollMutants: readonly Mutant[] = [
   },
   {
     name: 'a log without leader epochs is taken for a new one after its next crash',
-    file: `${STORAGE}/log/recovery/log-loader.ts`,
+    file: `${STORAGE}/log/recovery/log-evidence.ts`,
     find: "known.text === '' ? 0 : (known.startOffset ?? Infinity)",
     replace: 'known.startOffset ?? Infinity',
     test,

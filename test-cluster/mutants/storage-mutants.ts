@@ -76,7 +76,7 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'a missing segment of a compacted log is taken for a compaction gap',
-    file: 'packages/storage/src/log/recovery/log-loader.ts',
+    file: 'packages/storage/src/log/recovery/log-evidence.ts',
     find: 'const listed = listedSegments ?? []',
     replace: 'const listed = listedSegments?.slice(0, 0) ?? []',
     test: 'packages/storage/src/log/recovery/missing-segments.test.ts',
@@ -125,7 +125,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'directory entries left by a killed process count as synced',
     file: 'packages/storage/src/log/recovery/log-loader.ts',
-    find: '    hasUnsyncedNames: trustedBelow !== TRUST_ALL || found === null || isWiped,\n',
+    find: '    hasUnsyncedNames: !isTrusted || !evidence.hasSegments || isWiped,\n',
     replace: '    hasUnsyncedNames: isWiped,\n',
     test: 'packages/storage/src/manager/log-manager.test.ts',
     title: 'a log of a killed process survives a power failure once it is synced again',
@@ -136,7 +136,7 @@ export const storageMutants: readonly Mutant[] = [
     find: '    log.ports.logDirectory.fail(error)\n    return false\n',
     replace: '    throw error\n',
     test: 'packages/storage/src/log/sync/failing-disk.test.ts',
-    title: 'an unreadable sector takes the directory offline, also during append',
+    title: 'an unreadable disk takes the directory offline, also during append',
   },
   {
     name: 'retention renames files before its earlier renames are synced',

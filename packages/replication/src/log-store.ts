@@ -22,6 +22,8 @@ export interface LogStore {
   directoryIdOf(topicPartition: TopicPartition): Uuid | null
   /** Forgets the log of a failed disk without deleting it. Returns false if the log is on a disk that works. */
   forgetOffline?(topicPartition: TopicPartition): boolean
+  /** Replaces a log that awaits recovery with a newly loaded one, if its files have become readable. */
+  retryRecovery?(topicPartition: TopicPartition): Promise<void>
   /** The free space of the log directories. A store without it always has space. */
   readonly space?: {
     /** Whether `getOrCreate` can create this topic's log without using the space that the existing logs need. */

@@ -48,11 +48,11 @@ export class RecordStore {
   async nextDownload(_timeoutMs: number): Promise<void> {}
 
   async offsetForTimestamp(timestampMs: number): Promise<TimestampLookup> {
-    return asLookup(await this.log.offsetForTimestamp(timestampMs, this.startOffset))
+    return asLookup(this.log, await this.log.offsetForTimestamp(timestampMs, this.startOffset))
   }
 
   async offsetOfMaxTimestamp(): Promise<TimestampLookup> {
-    return asLookup(await this.log.offsetOfMaxTimestamp())
+    return asLookup(this.log, await this.log.offsetOfMaxTimestamp())
   }
 
   /** Describes unrepaired corruption that a read has found, and names the command that shows more. */
@@ -93,6 +93,7 @@ export class RecordStore {
   }
 }
 
-function asLookup(found: TimestampedOffset | 'corrupt' | null): TimestampLookup {
-  return found === 'corrupt' ? failure(ErrorCode.CORRUPT_MESSAGE) : success(found)
+function asLookup(log: PartitionLog, found: TimestampedOffset | 'corrupt' | null): TimestampLookup {
+  if (found !== 'corrupt') return success(found)
+  return failure(log.corruption?.isUnreadable === true ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.CORRUPT_MESSAGE)
 }

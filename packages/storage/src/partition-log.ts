@@ -120,6 +120,11 @@ export interface PartitionLog {
   readonly corruption: LogCorruption | null
   /** Absent if the log can only be re-replicated. */
   readonly repair?: LogRepair
+  /**
+   * True if recovery could not read the log, so that its end and its producers are unknown. It rejects reads and
+   * appends, and must not lead, until it is loaded again or emptied, or an operator gives up the unreadable bytes.
+   */
+  readonly awaitsRecovery?: boolean
   /** Absent if the log cannot be tiered. */
   readonly tiering?: LogTiering
   readonly sizeBytes: number
@@ -206,7 +211,7 @@ export interface LogRepair {
   readonly lostRanges: readonly OffsetRange[]
   /**
    * Replaces the corrupt bytes of one segment with batches from `source`, or with an empty batch if the records are
-   * lost. The corrupt bytes are set aside.
+   * lost. The original file is set aside. The repair waits for unreadable bytes that `source` lacks.
    */
   replaceCorruptBatches(source: (missing: MissingBatches) => Promise<ReplicaBatches>): Promise<'repaired' | 'postponed'>
   /** For another replica's repair, after a read of these offsets has found corruption. */
@@ -360,8 +365,10 @@ export interface LogCorruption {
   readonly path: string
   /** The byte position in that file. */
   readonly position: number
-  /** The first unreadable offset. */
+  /** The first offset that cannot be served. */
   readonly offset: Offset
+  /** The disk did not return the bytes. They may be intact, so only an operator can give them up. */
+  readonly isUnreadable?: boolean
   /** An error message with the file and position. */
   readonly message: string
 }

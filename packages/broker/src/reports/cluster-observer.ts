@@ -107,7 +107,8 @@ export class ClusterObserver {
     const { scheduler, controller, replicas, placement } = this.#deps
     const corruptLogs = []
     for (const { role, log, topicPartition } of replicas.partitions()) {
-      if (role === 'leader' && log.corruption !== null && log.corruption.found !== 'missing-tail')
+      const isLeader = role === 'leader' || (role === 'offline' && log.awaitsRecovery === true)
+      if (isLeader && log.corruption !== null && log.corruption.found !== 'missing-tail')
         corruptLogs.push({ ...topicPartition, offset: log.corruption.offset })
     }
     return {

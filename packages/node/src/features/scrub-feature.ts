@@ -35,10 +35,12 @@ export const scrubLogsHandler = (scrubber: Scrubber): ExtensionHandler<'ScrubLog
   apiKey: ApiKey.ScrubLogs,
   versions: [0, 0],
   access: {
-    needs: ({ start }) => [[start ? 'Alter Cluster' : 'Describe Cluster', CLUSTER]],
+    needs: ({ start, skipUnreadable }) => [
+      [start || skipUnreadable !== '' ? 'Alter Cluster' : 'Describe Cluster', CLUSTER],
+    ],
     refused: (errorCode) => ({ errorCode }),
   },
-  handle({ start, bytesPerSecond }, context, { audit, nodeId }) {
+  handle({ start, bytesPerSecond, skipUnreadable }, context, { audit, nodeId }) {
     if (bytesPerSecond !== -1 && bytesPerSecond < SCRUB_BYTES_PER_SECOND_MIN) {
       const errorMessage = `The scrub throttle must be at least ${SCRUB_BYTES_PER_SECOND_MIN} bytes per second, but is ${bytesPerSecond}`
       return { kind: 'response', body: { errorCode: ErrorCode.INVALID_REQUEST, errorMessage } }
@@ -47,6 +49,9 @@ export const scrubLogsHandler = (scrubber: Scrubber): ExtensionHandler<'ScrubLog
       scrubber.scrubNow(bytesPerSecond === -1 ? null : bytesPerSecond)
       audit.changed(auditedRequest(context), [`scrub of broker ${nodeId} started`])
     }
+    const isSkipping = skipUnreadable !== '' && scrubber.skipUnreadable(skipUnreadable)
+    if (isSkipping)
+      audit.changed(auditedRequest(context), [`unreadable records of ${skipUnreadable} on broker ${nodeId} given up`])
     const directories = scrubber.statuses.map(({ path, state, ageMs, hasFullPass, isRequested, pass }) => ({
       path,
       state,
@@ -54,7 +59,7 @@ export const scrubLogsHandler = (scrubber: Scrubber): ExtensionHandler<'ScrubLog
       isRequested,
       ...pass,
     }))
-    return { kind: 'response', body: { directories } }
+    return { kind: 'response', body: { directories, isSkipping } }
   },
 })
 

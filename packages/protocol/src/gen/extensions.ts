@@ -6125,6 +6125,7 @@ export const restoreTopicResponseCodec: MessageCodec<RestoreTopicResponse> = def
 export interface ScrubLogsRequest {
   readonly start: boolean
   readonly bytesPerSecond: number
+  readonly skipUnreadable: string
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -6138,17 +6139,31 @@ export const scrubLogsRequestCodec: MessageCodec<ScrubLogsRequest> = defineCodec
       return {
         start: false,
         bytesPerSecond: -1,
+        skipUnreadable: '',
       }
     }
 
     function readScrubLogsRequest(r: Reader, _v: number): ScrubLogsRequest {
       const start: boolean = r.bool()
       const bytesPerSecond: number = r.int64()
-      const unknownTags = r.unknownTags()
-      if (unknownTags !== undefined) {
-        return { start, bytesPerSecond, unknownTags }
+      let skipUnreadable: string = ''
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            skipUnreadable = r.compactString()
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
       }
-      return { start, bytesPerSecond }
+      if (unknownTags !== undefined) {
+        return { start, bytesPerSecond, skipUnreadable, unknownTags }
+      }
+      return { start, bytesPerSecond, skipUnreadable }
     }
 
     function writeScrubLogsRequest(w: Writer, x: Encodable<ScrubLogsRequest>, _v: number): void {
@@ -6156,7 +6171,19 @@ export const scrubLogsRequestCodec: MessageCodec<ScrubLogsRequest> = defineCodec
       w.bool(start)
       const bytesPerSecond = x.bytesPerSecond ?? -1
       w.int64(bytesPerSecond)
-      w.unknownTagsOnly(x.unknownTags)
+      const skipUnreadable = x.skipUnreadable ?? ''
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (skipUnreadable !== '') tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (skipUnreadable !== '') {
+        const start = w.beginTag(0)
+        w.compactString(skipUnreadable)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     return { read: readScrubLogsRequest, write: writeScrubLogsRequest, defaults: defaultScrubLogsRequest }
@@ -6168,6 +6195,7 @@ export interface ScrubLogsResponse {
   readonly errorCode: number
   readonly errorMessage: string | null
   readonly directories: readonly ScrubLogsResponseDirectory[]
+  readonly isSkipping: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -6195,6 +6223,7 @@ export const scrubLogsResponseCodec: MessageCodec<ScrubLogsResponse> = defineCod
         errorCode: 0,
         errorMessage: null,
         directories: [],
+        isSkipping: false,
       }
     }
 
@@ -6203,11 +6232,24 @@ export const scrubLogsResponseCodec: MessageCodec<ScrubLogsResponse> = defineCod
       const errorCode: number = r.int16()
       const errorMessage: string | null = r.compactNullableString()
       const directories: readonly ScrubLogsResponseDirectory[] = readScrubLogsResponseDirectoryList(r, v, r.compactArrayCount(33))
-      const unknownTags = r.unknownTags()
-      if (unknownTags !== undefined) {
-        return { throttleTimeMs, errorCode, errorMessage, directories, unknownTags }
+      let isSkipping: boolean = false
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            isSkipping = r.bool()
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
       }
-      return { throttleTimeMs, errorCode, errorMessage, directories }
+      if (unknownTags !== undefined) {
+        return { throttleTimeMs, errorCode, errorMessage, directories, isSkipping, unknownTags }
+      }
+      return { throttleTimeMs, errorCode, errorMessage, directories, isSkipping }
     }
 
     function writeScrubLogsResponse(w: Writer, x: Encodable<ScrubLogsResponse>, v: number): void {
@@ -6220,7 +6262,19 @@ export const scrubLogsResponseCodec: MessageCodec<ScrubLogsResponse> = defineCod
       const directories = x.directories ?? []
       w.unsignedVarint(directories.length + 1)
       writeScrubLogsResponseDirectoryList(w, directories, v)
-      w.unknownTagsOnly(x.unknownTags)
+      const isSkipping = x.isSkipping ?? false
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (isSkipping) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (isSkipping) {
+        const start = w.beginTag(0)
+        w.bool(isSkipping)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     function readScrubLogsResponseDirectory(r: Reader, _v: number): ScrubLogsResponseDirectory {

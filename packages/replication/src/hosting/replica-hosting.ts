@@ -23,6 +23,7 @@ import type { DeferredReplicasDependencies } from './deferred-replicas.ts'
 import { LogRemovals } from './log-removals.ts'
 import { missingDirectories } from './missing-directories.ts'
 import type { ReassignmentChecks } from './reassignment-checks.ts'
+import { retryRecovery } from './recovery-retries.ts'
 import { isReassigned, isRebuildRequested } from './replica-departures.ts'
 import type { ReplicaChange } from './replica-departures.ts'
 import { TopicDeletions } from './topic-deletions.ts'
@@ -296,6 +297,7 @@ export class ReplicaHosting {
         logs.directoryIdOf(topicPartition),
       )
       this.#prepareEpoch(partition, registration)
+      if (opened.value.awaitsRecovery === true) this.#retryRecovery(partition)
     } else {
       const { errorCode, message, movedTo } = opened.error
       if (movedTo !== undefined) partition.integrity.movedTo(movedTo)
@@ -306,6 +308,18 @@ export class ReplicaHosting {
       partition.takeOffline(errorCode)
     }
     return partition
+  }
+
+  #retryRecovery(waiting: Partition): void {
+    retryRecovery(waiting, {
+      ...this.#dependencies,
+      isHosted: (partition) => !this.#isStopped && this.#hosted.find(partition.topicPartition) === partition,
+      hostAgain: (partition) => {
+        const topic = this.#image!.topics.byId.get(partition.topicId)!
+        this.#drop(partition)
+        this.#applyTopic(topic, topic, this.#image!)
+      },
+    })
   }
 
   #updateLineage(partition: Partition): void {

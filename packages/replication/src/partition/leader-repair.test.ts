@@ -51,9 +51,10 @@ test('three replicas that are corrupt in different places lose no record', async
   expect(await read(1)).toEqual(['value-0'])
   await settle()
   for (const id of [1, 2, 3]) expect(await read(id)).toEqual(VALUES)
-  expect([isr(), setAside()]).toEqual([
+  // The last member of the ISR has rewritten its segment, and keeps the original.
+  expect([isr(), setAside().toSorted((a, b) => a - b)]).toEqual([
     [1, 2, 3],
-    [0, 0, 0],
+    [0, 0, 1],
   ])
 })
 

@@ -85,7 +85,10 @@ export class LeaderVerification {
       })
       if (outcome.kind === 'read') outcome.memory?.giveBack()
       if (!this.#dependencies.isCurrent(epoch)) return 'abandoned'
-      if (outcome.kind === 'failed') return outcome.errorCode === ErrorCode.CORRUPT_MESSAGE ? 'corrupt' : 'abandoned'
+      if (outcome.kind === 'failed')
+        return outcome.errorCode === ErrorCode.CORRUPT_MESSAGE || log.corruption?.isUnreadable === true
+          ? 'corrupt'
+          : 'abandoned'
       // Retention has advanced the log start offset. Continue from the new one.
       if (outcome.kind === 'offset-out-of-range') continue
       // Only a compaction gap remains, or the log is temporarily unreadable. The next verification request retries.

@@ -140,6 +140,7 @@ export class Partition extends PartitionStatus implements PartitionView {
       this.setRole({ kind: 'follower', state: null })
     }
     if (registration.leader !== this.#options.localId) return this.#followLeader(registration)
+    if (this.log.awaitsRecovery === true) return this.takeOffline(ErrorCode.KAFKA_STORAGE_ERROR)
     const change = this.#lead(registration)
     this.integrity.reviewRepair()
     return change

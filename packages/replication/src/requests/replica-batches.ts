@@ -19,7 +19,8 @@ export async function readReplicaBatches(log: PartitionLog | null, missing: Miss
   })
   if (read.kind === 'offset-out-of-range') return { kind: 'unknown' }
   if (read.kind === 'failed') {
-    if (read.errorCode !== ErrorCode.CORRUPT_MESSAGE || sharedEnd(log, missing) < endOffset) return { kind: 'unknown' }
+    const isDamaged = read.errorCode === ErrorCode.CORRUPT_MESSAGE || log.corruption !== null
+    if (!isDamaged || sharedEnd(log, missing) < endOffset) return { kind: 'unknown' }
     const found = log.repair?.intactBatches({ firstOffset: startOffset, endOffset })
     return found ?? { kind: 'none' }
   }

@@ -1,7 +1,8 @@
 /**
- * A file that survives unreadable blocks. Such a block reads as filler bytes, which no checksum or parser accepts, so
- * the file is repaired like any other corrupt file. If no other block of the disk is readable either, the disk has
- * failed, and the read throws.
+ * A file that can be read around unreadable blocks. Such a block reads as filler bytes, which no checksum or parser
+ * accepts. Filler proves nothing about the bytes on the disk, because the error can pass. Code that destroys or copies
+ * bytes must therefore read `strict`, or ask `isUnreadable`. If no file nearby is readable either, the disk has failed,
+ * and the read throws.
  */
 import { dirname } from 'node:path'
 import { isDiskError } from '@kavka/kernel'
@@ -9,8 +10,10 @@ import type { File, FileSystem } from '@kavka/kernel'
 import { readFileIfExists } from './read-file-if-exists.ts'
 
 const BLOCK_BYTES = 4096
-/** One bad sector can fail a whole 2 MiB unit of the page cache. More than that in one file counts as a failed disk. */
+/** One bad sector can fail a whole 2 MiB unit of the page cache. After more, the rest of the file is not tried. */
 const UNREADABLE_BLOCKS_MAX = 512
+/** For the first bad block of a file, which makes its replica leave the ISR. */
+const ATTEMPTS_MAX = 3
 /** Invalid as an offset, a length and a magic byte. Recovery would take zeros for a torn write. */
 const FILLER = 0xff
 /** Medium errors, and the checksum errors of file systems and block devices. */
@@ -18,25 +21,25 @@ const READ_ERRORS = ['EIO', 'ENODATA', 'EBADMSG', 'EILSEQ']
 const PROBED_FILES_MAX = 4
 const PROBED_DIRECTORIES_MAX = 100
 
-interface Read {
-  readonly file: File
-  readonly target: Buffer
-  readonly position: number
-}
-
-/** Yields reads and receives their results, so that the synchronous and the asynchronous path share the logic. */
-type Reads<Result> = Generator<Read, Result, number | Error>
-
 export function isReadError(error: unknown): error is NodeJS.ErrnoException {
   return isDiskError(error) && READ_ERRORS.includes(error.code!)
 }
 
 /** Whether the disk still returns the data of any file near `path`. */
 export function isDiskReadable(fs: FileSystem, path: string): boolean {
-  return runSync(probeOtherFiles(fs, path, true))
+  return filesNear(fs, path)
+    .take(PROBED_FILES_MAX)
+    .some((other) => {
+      const file = fs.open(other, 'read')
+      try {
+        return typeof tryRead(file, Buffer.alloc(1), 0) === 'number'
+      } finally {
+        file.close()
+      }
+    })
 }
 
-/** Like `FileSystem.readFile`, with filler bytes in place of unreadable blocks. */
+/** Like `FileSystem.readFile`, with filler bytes in place of unreadable blocks. For files without records. */
 export function readWithFiller(fs: FileSystem, path: string): Buffer {
   try {
     return fs.readFile(path)
@@ -58,211 +61,147 @@ export function readWithFillerIfExists(fs: FileSystem, path: string): Buffer | n
 }
 
 export class BadBlockFile implements File {
-  readonly #file: File
+  /** The same file without filler. Its reads throw. */
+  readonly strict: File
   readonly #fs: FileSystem
-  /** The positions of the unreadable blocks. They are not read again, because each attempt can take seconds. */
-  #unreadable: Set<number> | null = null
+  /** These ranges are not read again, because each attempt can take seconds. Only a write removes them. */
+  #unreadable: { readonly start: number; readonly end: number }[] | null = null
 
   constructor(file: File, fs: FileSystem) {
-    this.#file = file
+    this.strict = file
     this.#fs = fs
   }
 
   get path(): string {
-    return this.#file.path
+    return this.strict.path
   }
 
   /** The position of the first block that reads have found unreadable, or null. */
   get unreadablePosition(): number | null {
-    return this.#unreadable === null ? null : Math.min(...this.#unreadable)
+    return this.#unreadable === null ? null : Math.min(...this.#unreadable.map(({ start }) => start))
+  }
+
+  /** Whether reads have returned filler for any byte from `start` up to `end`. */
+  isUnreadable(start: number, end = Infinity): boolean {
+    return this.#unreadable?.some((range) => range.start < end && range.end > start) === true
+  }
+
+  /** Whether an unreadable block has become readable. Reopen the file to get its bytes. */
+  async hasRecovered(): Promise<boolean> {
+    for (const { start } of this.#unreadable ?? []) {
+      const block = Buffer.alloc(BLOCK_BYTES)
+      if ((await tryReadInBackground(this.strict, block, start)) === Math.min(BLOCK_BYTES, this.sizeBytes() - start))
+        return true
+    }
+    return false
   }
 
   readSync(target: Buffer, targetOffset: number, length: number, position: number): number {
     try {
-      if (!this.#hasUnreadable(position, length)) return this.#file.readSync(target, targetOffset, length, position)
+      if (!this.isUnreadable(position, position + length))
+        return this.strict.readSync(target, targetOffset, length, position)
     } catch (error) {
       if (!isReadError(error)) throw error
     }
-    return runSync(this.#readBlocks(target.subarray(targetOffset, targetOffset + length), position))
+    const reads = this.#readBlocks(target.subarray(targetOffset, targetOffset + length), position)
+    let step = reads.next()
+    while (step.done !== true) step = reads.next(tryRead(this.strict, ...step.value))
+    return step.value
   }
 
   async read(target: Buffer, targetOffset: number, length: number, position: number): Promise<number> {
     let count = 0
     try {
-      if (!this.#hasUnreadable(position, length)) count = await this.#file.read(target, targetOffset, length, position)
+      if (!this.isUnreadable(position, position + length))
+        count = await this.strict.read(target, targetOffset, length, position)
     } catch (error) {
       if (!isReadError(error)) throw error
     }
     if (count === length) return count
     // Linux returns the bytes before an unreadable block without an error.
-    const rest = target.subarray(targetOffset + count, targetOffset + length)
-    return count + (await run(this.#readBlocks(rest, position + count)))
-  }
-
-  /** Reads the unreadable blocks again. Returns true if one of them has become readable. */
-  async retryUnreadable(): Promise<boolean> {
-    for (const position of this.#unreadable ?? []) {
-      if (!(await run(probe(this.#file, position)))) continue
-      this.#unreadable = null
-      return true
-    }
-    return false
-  }
-
-  /** Throws if a block that was read as filler bytes is readable now. The disk then had an outage, not a bad block. */
-  confirmUnreadable(): void {
-    const { path } = this
-    for (const position of this.#unreadable ?? []) {
-      if (!runSync(probe(this.#file, position))) continue
-      const message = `EIO: the block at byte ${position} of ${path} failed, but is readable again. Check the disk`
-      throw Object.assign(new Error(message), { code: 'EIO', syscall: 'read', path })
-    }
+    const reads = this.#readBlocks(target.subarray(targetOffset + count, targetOffset + length), position + count)
+    let step = reads.next()
+    while (step.done !== true) step = reads.next(await tryReadInBackground(this.strict, ...step.value))
+    return count + step.value
   }
 
   sizeBytes(): number {
-    return this.#file.sizeBytes()
+    return this.strict.sizeBytes()
   }
 
   writevSync(buffers: readonly Uint8Array[], position: number): void {
-    if (this.#hasUnreadable(position, Infinity)) this.#unreadable = null
-    this.#file.writevSync(buffers, position)
+    if (this.isUnreadable(position)) this.#unreadable = null
+    this.strict.writevSync(buffers, position)
   }
 
   truncateSync(sizeBytes: number): void {
-    this.#unreadable = null
-    this.#file.truncateSync(sizeBytes)
+    if (this.isUnreadable(sizeBytes)) this.#unreadable = null
+    this.strict.truncateSync(sizeBytes)
   }
 
   sync(): Promise<void> {
-    return this.#file.sync()
+    return this.strict.sync()
   }
 
   syncSync(): void {
-    this.#file.syncSync()
+    this.strict.syncSync()
   }
 
   close(): void {
-    this.#file.close()
+    this.strict.close()
   }
 
-  #hasUnreadable(position: number, length: number): boolean {
-    if (this.#unreadable === null) return false
-    return [...this.#unreadable].some((block) => block < position + length && block + BLOCK_BYTES > position)
-  }
-
-  *#readBlocks(target: Buffer, start: number): Reads<number> {
+  /** Yields reads and receives their results, so that the synchronous and the asynchronous path share the logic. */
+  *#readBlocks(target: Buffer, start: number): Generator<[target: Buffer, position: number], number, number | Error> {
     const end = Math.min(start + target.length, this.sizeBytes())
     let position = start
-    while (position < end) {
+    for (let failures = 0, isProbed = false; position < end;) {
       const block = position - (position % BLOCK_BYTES)
       const part = target.subarray(position - start, Math.min(end, block + BLOCK_BYTES) - start)
-      const count = yield* this.#readBlock({ file: this.#file, target: part, position }, block)
-      if (count === 0) break
-      position += count
+      const result = this.isUnreadable(block, block + 1) ? part.fill(FILLER).length : yield [part, position]
+      if (result === 0) break
+      if (typeof result === 'number') position += result
+      else if (this.#unreadable !== null || ++failures >= ATTEMPTS_MAX) {
+        if (!(isProbed ||= isDiskReadable(this.#fs, this.path))) throw result
+        const ranges = (this.#unreadable ??= [])
+        ranges.push({ start: block, end: ranges.length < UNREADABLE_BLOCKS_MAX ? block + BLOCK_BYTES : Infinity })
+      }
     }
     return position - start
   }
+}
 
-  /** A block is unreadable if it fails both before and after a successful read of another block. */
-  *#readBlock(read: Read, block: number): Reads<number> {
-    if (this.#unreadable?.has(block) !== true) {
-      const first = yield read
-      if (typeof first === 'number') return first
-      if (!(yield* this.#probeOtherBlocks(block))) throw first
-      const second = yield read
-      if (typeof second === 'number') return second
-      this.#unreadable ??= new Set()
-      if (this.#unreadable.size >= UNREADABLE_BLOCKS_MAX) throw second
-      this.#unreadable.add(block)
-    }
-    return read.target.fill(FILLER).length
-  }
-
-  *#probeOtherBlocks(block: number): Reads<boolean> {
-    for (const position of [0, Math.max(0, this.sizeBytes() - 1)]) {
-      const isOther = position < block || position >= block + BLOCK_BYTES
-      if (isOther && !this.#hasUnreadable(position, 1) && (yield* probe(this.#file, position))) return true
-    }
-    return yield* probeOtherFiles(this.#fs, this.path, this.sizeBytes() > BLOCK_BYTES)
+function tryRead(file: File, target: Buffer, position: number): number | Error {
+  try {
+    return file.readSync(target, 0, target.length, position)
+  } catch (error) {
+    if (!isReadError(error)) throw error
+    return error
   }
 }
 
-function* probe(file: File, position: number): Reads<boolean> {
-  const length = Math.min(BLOCK_BYTES, file.sizeBytes() - position)
-  return length > 0 && (yield { file, target: Buffer.alloc(length), position }) === length
-}
-
-function* probeOtherFiles(fs: FileSystem, path: string, hasOtherBlocks: boolean): Reads<boolean> {
-  let probed = 0
-  // The small files are usually in the page cache, so they count only if no other block of a segment exists.
-  const hasSegmentBlocks = path.endsWith('.log') && (hasOtherBlocks || segmentsNear(fs, path).next().done !== true)
-  for (const other of hasSegmentBlocks ? segmentsNear(fs, path) : filesNear(fs, path)) {
-    const file = fs.open(other, 'read')
-    try {
-      if (yield* probe(file, 0)) return true
-    } finally {
-      file.close()
-    }
-    if (++probed === PROBED_FILES_MAX) break
-  }
-  return false
-}
-
-/** The other non-empty segments of the partition, and then those of other partitions in its log directory. */
-function* segmentsNear(fs: FileSystem, path: string): Generator<string> {
-  const own = dirname(path)
-  const siblings = fs.list(dirname(own)).filter((name) => /-\d+$/.test(name))
-  const others = siblings.slice(0, PROBED_DIRECTORIES_MAX).map((name) => `${dirname(own)}/${name}`)
-  for (const directory of new Set([own, ...others])) {
-    for (const name of fs.isDirectory(directory) ? fs.list(directory) : []) {
-      const other = `${directory}/${name}`
-      if (name.endsWith('.log') && other !== path && fs.exists(other) && fs.sizeBytes(other) > 0) yield other
-    }
-  }
+function tryReadInBackground(file: File, target: Buffer, position: number): Promise<number | Error> {
+  return file.read(target, 0, target.length, position).catch((error: unknown) => {
+    if (!isReadError(error)) throw error
+    return error
+  })
 }
 
 /**
- * For a log directory that may have no other records. Yields the other non-empty files of the file's directory, of its
- * log directory, and of the partitions there. The lock files are always in the page cache.
+ * Yields the other non-empty files of the log directory, of the file's own directory, and of the other partitions. The
+ * lock files and `meta.properties` are always in the page cache.
  */
 function* filesNear(fs: FileSystem, path: string): Generator<string> {
   const own = dirname(path)
   const root = fs.exists(`${own}/meta.properties`) ? own : dirname(own)
   const partitions = fs.list(root).filter((name) => /-\d+$/.test(name))
   const others = partitions.slice(0, PROBED_DIRECTORIES_MAX).map((name) => `${root}/${name}`)
-  for (const directory of new Set(fs.exists(`${root}/meta.properties`) ? [own, root, ...others] : [own])) {
+  for (const directory of new Set(fs.exists(`${root}/meta.properties`) ? [root, own, ...others] : [own])) {
     for (const name of fs.isDirectory(directory) ? fs.list(directory) : []) {
       const other = `${directory}/${name}`
-      if (other === path || name.endsWith('lock') || !fs.exists(other) || fs.isDirectory(other)) continue
+      if (other === path || /lock$|^meta\.properties$/.test(name) || !fs.exists(other) || fs.isDirectory(other))
+        continue
       if (fs.sizeBytes(other) > 0) yield other
     }
   }
-}
-
-function runSync<Result>(reads: Reads<Result>): Result {
-  let step = reads.next()
-  while (step.done !== true) {
-    const { file, target, position } = step.value
-    let count: number
-    try {
-      count = file.readSync(target, 0, target.length, position)
-    } catch (error) {
-      step = isReadError(error) ? reads.next(error) : reads.throw(error)
-      continue
-    }
-    step = reads.next(count)
-  }
-  return step.value
-}
-
-async function run<Result>(reads: Reads<Result>): Promise<Result> {
-  let step = reads.next()
-  while (step.done !== true) {
-    const { file, target, position } = step.value
-    step = await file.read(target, 0, target.length, position).then(
-      (count) => reads.next(count),
-      (error: unknown) => (isReadError(error) ? reads.next(error) : reads.throw(error)),
-    )
-  }
-  return step.value
 }

@@ -51,6 +51,15 @@ export class OpenFiles {
     return this.#open.get(path)?.file.unreadablePosition ?? null
   }
 
+  /** If an unreadable block has become readable, returns true, and the next use reads all blocks again. */
+  async retryUnreadable(path: string): Promise<boolean> {
+    if (this.unreadablePosition(path) === null) return false
+    const borrowed = this.borrow(path)
+    const hasRecovered = await borrowed.file.hasRecovered().finally(() => borrowed.release())
+    if (hasRecovered) this.forget(path)
+    return hasRecovered
+  }
+
   /** Creates an empty file. Throws EEXIST if the path exists. */
   create(path: string): void {
     // A file that has disappeared can still be open. Its successor must not write to that descriptor.

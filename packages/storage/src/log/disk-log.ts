@@ -69,7 +69,7 @@ export class DiskLog implements PartitionLog {
     this.tiering = new TieredLog(this.#state)
     if (loaded.hasUnsyncedNames) this.#state.coverNames()
     if (loaded.hasUnsyncedCut) this.#state.coverSegment(this.#state.segments.active)
-    if (loaded.isRecovered) this.#syncRecovered(loaded.recoveryPoint)
+    if (loaded.isRecovered && !this.awaitsRecovery) this.#syncRecovered(loaded.recoveryPoint)
     this.#unsubscribe = ports.logDirectory.onFailed((cause) => this.#failedListener(cause))
   }
 
@@ -118,6 +118,14 @@ export class DiskLog implements PartitionLog {
   /** See `LogIntegrity`. */
   get needsRecovery(): boolean {
     return this.#state.integrity.needsRecovery
+  }
+
+  get isClosed(): boolean {
+    return this.#state.isClosed
+  }
+
+  get awaitsRecovery(): boolean {
+    return this.#state.integrity.awaitsRecovery
   }
 
   get hasMissingTail(): boolean {

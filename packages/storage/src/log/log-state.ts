@@ -214,7 +214,10 @@ export class LogState {
   unavailable(): string | null {
     const { failure, path } = this.ports.logDirectory
     if (failure !== null) return `Log directory ${path} is offline: ${failure.message}`
-    return this.isClosed ? `The log of ${this.name} is closed` : null
+    if (this.isClosed) return `The log of ${this.name} is closed`
+    return this.integrity.awaitsRecovery
+      ? `The log of ${this.name} is not recovered: ${this.corruption?.message}`
+      : null
   }
 
   /** Replaces sealed segments with their compacted form. The tail cache must not serve what compaction removed. */

@@ -53,10 +53,10 @@ export class HeldLogs {
   }
 
   /** Replaces the entry of the same log. */
-  replace(name: string, held: HeldLog): void {
+  replace(name: string, held: HeldLog, previous = held.log): void {
     this.#byName.set(
       name,
-      this.#byName.get(name)!.map((other) => (other.log === held.log ? held : other)),
+      this.#byName.get(name)!.map((other) => (other.log === previous ? held : other)),
     )
   }
 

@@ -8,6 +8,7 @@ import { assert, replaceFileDurably } from '@kavka/kernel'
 import type { FileSystem, Logger, Random } from '@kavka/kernel'
 import { batchBaseOffset } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
+import { removeAuxiliaryFile } from '../files/auxiliary-files.ts'
 import { offsetFileName, parsePartitionDirectory, parseSegmentFile } from '../files/log-directory-names.ts'
 import { isMarkedAsJournaled } from '../files/meta-properties.ts'
 import type { OpenFiles } from '../files/open-files.ts'
@@ -23,6 +24,7 @@ import {
   readReplayCheckpoint,
   REPLAY_CHECKPOINT_FILE,
 } from '../log/journal/replay-checkpoint.ts'
+import type { ReadJournalFile } from '../log/journal/replay-checkpoint.ts'
 import { conflictWith } from '../log/journal/segment-history.ts'
 import type { SegmentFacts } from '../log/journal/segment-history.ts'
 import { readIfReadable } from '../log/index/index-files.ts'
@@ -33,6 +35,8 @@ import { findLogs, readTopicId } from './found-logs.ts'
 import type { LogDirectoryStore } from './log-directory-store.ts'
 
 const SYNCS_AT_ONCE = 32
+/** An operator creates this file in a log directory to let one replay continue past unreadable blocks. */
+const SKIP_UNREADABLE_FILE = 'skip-unreadable-journal'
 
 export interface ReplayPorts {
   readonly fs: FileSystem
@@ -60,8 +64,13 @@ interface CommittedRange {
 export async function replayJournal(store: LogDirectoryStore, ports: ReplayPorts): Promise<void> {
   const { fs, logger } = ports
   const { path: directory } = store.directory
-  const read = journalFilesIn(fs, directory)
-  const stored = readReplayCheckpoint(read)
+  const consent = `${directory}/${SKIP_UNREADABLE_FILE}`
+  const tolerant = journalFilesIn(fs, directory)
+  // Without a reboot, the segments have all records of the journal.
+  const read = store.wasKilled || fs.exists(consent) ? tolerant : rejectingUnreadable(tolerant, directory)
+  // One readable half of the checkpoint is enough.
+  const found = readReplayCheckpoint(tolerant)
+  const stored = typeof found === 'string' ? readReplayCheckpoint(read) : found
   const hadJournal = isMarkedAsJournaled(fs, directory) || listJournalFiles(fs, directory).length > 0
   if (stored === 'missing' && !hadJournal) return
   const checkpoint = typeof stored === 'string' ? NOTHING_TO_REPLAY : stored
@@ -101,6 +110,19 @@ export async function replayJournal(store: LogDirectoryStore, ports: ReplayPorts
   }
   removeJournal(fs, directory, [...incomplete])
   store.journal.setIncomplete(incomplete)
+  if (fs.exists(consent)) removeAuxiliaryFile(fs, consent)
+}
+
+function rejectingUnreadable(read: ReadJournalFile, directory: string): ReadJournalFile {
+  return (name) => {
+    const file = read(name)
+    if (file === null || file.unreadablePosition === null) return file
+    const path = `${directory}/${name}`
+    const message =
+      `EIO: ${path} has an unreadable block at byte ${file.unreadablePosition}, which may hold the only copy of ` +
+      `acknowledged records. Check the disk and restart the node. To give up that block, first run \`touch ${directory}/${SKIP_UNREADABLE_FILE}\``
+    throw Object.assign(new Error(message), { code: 'EIO', syscall: 'read', path })
+  }
 }
 
 class Replay {

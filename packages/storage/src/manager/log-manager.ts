@@ -266,6 +266,11 @@ export class LogManager {
     return this.#logs.getOrCreate(topicPartition, topicId, config, assigned, isCatchingUp)
   }
 
+  /** See `PartitionLogs.retryRecovery`. */
+  retryRecovery(topicPartition: TopicPartition): Promise<void> {
+    return this.#logs.retryRecovery(topicPartition)
+  }
+
   /** See `PartitionLogs.forgetOffline`. */
   forgetOffline(topicPartition: TopicPartition): boolean {
     return this.#logs.forgetOffline(topicPartition)

@@ -24,7 +24,7 @@ import type { LogMoves } from './moves/log-moves.ts'
 import { DiskLog } from '../log/disk-log.ts'
 import type { LoadedLog } from '../log/recovery/loaded-log.ts'
 import type { LoadOptions } from '../log/recovery/load-options.ts'
-import { loadLog, newLog } from '../log/recovery/log-loader.ts'
+import { loadLog, loadLogAtOnce, newLog } from '../log/recovery/log-loader.ts'
 import type { DiskLogOptions, DiskLogPorts } from '../log/log-state.ts'
 import { forEachConcurrently } from './for-each-concurrently.ts'
 import type { PartitionLog } from '../partition-log.ts'
@@ -64,6 +64,8 @@ export class PartitionLogs {
   readonly #fs: FileSystem
   readonly #ports: ReadonlyMap<LogDirectoryStore, DiskLogPorts>
   readonly #logs = new HeldLogs()
+  /** The options of the logs that await recovery. Such a log does not change, so they stay valid. */
+  readonly #unrecovered = new WeakMap<DiskLog, LoadOptions>()
 
   constructor(options: Options, dependencies: PartitionLogsDependencies) {
     this.#options = options
@@ -274,10 +276,38 @@ export class PartitionLogs {
     const { indexIntervalBytes } = config
     const name = topicPartitionName(topicPartition)
     const incompleteEndOffset = store.journal.incompleteEndOffset({ topicId, name })
-    const options = { directory, partition: name, ...lastRun, indexIntervalBytes, incompleteEndOffset }
-    const loaded = await loadLog({ ...saved, ...options, topicPartition, topicId }, this.#ports.get(store)!)
-    const own = { topicPartition, topicId, config, checkpoints: saved }
-    return this.#newDiskLog(store, own, loaded, directory)
+    const options = { ...saved, ...lastRun, directory, partition: name, indexIntervalBytes, incompleteEndOffset }
+    const loading = { ...options, topicPartition, topicId }
+    return this.#fromLoaded(store, loading, config, await loadLog(loading, this.#ports.get(store)!))
+  }
+
+  /** Loads a log that awaits recovery again, if its blocks have become readable. The new log replaces it. */
+  async retryRecovery(topicPartition: TopicPartition): Promise<void> {
+    const held = this.get(topicPartition)
+    if (held?.log.awaitsRecovery !== true || !(await held.log.repair.isReadableAgain())) return
+    const { log, store } = held
+    const first = this.#unrecovered.get(log)!
+    if (this.get(topicPartition) !== held || !log.awaitsRecovery || log.isClosed) return
+    // The first attempt has changed derived files, so they cannot be trusted as after a clean shutdown.
+    const shutdown = first.shutdown === 'clean' ? 'killed' : first.shutdown
+    const options = { ...first, directory: log.directory, topicId: log.topicId, shutdown } as const
+    log.abandon()
+    try {
+      const next = this.#fromLoaded(store, options, log.config, loadLogAtOnce(options, this.#ports.get(store)!))
+      this.#dependencies.moves.forget(held)
+      this.#logs.replace(log.name, { log: next, store }, log)
+      store.logs.delete(log)
+      store.logs.add(next)
+    } catch (error) {
+      store.directory.fail(error)
+    }
+  }
+
+  #fromLoaded(store: LogDirectoryStore, options: LoadOptions, config: LogConfig, loaded: LoadedLog): DiskLog {
+    const { topicPartition, topicId, directory } = options
+    const log = this.#newDiskLog(store, { topicPartition, topicId, config, checkpoints: options }, loaded, directory)
+    if (log.awaitsRecovery) this.#unrecovered.set(log, options)
+    return log
   }
 
   /** `highWatermark` replaces the checkpointed value. */

@@ -115,21 +115,32 @@ test.each(['closed', 'killed'])('the only block of a log directory that was %s c
   expect(fixture.manager.directories).toMatchObject([{ state: 'online' }])
 })
 
-test('startup truncates nothing if the disk reads the block again once it can sync', async () => {
-  const fixture = new LogFixture({ config: { flushMessages: 1 } })
-  const log = await fixture.log()
-  for (let count = 0; count < 3; count++) {
-    const batch = buildBatch([{ timestamp: fixture.scheduler.wallMs(), key: null, value: Buffer.alloc(100) }])
-    log.appendAsLeader(batch, 3 as LeaderEpoch, 'client')
-  }
+test.each([
+  ['closed', '.log'],
+  ['killed', '.log'],
+  ['killed', '00000000000000000008.log'],
+])('a log that was %s stays unchanged while %s is unreadable at startup, and is then recovered', async (end, name) => {
+  const { fixture } = await written()
+  if (end === 'closed') await fixture.close()
+  else fixture.kill()
+  const contents = () => filesOf(fixture).flatMap((path) => (path.endsWith('.log') ? fixture.fs.peek(path) : []))
+  const before = contents()
+  const lift = fixture.fs.inject({ operation: 'read', code: 'EIO', pathIncludes: name })
+  expect(await fixture.log()).toMatchObject({ awaitsRecovery: true, corruption: { isUnreadable: true } })
   await fixture.scheduler.advance(62_000)
-  fixture.kill()
-  const isOutage = (): boolean => !fixture.fs.list(LOG_DIR).some((name) => name.endsWith('-aside'))
-  fixture.fs.inject({ operation: 'read', code: 'EIO', pathIncludes: '.log', appliesWhile: isOutage })
-  const opened = await fixture.tryOpen()
-  expect(opened).toMatchObject({ error: { message: expect.stringContaining('is readable again') } })
-  fixture.kill()
-  expect(await fixture.log()).toMatchObject({ logEndOffset: 3, corruption: null })
+  await fixture.close()
+  expect(await fixture.log()).toMatchObject({ awaitsRecovery: true })
+  expect(contents()).toEqual(before)
+  lift()
+  const retry = fixture.manager.retryRecovery(PARTITION)
+  await fixture.scheduler.advance(1_000)
+  await retry
+  expect(await fixture.log()).toMatchObject({
+    awaitsRecovery: false,
+    corruption: null,
+    logEndOffset: 9,
+    producerCount: 1,
+  })
 })
 
 test('the error for an unreadable meta.properties without a backup names the file', async () => {

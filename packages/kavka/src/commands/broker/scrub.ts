@@ -19,6 +19,7 @@ interface ScrubOptions extends ClientOptions {
   readonly status?: true
   readonly detach?: true
   readonly throttle?: number
+  readonly skipUnreadable?: string
 }
 
 type Directory = Awaited<ReturnType<typeof request>>[number]
@@ -43,8 +44,16 @@ export function addScrubCommand(broker: Command): void {
       'bytes per second for each log directory (default: kavka.scrub.bytes.per.second)',
       rateParser('--throttle'),
     )
+    .addOption(
+      new Option(
+        '--skip-unreadable <topic-partition>',
+        'instead of a pass, give up the records of a partition, such as orders-0, that no replica can read',
+      ).conflicts(['status', 'detach', 'throttle']),
+    )
     .action((texts: readonly string[], options: ScrubOptions) => {
       const named = texts.map(brokerId)
+      const { skipUnreadable: partition } = options
+      if (partition !== undefined) return runAndPrint(options, (client) => skipUnreadable(client, named, partition))
       return runAndPrint(options, async (client) => {
         let brokers = await begin(client, named, options)
         if (options.status !== true && options.detach !== true) brokers = await untilEnded(client, brokers)
@@ -54,11 +63,39 @@ export function addScrubCommand(broker: Command): void {
     })
 }
 
-async function begin(client: KafkaClient, named: readonly number[], options: ScrubOptions): Promise<BrokerScrub[]> {
+async function selectBrokers(client: KafkaClient, named: readonly number[]) {
   const running = (await client.refresh([])).brokers.map(({ nodeId }) => nodeId as number)
   const all = [...new Set([...running, ...(await fencedBrokers(client))])].toSorted((a, b) => a - b)
   const unknown = named.find((id) => !all.includes(id))
   if (unknown !== undefined) throw new UsageError(`kavka: broker ${unknown} does not exist; brokers: ${all.join(', ')}`)
+  return { running, selected: all.filter((id) => named.length === 0 || named.includes(id)) }
+}
+
+async function skipUnreadable(client: KafkaClient, named: readonly number[], partition: string) {
+  const { running, selected } = await selectBrokers(client, named)
+  const brokers: number[] = []
+  for (const id of selected.filter((one) => running.includes(one))) {
+    const response = await client.toBroker(
+      id,
+      'ScrubLogs',
+      { skipUnreadable: partition },
+      { errorOf: () => ErrorCode.NONE },
+    )
+    throwUnlessNone(response.errorCode, response.errorMessage)
+    if (response.isSkipping) brokers.push(id)
+  }
+  if (brokers.length === 0)
+    throw new UsageError(
+      `kavka: no running broker reports unreadable records in partition ${partition}. \`kavka cluster health\` lists such partitions`,
+    )
+  const text =
+    `Skipping the unreadable records of ${partition} on broker ${brokers.join(', ')}, unless another replica has them. ` +
+    'The segment files are set aside, and the leader logs the offsets as records-lost.\n'
+  return { json: { partition, brokers }, text }
+}
+
+async function begin(client: KafkaClient, named: readonly number[], options: ScrubOptions): Promise<BrokerScrub[]> {
+  const { running, selected } = await selectBrokers(client, named)
   const body = { start: options.status !== true, bytesPerSecond: options.throttle ?? -1 }
   const beginOne = async (id: number): Promise<BrokerScrub> => {
     if (!running.includes(id)) return { id, error: 'it is not running', logDirs: [] }
@@ -69,7 +106,7 @@ async function begin(client: KafkaClient, named: readonly number[], options: Scr
       return { id, error: 'it runs Apache Kafka or a version of Kavka without a scrubber', logDirs: [] }
     }
   }
-  return Promise.all(all.filter((id) => named.length === 0 || named.includes(id)).map(beginOne))
+  return Promise.all(selected.map(beginOne))
 }
 
 async function untilEnded(client: KafkaClient, started: BrokerScrub[]): Promise<BrokerScrub[]> {

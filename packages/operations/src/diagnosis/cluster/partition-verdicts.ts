@@ -137,7 +137,7 @@ function corruptLogs({ brokers: all, irregular }: ClusterEvidence, brokers: Brok
       cause: `The leader's log of ${counted(logs.length, 'partition')} is corrupt, and consumers cannot read past the corruption.${waiting}`,
       fix:
         awaited.length === 0
-          ? "If the repair does not finish, search the leader's log for log-repair-waiting. It needs free disk space for one segment."
+          ? "If the repair does not finish, search the leader's log for log-repair-waiting. It needs free disk space for one segment. Unreadable records are retried until you give them up with `kavka broker scrub --skip-unreadable TOPIC-PARTITION`."
           : `${startFix('broker', awaited)} If you remove these replicas instead, the leader skips the corrupt records.`,
       evidence: logs
         .slice(0, 5)

@@ -42,7 +42,7 @@ export async function cleanLog(job: CleaningJob, ports: CleaningPorts): Promise<
   } catch (error) {
     if (error instanceof CorruptSegment) {
       const { baseOffset, position, offset, message: problem } = error
-      return { kind: 'corrupt', baseOffset, position, offset, problem }
+      return { kind: 'corrupt', baseOffset, position, offset, problem, unreadablePosition: cleaning.unreadablePosition }
     }
     if (error instanceof UnreadableRecords) return { kind: 'refused', problem: error.message }
     if (!isDiskError(error)) throw error
@@ -65,6 +65,8 @@ class LogCleaning {
    * True while accessing the log's own files, and false while writing the cleaned segment. Used to attribute errors.
    */
   isReading = true
+  /** Of the segment that was read last. */
+  unreadablePosition: number | null = null
 
   constructor(job: CleaningJob, ports: CleaningPorts) {
     this.#job = job
@@ -268,6 +270,7 @@ class LogCleaning {
         return this.#ports.pace(bytes)
       })
     } finally {
+      this.unreadablePosition = file.unreadablePosition
       file.close()
     }
   }

@@ -304,10 +304,12 @@ export class CleanedLog implements LogCompaction {
     readonly position: number
     readonly offset: number
     readonly problem: string
+    readonly unreadablePosition: number | null
   }): void {
     const log = this.#log
     const segment = log.segments.all.find(({ baseOffset }) => baseOffset === place.baseOffset)
-    if (segment !== undefined) log.integrity.markCorrupt(segment, place.position, place.offset, place.problem)
+    if (segment !== undefined)
+      log.integrity.markCorrupt(segment, place.position, place.offset, place.problem, place.unreadablePosition)
   }
 }
 

@@ -88,6 +88,7 @@ export type CleaningOutcome =
       readonly position: number
       readonly offset: number
       readonly problem: string
+      readonly unreadablePosition: number | null
     }
   /** Nothing was removed, and a retry would fail the same way. */
   | { readonly kind: 'refused'; readonly problem: string }

@@ -3,22 +3,29 @@
  * (`swap-files.ts`). The directory is synced after every step, including the last, because the next pass reuses the
  * names. Syncs are asynchronous except in `finishNow`.
  */
+import type { SetAside } from '../deletion/set-aside.ts'
 import type { LogState } from '../log-state.ts'
 import type { Segment } from '../segment/segment.ts'
+
+interface SwapOptions {
+  /** Runs in the tick in which readers switch to the new segment. */
+  readonly onInstalled?: () => void
+  /** Receives the replaced log files, which are otherwise deleted. */
+  readonly aside?: SetAside | null
+}
 
 export class SegmentSwap {
   readonly #log: LogState
   readonly #replaced: readonly Segment[]
   /** Its `.cleaned` files are complete and synced. */
   readonly #cleaned: Segment
-  readonly #onInstalled: () => void
+  readonly #options: SwapOptions
   readonly #left: (() => void)[]
   /** Files to remove after a delay. */
   readonly deletedPaths: string[] = []
 
-  /** `onInstalled` runs in the tick in which readers switch to the new segment. */
-  constructor(log: LogState, replaced: readonly Segment[], cleaned: Segment, onInstalled: () => void = () => {}) {
-    this.#onInstalled = onInstalled
+  constructor(log: LogState, replaced: readonly Segment[], cleaned: Segment, options: SwapOptions = {}) {
+    this.#options = options
     this.#log = log
     this.#replaced = replaced
     this.#cleaned = cleaned
@@ -71,11 +78,14 @@ export class SegmentSwap {
       log.writer.forget(segment)
       this.deletedPaths.push(...this.#log.ports.gate.markSegmentReplaced(segment, 'indexes'))
     }
-    this.#onInstalled()
+    this.#options.onInstalled?.()
   }
 
   #removeOld(): void {
-    for (const segment of this.#replaced)
-      this.deletedPaths.push(...this.#log.ports.gate.markSegmentReplaced(segment, 'log'))
+    const { fs, gate } = this.#log.ports
+    for (const segment of this.#replaced) {
+      if (fs.exists(segment.logPath)) this.#options.aside?.moveFile(segment.logPath, segment.baseOffset)
+      this.deletedPaths.push(...gate.markSegmentReplaced(segment, 'log'))
+    }
   }
 }

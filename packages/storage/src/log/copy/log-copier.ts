@@ -10,7 +10,6 @@ import { formatLeaderEpochs } from '../../files/checkpoint-text.ts'
 import { parseSegmentFile } from '../../files/log-directory-names.ts'
 import type { SegmentFile } from '../../files/log-directory-names.ts'
 import { PARTITION_METADATA_FILE } from '../../files/partition-metadata.ts'
-import { unreadableProblem } from '../corruption/log-integrity.ts'
 import { LEADER_EPOCH_FILE } from '../epochs/leader-epoch-file.ts'
 import { writeFileFrom } from '../index/index-files.ts'
 import type { LogState } from '../log-state.ts'
@@ -223,7 +222,7 @@ export class LogCopier {
     if (position === null) return
     const { segments, integrity } = this.#log
     const segment = segments.all.find(({ logPath }) => logPath === path)
-    if (segment !== undefined) integrity.markCorrupt(segment, position, segment.baseOffset, unreadableProblem(position))
+    if (segment !== undefined) integrity.markCorrupt(segment, position, segment.baseOffset, 'a read failed', position)
   }
 
   async #streamFile(name: string, pace: CopyPace): Promise<boolean> {

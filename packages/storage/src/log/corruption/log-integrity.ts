@@ -1,5 +1,6 @@
-/** Owns the knowledge that a log is corrupt or incomplete. */
+/** Owns the knowledge that a log is corrupt, unreadable or incomplete. */
 import type { Logger } from '@kavka/kernel'
+import { ErrorCode } from '@kavka/protocol'
 import type { Offset } from '@kavka/protocol'
 import { offsetFileName } from '../../files/log-directory-names.ts'
 import type { OpenFiles } from '../../files/open-files.ts'
@@ -21,9 +22,21 @@ export interface CheckedLog {
 export interface CorruptPlace {
   readonly segment: Segment
   readonly position: number
-  /** The first unreadable offset. */
+  /** The first offset that cannot be served. */
   readonly offset: number
   readonly problem: string
+  /** See `LogCorruption`. */
+  readonly isUnreadable: boolean
+}
+
+/** Call it in the tick of the read that failed, while the file still knows its unreadable blocks. */
+export function corruptPlace(
+  place: Omit<CorruptPlace, 'isUnreadable'>,
+  files: Pick<OpenFiles, 'unreadablePosition'>,
+  block = files.unreadablePosition(place.segment.logPath),
+): CorruptPlace {
+  const problem = block === null ? place.problem : `the disk cannot read the block at byte ${block} (I/O error)`
+  return { ...place, problem, isUnreadable: block !== null }
 }
 
 /** What loading a log has found. */
@@ -45,10 +58,12 @@ export class LogIntegrity {
   #missingTail: { readonly endOffset: number; readonly corruption: LogCorruption } | null = null
   #incompleteReset: LogCorruption | null
   #corruption: LogCorruption | null = null
+  #awaitsRecovery: boolean
   #listener: () => void = () => {}
 
   constructor(log: CheckedLog, { places, missingEndOffset }: FoundCorruption) {
     this.#log = log
+    this.#awaitsRecovery = places.some(({ isUnreadable }) => isUnreadable)
     for (const place of places) this.#add(place, 'at-start')
     if (missingEndOffset !== null)
       this.#missingTail = { endOffset: missingEndOffset, corruption: this.#reportMissingTail(missingEndOffset) }
@@ -60,9 +75,24 @@ export class LogIntegrity {
     return this.#corruption
   }
 
-  /** The segment to repair next. */
-  get corruptSegment(): Segment | null {
-    return this.#bySegment?.keys().next().value ?? null
+  /** See `PartitionLog`. */
+  get awaitsRecovery(): boolean {
+    return this.#awaitsRecovery
+  }
+
+  /** The log continues with what recovery could read. */
+  abandonRecovery(): void {
+    this.#awaitsRecovery = false
+  }
+
+  /** The error for a read that fails in this segment. Clients retry a storage error, because a read error can pass. */
+  errorCodeOf(segment: Segment | null): number {
+    const corruption = segment === null ? this.#corruption : this.#bySegment?.get(segment)
+    return corruption?.isUnreadable === true ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.CORRUPT_MESSAGE
+  }
+
+  get corruptSegments(): Segment[] {
+    return [...(this.#bySegment?.keys() ?? [])]
   }
 
   isCorrupt(segment: Segment): boolean {
@@ -84,11 +114,12 @@ export class LogIntegrity {
 
   /**
    * Records corruption found by a read and notifies the owner, which triggers a repair. Intact records are still
-   * served. Returns a message with the file and position.
+   * served. Returns a message with the file and position. A reader with its own descriptor passes the unreadable
+   * `block`.
    */
-  markCorrupt(segment: Segment, position: number, offset: number, problem: string): string {
-    const place = { segment, position, offset, problem }
-    const message = this.#messageOf(place)
+  markCorrupt(segment: Segment, position: number, offset: number, problem: string, block?: number | null): string {
+    const place = corruptPlace({ segment, position, offset, problem }, this.#log.ports.files, block)
+    const message = messageOf(place)
     if (this.#add(place, 'by-read')) {
       this.#update()
       this.#listener()
@@ -119,6 +150,7 @@ export class LogIntegrity {
   emptied(): void {
     this.#bySegment = null
     this.#incompleteReset = null
+    this.#awaitsRecovery = false
     this.clearMissingTail()
   }
 
@@ -129,11 +161,14 @@ export class LogIntegrity {
 
   /** Returns false if the segment is already known to be corrupt. */
   #add(place: CorruptPlace, found: LogCorruption['found']): boolean {
-    const { segment, position, offset } = place
+    const { segment, position, offset, isUnreadable } = place
     this.#bySegment ??= new Map()
     if (this.#bySegment.has(segment)) return false
-    const message = this.#messageOf(place)
-    this.#bySegment.set(segment, this.#report({ found, path: segment.logPath, position, offset, message }))
+    const message = messageOf(place)
+    this.#bySegment.set(
+      segment,
+      this.#report({ found, path: segment.logPath, position, offset, message, isUnreadable }),
+    )
     return true
   }
 
@@ -173,14 +208,8 @@ export class LogIntegrity {
     ports.logger.error({ event: 'log-corrupt', partition, path, position, offset }, message)
     return { ...corruption, offset: offset as Offset }
   }
-
-  #messageOf({ segment, position, offset, problem }: CorruptPlace): string {
-    const block = this.#log.ports.files.unreadablePosition(segment.logPath)
-    const cause = block === null ? problem : unreadableProblem(block)
-    return `${segment.logPath} is corrupt at byte ${position} (offset ${offset}): ${cause}`
-  }
 }
 
-export function unreadableProblem(position: number): string {
-  return `the disk cannot read the block at byte ${position} (I/O error)`
+function messageOf({ segment, position, offset, problem, isUnreadable }: CorruptPlace): string {
+  return `${segment.logPath} is ${isUnreadable ? 'unreadable' : 'corrupt'} at byte ${position} (offset ${offset}): ${problem}`
 }

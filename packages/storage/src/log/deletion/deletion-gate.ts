@@ -58,7 +58,7 @@ export class DeletionGate {
 
   /**
    * Begins a truncation that the leader has caused. If it drops a committed record, all dropped records are set aside,
-   * because the replica's high watermark lags behind the acknowledgments.
+   * because the replica's high watermark lags behind the acknowledgments. An unreadable segment is always set aside.
    */
   truncation(log: LogIdentity, reason: TruncationReason, dropped: DroppedRecords): Truncation {
     const erasing: Truncation = {
@@ -66,14 +66,24 @@ export class DeletionGate {
       truncateSegment: (segment, position) => this.#truncateSegment(segment, position, reason),
       copySegment: () => {},
     }
+    const { files } = this.#ports
+    const erasingWhatWasRead: Truncation = {
+      ...erasing,
+      deleteSegment: (segment) => {
+        const { logPath, baseOffset } = segment
+        if (files.unreadablePosition(logPath) !== null)
+          this.setAside(log, 'corruption', 'an unreadable segment').moveFile(logPath, baseOffset)
+        erasing.deleteSegment(segment)
+      },
+    }
     const first = reason === 'repair' ? null : this.#firstKept(dropped)
-    if (reason === 'repair' || first === null) return erasing
+    if (reason === 'repair' || first === null) return erasingWhatWasRead
     const aside = this.setAside(log, reason, `offsets ${first.offset} to ${dropped.endOffset - 1}`)
     const keep = (segment: Segment, canMove: boolean): void => {
       const { logPath, baseOffset, sizeBytes } = segment
       if (baseOffset < first.segment.baseOffset || sizeBytes === 0) return
       const { position: start, offset } = segment === first.segment ? first : { position: 0, offset: baseOffset }
-      if (canMove && start === 0) aside.moveFile(logPath, baseOffset)
+      if (canMove && (start === 0 || files.unreadablePosition(logPath) !== null)) aside.moveFile(logPath, baseOffset)
       else aside.copyRange(logPath, { start, end: sizeBytes }, offset)
     }
     return {

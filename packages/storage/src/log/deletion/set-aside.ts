@@ -65,13 +65,13 @@ export class SetAside {
     fs.syncDirectory(this.path)
   }
 
-  /** Copies bytes of a segment file. `baseOffset` names the copy, and must not exceed its first offset. */
+  /** Copies bytes of a segment, and throws on a read error. `baseOffset` names the copy: at most its first offset. */
   copyRange(path: string, range: ByteRange, baseOffset: number): void {
     const { fs, files } = this.#ports
     const copyPath = this.#freePath(baseOffset)
     const copy = fs.open(`${copyPath}.tmp`, 'create')
     try {
-      copyBytes(files.file(path), range, copy)
+      copyBytes(files.file(path).strict, range, copy)
       copy.syncSync()
     } finally {
       copy.close()

@@ -289,13 +289,29 @@ describe('corruption', () => {
     ['the oldest frame', '00.journal', 0, { logEndOffset: 5, corruption: { offset: 2 } }],
     ['the newest frames', '01.journal', 0, { logEndOffset: 3, corruption: { found: 'missing-tail' } }],
     ['no frame', '01.journal', 8_192, { logEndOffset: 5 }],
-  ])('a node starts with an unreadable block that holds %s, and names the file', async (_, name, position, log) => {
+  ])('only an operator skips an unreadable block that holds %s', async (_, name, position, log) => {
     const fixture = await crashed()
     fixture.fs.makeUnreadable(`${LOG_DIR}/${name}`, position)
+    await expect(fixture.open()).rejects.toThrow('skip-unreadable-journal')
+    fixture.errors.length = 0
+    fixture.fs.writeFile(`${LOG_DIR}/skip-unreadable-journal`, '')
     await fixture.open()
+    expect(fixture.fs.exists(`${LOG_DIR}/skip-unreadable-journal`)).toBe(false)
     expect(fixture.errors[0]).toContain(`${name} has an unreadable block at byte ${position}`)
     expect(fixture.logOf(0)).toMatchObject(log)
   })
+
+  test.each(['00.journal', '01.journal', 'replay-checkpoint'])(
+    'a passing read error in %s loses nothing',
+    async (name) => {
+      const fixture = await crashed()
+      const lift = fixture.fs.inject({ operation: 'read', code: 'EIO', pathIncludes: name })
+      await expect(fixture.open()).rejects.toThrow(`${name} has an unreadable block`)
+      lift()
+      await fixture.open()
+      expect(fixture.logOf(0)).toMatchObject({ logEndOffset: 5, corruption: null })
+    },
+  )
 
   test.each(['01.journal', 'replay-checkpoint'])(
     'without %s, each log is incomplete until it leads or follows, across restarts',

@@ -28,5 +28,5 @@ function withAborted(log: LogState, { startOffset }: LogReadRequest, outcome: Lo
   const unavailable = log.unavailable()
   if (unavailable !== null) return { kind: 'failed', errorCode: ErrorCode.KAFKA_STORAGE_ERROR, message: unavailable }
   const message = `The aborted transactions of ${log.name} at offset ${startOffset} are unknown: ${log.corruption?.message}`
-  return { kind: 'failed', errorCode: ErrorCode.CORRUPT_MESSAGE, message }
+  return { kind: 'failed', errorCode: log.integrity.errorCodeOf(null), message }
 }

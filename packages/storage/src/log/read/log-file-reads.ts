@@ -164,7 +164,7 @@ function isSame(met: CorruptRead, now: CorruptRead): boolean {
 
 function corruptRead(log: LogState, { segment, position, offset, message: problem }: CorruptRead): LogReadOutcome {
   const message = log.integrity.markCorrupt(segment, position, offset, problem)
-  return { kind: 'failed', errorCode: ErrorCode.CORRUPT_MESSAGE, message }
+  return { kind: 'failed', errorCode: log.integrity.errorCodeOf(segment), message }
 }
 
 function unavailableRead(log: LogState): LogReadOutcome {

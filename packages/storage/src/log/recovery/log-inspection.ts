@@ -104,7 +104,7 @@ class Inspection {
   }
 
   /** Returns false if the log ends in this segment. */
-  async #scan(file: File, scope: SurveyScope): Promise<boolean> {
+  async #scan(file: BadBlockFile, scope: SurveyScope): Promise<boolean> {
     const survey = surveySegment(file, scope)
     let step = survey.next()
     for (; step.done !== true; step = survey.next()) if (!(await this.#pause())) return false
@@ -119,6 +119,7 @@ class Inspection {
       start = range.end
     }
     await this.#replay(file, start, tail?.start ?? scope.end)
+    if (tail?.isUnreadable === true) this.#problem ??= `${file.path} is unreadable after byte ${tail.start}`
     if (scope.endOffset === null) return false
     // Compaction leaves gaps between segments, but only below the recovery point.
     const isCut = tail !== null || (this.#endOffset < scope.endOffset && scope.endOffset > this.#recoveryPoint)

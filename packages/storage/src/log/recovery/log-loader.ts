@@ -1,10 +1,11 @@
-/** Loads the log in a partition directory. It removes leftover files and runs recovery after an unclean shutdown. */
+/**
+ * Loads the log in a partition directory. It first completes the swaps and deletions that the previous process had
+ * committed. It then gathers evidence without writing, computes a plan, applies it, and restores the derived state.
+ */
 import type { Offset } from '@kavka/protocol'
 import { formatLeaderEpochs } from '../../files/checkpoint-text.ts'
-import { setReplacementMarker } from '../../files/replacement-marker.ts'
-import { NO_CORRUPTION } from '../corruption/log-integrity.ts'
+import { corruptPlace, NO_CORRUPTION } from '../corruption/log-integrity.ts'
 import type { CorruptPlace } from '../corruption/log-integrity.ts'
-import { LeaderEpochFile } from '../epochs/leader-epoch-file.ts'
 import { LeaderEpochs } from '../epochs/leader-epochs.ts'
 import { withEpochsFrom } from '../epochs/missing-epochs.ts'
 import { ProducerSnapshots } from '../producers/producer-snapshots.ts'
@@ -13,18 +14,18 @@ import type { CompletedTransaction } from '../producers/producer-state.ts'
 import { SegmentList } from '../segment/segment-list.ts'
 import type { Segment } from '../segment/segment.ts'
 import { LostOffsets } from '../state/lost-offsets.ts'
-import { readListedSegments } from '../state/stored-segments.ts'
-import { createSegment, findSegments, startAgainAt } from './found-segments.ts'
-import { loadEpochs, logStartByEpochs } from './known-epochs.ts'
+import { applyPlan, createSegment } from './apply-plan.ts'
 import type { LoadOptions, LoadPorts, NewLogOptions } from './load-options.ts'
 import type { LoadedLog } from './loaded-log.ts'
-import { distrustMissingIndexes } from './missing-indexes.ts'
-import { placesOfMissing, recreateMissingSegments } from './missing-segments.ts'
+import { gatherEvidence } from './log-evidence.ts'
+import type { Gathering, LogEvidence } from './log-evidence.ts'
+import { placesOfMissing } from './missing-segments.ts'
 import { raiseToSealedEpoch } from './recovered-epochs.ts'
+import { planRecovery } from './recovery-plan.ts'
+import type { RecoveryPlan } from './recovery-plan.ts'
 import { replayProducers } from './replay-producers.ts'
-import { durableEndOf, recoverTail, TRUST_ALL } from './tail-recovery.ts'
-import { removeOrphans, tidyDirectory } from './tidy-directory.ts'
-import { VerifiedTail } from './verified-tail.ts'
+import { tidyDirectory } from './tidy-directory.ts'
+import type { VerifiedTail } from './verified-tail.ts'
 import { writeTailAgain } from './write-again.ts'
 
 /** Creates an empty log in a new directory. */
@@ -51,36 +52,33 @@ export function newLog(options: NewLogOptions, ports: LoadPorts): LoadedLog {
 
 /** Throws file system errors. Corruption is reported in the result. */
 export async function loadLog(options: LoadOptions, ports: LoadPorts): Promise<LoadedLog> {
-  const present = tidyDirectory(options.directory, ports)
-  const known = loadEpochs(options, ports)
-  const listedSegments = readListedSegments(options.directory, present, ports)
-  const listed = listedSegments ?? []
-  const evidence = { names: present, epochStartOffset: known.startOffset, listed }
-  const recreated = recreateMissingSegments(evidence, options, ports)
-  const names = [...present, ...recreated]
-  removeOrphans(options.directory, names, ports)
-  distrustMissingIndexes(present, options, ports)
-  const found = findSegments(names, options, ports)
-  if (found === null) setReplacementMarker(ports.fs, options.directory, true)
-  const segments = found ?? new SegmentList([createSegment(options.logStartOffset, options, ports)])
-  const startMin = segments.first.baseOffset
-  const storedStart = options.isLogStartLost ? logStartByEpochs(known.epochs, segments.first, options, ports) : 0
-  const logStartOffset = Math.max(options.logStartOffset, storedStart, startMin)
-  const verified = new VerifiedTail(options.recoveryPoint, ports.fs.directReads)
-  const recovered = await recoverTail({ segments, epochs: known.epochs, verified }, options, ports)
-  const { trustedBelow } = recovered
-  const corrupt = [...placesOfMissing(recreated, listed, segments), ...recovered.corrupt]
-  // The checkpointed log start offset is beyond all remaining records, so they are discarded.
-  const isWiped = recovered.logEndOffset < logStartOffset
-  // The next startup would take the deleted segments for missing ones.
-  const epochStartOffset = known.text === '' ? 0 : (known.startOffset ?? Infinity)
-  const isEpochStartStale = epochStartOffset < (isWiped ? logStartOffset : startMin)
-  if (isEpochStartStale) {
-    known.epochs.truncateFromStart(logStartOffset as Offset)
-    new LeaderEpochFile(options.directory, ports).write(known.epochs.entries)
-  }
-  if (isWiped) startAgainAt(logStartOffset, segments, options, ports)
-  const logEndOffset = isWiped ? logStartOffset : recovered.logEndOffset
+  const steps = load(options, ports)
+  let step = steps.next()
+  for (; step.done !== true; step = steps.next()) await ports.readAhead.fetch(...step.value)
+  return step.value
+}
+
+/** Like `loadLog`, within one event-loop tick, so that nothing else can change the files of a running node. */
+export function loadLogAtOnce(options: LoadOptions, ports: LoadPorts): LoadedLog {
+  const steps = load(options, ports)
+  for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value
+}
+
+function* load(options: LoadOptions, ports: LoadPorts): Gathering<LoadedLog> {
+  const evidence = yield* gatherEvidence(tidyDirectory(options, ports), options, ports)
+  const plan = planRecovery(evidence, options)
+  applyPlan(plan, evidence, options, ports)
+  return restoreState(plan, evidence, options, ports)
+}
+
+/** Rebuilds the leader epochs, the producer state and the transaction indexes. It changes no record. */
+function restoreState(plan: RecoveryPlan, evidence: LogEvidence, options: LoadOptions, ports: LoadPorts): LoadedLog {
+  const { logStartOffset, logEndOffset, isEpochStartStale, isWiped, missingEndOffset } = plan
+  const { names, segments, listedSegments, known, verified } = evidence
+  const isTrusted = evidence.scanned.length === 0
+  // Transaction indexes and snapshots are valid below this offset. Above it they are rebuilt from the batches.
+  const trustedBelow = isTrusted ? Infinity : options.recoveryPoint
+  const corrupt = [...placesOfMissing(evidence.missing, listedSegments ?? [], segments), ...evidence.corrupt]
   known.epochs.truncateFromEnd(logEndOffset as Offset)
   raiseToSealedEpoch(known.epochs, segments, ports)
   const epochs = withEpochsFrom({ logStartOffset, logEndOffset }, known.epochs, segments, ports.files)
@@ -92,7 +90,7 @@ export async function loadLog(options: LoadOptions, ports: LoadPorts): Promise<L
   if (places.length > 0) producers.noteGap()
   const lostOffsets = new LostOffsets(options.directory, names, ports)
   lostOffsets.dropFrom(logEndOffset)
-  const recoveryPoint = Math.min(trustedBelow === TRUST_ALL ? logEndOffset : options.recoveryPoint, logEndOffset)
+  const recoveryPoint = Math.min(trustedBelow, logEndOffset)
   if (recoveryPoint < logEndOffset) writeTailAgain(segments, recoveryPoint, ports.files, verified)
   // These calls block, so they are not left to the next roll.
   segments.active.writeRebuiltIndexes()
@@ -108,19 +106,13 @@ export async function loadLog(options: LoadOptions, ports: LoadPorts): Promise<L
     logEndOffset,
     recoveryPoint,
     recordedPoint: options.recoveryPoint,
-    hasUnsyncedNames: trustedBelow !== TRUST_ALL || found === null || isWiped,
-    hasUnsyncedCut: trustedBelow !== TRUST_ALL,
-    isRecovered: trustedBelow !== TRUST_ALL && isBehindPoint(segments, logEndOffset, recoveryPoint),
+    hasUnsyncedNames: !isTrusted || !evidence.hasSegments || isWiped,
+    hasUnsyncedCut: !isTrusted,
+    isRecovered: !isTrusted && isBehindPoint(segments, logEndOffset, recoveryPoint),
     epochsChanged: isEpochStartStale || formatLeaderEpochs(epochs.entries) !== known.text,
     epochsHideLogStart: isEpochStartStale || known.startOffset === null,
-    corruption: { places, missingEndOffset: missingEndOffset(options, logEndOffset, recovered.hasUnreadableTail) },
+    corruption: { places, missingEndOffset },
   }
-}
-
-function missingEndOffset(options: LoadOptions, logEndOffset: number, hasUnreadableTail: boolean): number | null {
-  const durableEnd = durableEndOf(options)
-  if (durableEnd > logEndOffset) return durableEnd
-  return hasUnreadableTail || options.incompleteEndOffset !== null ? logEndOffset : null
 }
 
 interface ProducerParts {
@@ -146,7 +138,9 @@ function loadProducers(parts: ProducerParts, ports: LoadPorts): CorruptPlace | n
   }
   const foundCorruption = replayProducers(segments, ports.files, producers, logEndOffset, onCompleted, verified)
   snapshots.removeStrays(new Set(segments.all.map((segment) => segment.baseOffset)))
-  return foundCorruption === null ? null : { ...foundCorruption, problem: foundCorruption.message }
+  return foundCorruption === null
+    ? null
+    : corruptPlace({ ...foundCorruption, problem: foundCorruption.message }, ports.files)
 }
 
 /** Returns true if there are records or a sealed segment above the recovery point. */

@@ -19,8 +19,8 @@ interface Evidence {
   readonly listed: readonly OffsetRange[]
 }
 
-/** Returns the names of the files that it has created. */
-export function recreateMissingSegments(evidence: Evidence, options: LoadOptions, { fs, files }: LoadPorts): string[] {
+/** Returns their base offsets. */
+export function findMissingSegments(evidence: Evidence, options: LoadOptions, { files }: LoadPorts): number[] {
   const { names, listed } = evidence
   const { directory } = options
   const logs = offsetsOf(names, '.log')
@@ -38,16 +38,14 @@ export function recreateMissingSegments(evidence: Evidence, options: LoadOptions
     const offsets = between.filter((offset) => offset > previous && offset < next)
     // Compaction merges segments, but keeps the header of the last batch. A merged segment therefore reaches beyond
     // the base offsets of all its sources. So does a segment that another replica has rolled at other offsets.
-    const { nextOffset, isWhole } = endOf(`${directory}/${offsetFileName(previous, '.log')}`, previous, files)
+    const file = files.file(`${directory}/${offsetFileName(previous, '.log')}`)
+    const { nextOffset, isWhole } = endOf(offsets.some((one) => orphans.includes(one)) ? file.strict : file, previous)
     // The list may be stale, so it is no evidence if corruption hides the end of the previous segment.
     return offsets.filter((offset) => nextOffset <= offset && (isWhole || orphans.includes(offset)))
   })
   const hasHead = options.isEpochStartCurrent && logs.length > 0
   const head = hasHead ? missingHead(logs[0]!, orphans, evidence, options) : []
-  const created = [...head, ...inner].map((offset) => offsetFileName(offset, '.log'))
-  for (const name of created) files.create(`${directory}/${name}`)
-  if (created.length > 0) fs.syncDirectory(directory)
-  return created
+  return [...head, ...inner]
 }
 
 /**
@@ -55,19 +53,18 @@ export function recreateMissingSegments(evidence: Evidence, options: LoadOptions
  * once had records is marked too, so that the replica does not rejoin the ISR without them.
  */
 export function placesOfMissing(
-  created: readonly string[],
+  missing: readonly number[],
   listed: readonly OffsetRange[],
   segments: SegmentList,
 ): CorruptPlace[] {
-  const offsets = offsetsOf(created, '.log')
   return segments.all.slice(0, -1).flatMap((segment, index) => {
-    const wasMissing = offsets.includes(segment.baseOffset)
+    const wasMissing = missing.includes(segment.baseOffset)
     if (segment.sizeBytes > 0) return []
     const isListed = listed.some(({ firstOffset }) => firstOffset === segment.baseOffset)
     if (!wasMissing && !isListed && segment.namedEnd <= segment.baseOffset) return []
     segment.noteCorrupt(0, segments.all[index + 1]!.baseOffset, false)
     const problem = wasMissing ? 'the file was missing' : 'the file is empty, but it once had records'
-    return [{ segment, position: 0, offset: segment.baseOffset, problem }]
+    return [{ segment, position: 0, offset: segment.baseOffset, problem, isUnreadable: false }]
   })
 }
 
@@ -87,7 +84,7 @@ function missingHead(
   return [first, ...bases.filter((offset) => offset > startOffset && offset < firstBase)]
 }
 
-function offsetsOf(names: readonly string[], suffix: '.log' | '.index'): number[] {
+export function offsetsOf(names: readonly string[], suffix: '.log' | '.index'): number[] {
   return names
     .flatMap((name) => {
       const file = parseSegmentFile(name)

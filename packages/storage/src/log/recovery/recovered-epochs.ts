@@ -41,11 +41,12 @@ export function raiseToSealedEpoch(epochs: LeaderEpochs, segments: SegmentList, 
 }
 
 /** Reads the segment from its start, because its indexes are not verified yet. */
-function epochBefore(offset: number, segments: SegmentList, { files, fs }: LoadPorts): number {
+function epochBefore(offset: number, segments: SegmentList, { files }: LoadPorts): number {
   const path = segments.all.findLast(({ baseOffset }) => baseOffset < offset)?.logPath
   let epoch = -1
   if (path === undefined) return epoch
-  walkBatches(files.file(path), { start: 0, end: fs.sizeBytes(path) }, (batch) => {
+  const file = files.file(path)
+  walkBatches(file, { start: 0, end: file.sizeBytes() }, (batch) => {
     if (batch.baseOffset >= offset) return 'stop'
     epoch = batch.leaderEpoch
     return null

@@ -1,5 +1,5 @@
 /** Verifies one segment at startup and rebuilds its state from the batches. It does not change the log file. */
-import type { File } from '@kavka/kernel'
+import type { BadBlockFile } from '../../files/bad-block-file.ts'
 import { batchChecker } from '../batches/batch-checker.ts'
 import type { BatchView } from '../batches/batch-view.ts'
 import { surveyAtOnce } from '../corruption/segment-survey.ts'
@@ -29,7 +29,7 @@ export interface ScannedSegment extends RecoveredRanges {
   readonly nextOffset: number
 }
 
-export function scanSegment(segment: Segment, file: File, options: ScanOptions): ScannedSegment {
+export function scanSegment(segment: Segment, file: BadBlockFile, options: ScanOptions): ScannedSegment {
   const { sizeBytes, recoveryPoint, offsetMin, nextBaseOffset, indexIntervalBytes } = options
   const gaps = new OffsetGaps()
   const shared = { indexIntervalBytes, indexes: 'sound-part' } as const

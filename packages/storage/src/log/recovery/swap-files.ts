@@ -1,12 +1,15 @@
-/** Completes interrupted swaps and splits: `.swap` files replace the segments, or the part of one, that they cover. */
+/**
+ * Completes interrupted swaps and splits: `.swap` files replace the segments, or the part of one, that they cover.
+ * A read error throws before the swap changes a file.
+ */
 import type { File, FileSystem } from '@kavka/kernel'
 import { BATCH_HEADER_BYTES } from '@kavka/protocol'
 import { renameModeFor } from '../../files/auxiliary-files.ts'
 import { parseSegmentFile } from '../../files/log-directory-names.ts'
 import type { SegmentFile } from '../../files/log-directory-names.ts'
-import type { OpenFiles } from '../../files/open-files.ts'
 import { walkBatches } from '../batches/walk-batches.ts'
-import type { LoadPorts } from './load-options.ts'
+import { LostOffsets } from '../state/lost-offsets.ts'
+import type { LoadOptions, LoadPorts } from './load-options.ts'
 
 interface FoundFile extends SegmentFile {
   readonly path: string
@@ -32,12 +35,14 @@ export function dropUnfinishedSwaps(directory: string, { fs, gate }: LoadPorts):
  * range of a swap, any index files without a suffix belong to the new segment. They were renamed before the new
  * segment's `.log` file (`segment-swap.ts`).
  */
-export function completeSwaps(directory: string, ports: LoadPorts): void {
+export function completeSwaps(log: LoadOptions, ports: LoadPorts): void {
+  const { directory } = log
   const { fs, files, gate } = ports
   const found = filesIn(directory, fs)
   const swaps = found.filter(({ state }) => state === '.swap')
   for (const { path, offset: from } of swaps.filter(({ suffix }) => suffix === '.log')) {
-    const to = endOf(path, from, files).nextOffset
+    const to = endOf(files.file(path).strict, from).nextOffset
+    files.forget(path)
     const replaced = found.filter(
       ({ state, suffix, offset }) =>
         state === '' && suffix !== '.snapshot' && offset >= from && offset < Math.max(to, from + 1),
@@ -46,10 +51,14 @@ export function completeSwaps(directory: string, ports: LoadPorts): void {
       completeSplit({ directory, path, offset: from }, found, ports)
       continue
     }
+    // The swap may be a repair that has skipped offsets. Only the old file still has their bytes.
+    const lost = new LostOffsets(directory, fs.list(directory), ports).ranges
+    const hasLoss = lost.some(({ firstOffset, endOffset }) => firstOffset < to && endOffset > from)
     // Delete the files durably, and delete the indexes first, in case this startup is also interrupted.
     for (const isLog of [false, true]) {
       for (const old of replaced.filter(({ suffix }) => (suffix === '.log') === isLog))
-        gate.deleteFile(old.path, 'compaction')
+        if (isLog && hasLoss) gate.setAside(log, 'corruption', old.path).moveFile(old.path, old.offset)
+        else gate.deleteFile(old.path, 'compaction')
       fs.syncDirectory(directory)
     }
   }
@@ -71,9 +80,13 @@ function completeSplit(
   if (previous === undefined || !fs.exists(previous.path)) return
   // The piece's size gives the position. A walk from the start would end at any corruption in the deleted records.
   const position = fs.sizeBytes(previous.path) - fs.sizeBytes(piece.path)
-  const header = headerAt(files.file(piece.path), 0)
+  const header = headerAt(files.file(piece.path).strict, 0)
   files.forget(piece.path)
-  if (position > 0 && header !== null && headerAt(files.file(previous.path), position)?.equals(header) === true) {
+  if (
+    position > 0 &&
+    header !== null &&
+    headerAt(files.file(previous.path).strict, position)?.equals(header) === true
+  ) {
     for (const index of live)
       if (index.offset === previous.offset && index !== previous) gate.deleteFile(index.path, 'split')
     fs.syncDirectory(piece.directory)
@@ -97,13 +110,11 @@ function filesIn(directory: string, fs: FileSystem): FoundFile[] {
 }
 
 /** Returns the offset after the last batch. `isWhole` is false if a corrupt batch has ended the search early. */
-export function endOf(path: string, baseOffset: number, files: OpenFiles): { nextOffset: number; isWhole: boolean } {
+export function endOf(file: File, baseOffset: number): { nextOffset: number; isWhole: boolean } {
   let nextOffset = baseOffset
-  const file = files.file(path)
   const { kind } = walkBatches(file, { start: 0, end: file.sizeBytes() }, (batch) => {
     nextOffset = batch.lastOffset + 1
     return null
   })
-  files.forget(path)
   return { nextOffset, isWhole: kind !== 'bad' }
 }

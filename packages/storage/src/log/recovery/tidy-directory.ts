@@ -1,12 +1,13 @@
 /** Cleans up partially created or deleted files in a partition directory at startup. */
 import { parseSegmentFile } from '../../files/log-directory-names.ts'
-import type { LoadPorts } from './load-options.ts'
+import type { LoadOptions, LoadPorts } from './load-options.ts'
 import { completeSwaps, dropUnfinishedSwaps } from './swap-files.ts'
 import { removeAuxiliaryFile } from '../../files/auxiliary-files.ts'
 import { eraseMarked } from '../deletion/deletion-gate.ts'
 
 /** Returns the remaining file names. */
-export function tidyDirectory(directory: string, ports: LoadPorts): readonly string[] {
+export function tidyDirectory(log: LoadOptions, ports: LoadPorts): readonly string[] {
+  const { directory } = log
   const { fs } = ports
   let names = fs.list(directory)
   if (names.some((name) => name.endsWith('.cleaned'))) {
@@ -19,7 +20,7 @@ export function tidyDirectory(directory: string, ports: LoadPorts): readonly str
     else eraseMarked(fs, `${directory}/${name}`)
   }
   if (names.some((name) => parseSegmentFile(name)?.state === '.swap')) {
-    completeSwaps(directory, ports)
+    completeSwaps(log, ports)
     names = fs.list(directory)
   }
   return names.filter((name) => !leftovers.has(name))

@@ -11,9 +11,11 @@ import {
   batchRecordCount,
   batchSizeBytes,
 } from '@kavka/protocol'
+import type { BadBlockFile } from '../../files/bad-block-file.ts'
 import { bytesAt, isIntactAt, MAGIC, MAGIC_AT, RECORD_BYTES_MIN, SECTOR_BYTES } from '../corruption/segment-survey.ts'
 import type { CorruptRange } from '../corruption/segment-survey.ts'
 import { singleByteError } from '../corruption/single-byte-error.ts'
+import type { SegmentTail } from './recovery-plan.ts'
 
 const EMPTY_SECTOR = Buffer.alloc(SECTOR_BYTES)
 /** Limits how far a corrupt record count can move the log end offset. */
@@ -23,7 +25,7 @@ export interface RecoveredRanges {
   /** Corrupt ranges, which stay in the file. */
   readonly corrupt: readonly (CorruptRange & { readonly endOffset: number })[]
   /** The unusable end of the file, or null if there is none. */
-  readonly tail: { readonly start: number; readonly problem: string; readonly hasIntactBatches: boolean } | null
+  readonly tail: SegmentTail | null
 }
 
 export interface DurabilityEvidence {
@@ -34,25 +36,33 @@ export interface DurabilityEvidence {
 }
 
 export function classifyRanges(
-  file: File,
+  file: BadBlockFile,
   ranges: readonly CorruptRange[],
   { durableEnd, mayHaveLostWrites }: DurabilityEvidence,
 ): RecoveredRanges {
   const corrupt: RecoveredRanges['corrupt'][number][] = []
   for (const range of ranges) {
     const { start, firstOffset, endOffset, problem } = range
-    const batch = completeBatchIn(file, range)
+    const tailFrom = (position: number): SegmentTail => ({
+      start: position,
+      end: file.sizeBytes(),
+      problem,
+      hasIntactBatches: endOffset !== null,
+      isUnreadable: file.isUnreadable(position),
+    })
+    const isRead = !file.isUnreadable(start, range.end)
+    const batch = isRead ? completeBatchIn(file, range) : null
     const isUnwritten =
+      isRead &&
       mayHaveLostWrites &&
       (batch === null ? hasZeros(bytesAt(file, start, BATCH_HEADER_BYTES, range)) : hasLostWrite(batch))
     const isTorn = isUnwritten && firstOffset >= durableEnd
     if (endOffset !== null && !isTorn) corrupt.push({ ...range, endOffset })
-    else if (isUnwritten || batch === null)
-      return { corrupt, tail: { start, problem, hasIntactBatches: endOffset !== null } }
+    else if (isUnwritten || batch === null) return { corrupt, tail: tailFrom(start) }
     else {
       const end = start + batch.length
       corrupt.push({ ...range, end, endOffset: firstOffset + offsetCountOf(batch) })
-      if (end < range.end) return { corrupt, tail: { start: end, problem, hasIntactBatches: false } }
+      if (end < range.end) return { corrupt, tail: tailFrom(end) }
     }
   }
   return { corrupt, tail: null }

@@ -36,7 +36,7 @@ function countBytes({ fs }: LogFixture): { read: number; written: number } {
   return counts
 }
 
-test('without direct reads, recovery reads an unsynced tail once, rewrites all of it and restores its producers', async () => {
+test('without direct reads, recovery verifies an unsynced tail once, rewrites all of it and restores its producers', async () => {
   const fixture = new LogFixture({ config: { flushMessages: Number.MAX_SAFE_INTEGER } })
   const log = await fixture.log()
   for (let sequence = 0; sequence < 300; sequence++) append(log, sequence)
@@ -45,7 +45,8 @@ test('without direct reads, recovery reads an unsynced tail once, rewrites all o
   const counts = countBytes(fixture)
   const recovered = await fixture.log()
   expect(counts.written).toBe(log.sizeBytes)
-  expect(counts.read).toBeLessThan(1.25 * log.sizeBytes)
+  // The rewrite reads what it writes.
+  expect(counts.read - counts.written).toBeLessThan(1.25 * log.sizeBytes)
   expect([299, 301, 300].map((sequence) => append(recovered, sequence).kind)).toEqual([
     'duplicate',
     'refused',
@@ -95,12 +96,11 @@ test('recovery rewrites nothing below the recovery point', async () => {
 })
 
 test('a segment is read again unless the kept batches match the replayed range', () => {
-  const file = new LogFixture().fs.open('/segment', 'create')
   const batch = batchOf(0, 1)
   const inputs = (added: number, inSegment: number, start: number) => {
     const segment = { sizeBytes: 100 + inSegment * batch.length } as Segment
-    const tail = new VerifiedTail(Infinity)
-    tail.add(segment, file, Buffer.alloc(added * batch.length, batch), 100)
+    const tail = new VerifiedTail()
+    tail.add(segment, false, Buffer.alloc(added * batch.length, batch), 100)
     return tail.producerInputs(segment, start)
   }
   expect(inputs(2, 2, 100)).toHaveLength(2)

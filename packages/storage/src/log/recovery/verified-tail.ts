@@ -1,9 +1,9 @@
 /**
- * Lets recovery read the tail of a log once. Batches that are verified directly on the disk need no rewrite (see
- * `write-again.ts`). The others are rewritten while they are verified. This class also keeps their input for the
- * producer state, so the later steps read a segment again only if it has corruption or too many batches.
+ * Remembers what recovery has verified. Batches that are verified directly on the disk need no rewrite (see
+ * `write-again.ts`). It also keeps the batches' input for the producer state, so that the replay reads a segment again
+ * only if it has corruption or too many batches.
  */
-import type { DirectFile, DirectReads, File } from '@kavka/kernel'
+import type { DirectFile, DirectReads } from '@kavka/kernel'
 import { BatchView } from '../batches/batch-view.ts'
 import { walkBatches } from '../batches/walk-batches.ts'
 import type { WalkRange } from '../batches/walk-batches.ts'
@@ -27,19 +27,19 @@ export function producerInputOf(batch: BatchView): ProducerInput {
 interface VerifiedRange {
   readonly start: number
   end: number
+  /** The bytes before this position were read directly from the disk. */
+  directEnd: number
   /** Null if the range has too many batches. */
   inputs: ProducerInput[] | null
 }
 
 export class VerifiedTail {
-  readonly #recoveryPoint: number
   readonly #directReads: DirectReads | undefined
   readonly #ranges = new Map<Segment, VerifiedRange>()
   #keptBatches = 0
 
-  constructor(recoveryPoint: number, directReads?: DirectReads) {
+  constructor(directReads?: DirectReads) {
     this.#directReads = directReads
-    this.#recoveryPoint = recoveryPoint
   }
 
   /** The walk continues in the page cache at the first batch that is invalid on the disk. */
@@ -48,9 +48,9 @@ export class VerifiedTail {
       const start = this.#withDirectPart(
         segment,
         range,
-        (direct, part) => walkBatches(direct, part, visit, (bytes, at) => this.add(segment, null, bytes, at)).position,
+        (direct, part) => walkBatches(direct, part, visit, (bytes, at) => this.add(segment, true, bytes, at)).position,
       )
-      return walkBatches(file, { ...range, start }, visit, (bytes, at) => this.add(segment, file, bytes, at))
+      return walkBatches(file, { ...range, start }, visit, (bytes, at) => this.add(segment, false, bytes, at))
     }
   }
 
@@ -59,36 +59,40 @@ export class VerifiedTail {
     return { ...range, start: this.#withDirectPart(segment, range, (_, { end }) => end) }
   }
 
-  /** `bytes` holds the segment's next verified batches. `file` is null if they were read directly from the disk. */
-  add(segment: Segment, file: File | null, bytes: Buffer, position: number): void {
-    const range: VerifiedRange = this.#ranges.get(segment) ?? { start: position, end: position, inputs: [] }
+  /** `bytes` holds the segment's next verified batches. */
+  add(segment: Segment, isDirect: boolean, bytes: Buffer, position: number): void {
+    const range: VerifiedRange = this.#ranges.get(segment) ?? {
+      start: position,
+      end: position,
+      directEnd: 0,
+      inputs: [],
+    }
     this.#ranges.set(segment, range)
-    let lastOffset = -1
     for (let at = 0; at < bytes.length;) {
       const batch = new BatchView(bytes, at)
       at += batch.sizeBytes
-      lastOffset = batch.lastOffset
       if (batch.producerId < 0) continue
       if (++this.#keptBatches > KEPT_BATCHES_MAX) range.inputs = null
       range.inputs?.push(producerInputOf(batch))
     }
-    if (lastOffset >= this.#recoveryPoint) file?.writevSync([bytes], position)
     range.end += bytes.length
+    if (isDirect) range.directEnd = range.end
   }
 
   forget(segment: Segment): void {
     this.#ranges.delete(segment)
   }
 
-  /** Whether the verified batches reach from `start` exactly to the end of the segment. */
-  covers(segment: Segment, start: number): boolean {
+  /** Returns the first position from `start` on that was not verified directly on the disk. */
+  directEndOf(segment: Segment, start: number): number {
     const range = this.#ranges.get(segment)
-    return range !== undefined && range.start <= start && range.end === segment.sizeBytes
+    return range !== undefined && range.start <= start ? Math.max(start, range.directEnd) : start
   }
 
   /** Returns null if the segment must be read again. The result can begin before `start`. */
   producerInputs(segment: Segment, start: number): readonly ProducerInput[] | null {
-    return this.covers(segment, start) ? this.#ranges.get(segment)!.inputs : null
+    const range = this.#ranges.get(segment)
+    return range !== undefined && range.start <= start && range.end === segment.sizeBytes ? range.inputs : null
   }
 
   /**

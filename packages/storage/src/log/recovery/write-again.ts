@@ -11,7 +11,7 @@ import type { VerifiedTail } from './verified-tail.ts'
 
 const PIECE_BYTES = 1024 * 1024
 
-/** Rewrites the records at and above `recoveryPoint`, unless that was done during their verification. */
+/** Rewrites the records at and above `recoveryPoint`, unless they were verified directly on the disk. */
 export function writeTailAgain(
   segments: SegmentList,
   recoveryPoint: number,
@@ -21,8 +21,7 @@ export function writeTailAgain(
   const piece = Buffer.allocUnsafe(PIECE_BYTES)
   for (const segment of segments.all.slice(segments.indexFor(recoveryPoint))) {
     const start = recoveryPoint <= segment.baseOffset ? 0 : segment.indexes.offsets.positionFor(recoveryPoint - 1)
-    if (start < segment.sizeBytes && !verified.covers(segment, start))
-      writeAgain(files.file(segment.logPath), start, segment.sizeBytes, piece)
+    writeAgain(files.file(segment.logPath), verified.directEndOf(segment, start), segment.sizeBytes, piece)
   }
 }
 

@@ -103,7 +103,7 @@ describe.each([
     const isLost = !offsets.includes(index * 2)
     expect(isLost ? offsets.toSpliced(index, 0, index * 2) : offsets).toEqual(ALL)
     expect(log.logEndOffset).toBeGreaterThanOrEqual(8)
-    expect(setAsideFiles(fixture)).toHaveLength(isLost ? 1 : 0)
+    expect(setAsideFiles(fixture)).toHaveLength(1)
     expect(log.repair.lostOffsetCount > 0).toBe(isLost)
   })
 })
@@ -154,7 +154,7 @@ test('corruption in several segments is repaired with batches from another repli
   expect(await served(fixture, await fixture.log(), replicaWith(batches))).toEqual(all)
   fixture.crash()
   const log = await fixture.log()
-  expect([log.corruption, await served(fixture, log), setAsideFiles(fixture)]).toEqual([null, all, []])
+  expect([log.corruption, await served(fixture, log), setAsideFiles(fixture).length > 0]).toEqual([null, all, true])
 })
 
 test('no offset is skipped while a replica that may have it does not respond', async () => {

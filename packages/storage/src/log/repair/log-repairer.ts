@@ -16,7 +16,9 @@ import type { BatchSource } from './segment-repair.ts'
 export class LogRepairer implements LogRepair {
   readonly #log: LogState
   readonly #appender: LogAppender
-  #current: SegmentRepair | null = null
+  /** The repairs that have not finished. One that waits must not hold up the others, so they take turns. */
+  readonly #repairs = new WeakMap<Segment, SegmentRepair>()
+  #attempts = 0
   #lostOffsetCount = 0
   #unknownLossMs: number | null = null
 
@@ -45,22 +47,20 @@ export class LogRepairer implements LogRepair {
 
   async replaceCorruptBatches(source: BatchSource): Promise<'repaired' | 'postponed'> {
     const log = this.#log
-    const segment = log.integrity.corruptSegment
-    if (segment === null || log.unavailable() !== null || !log.writer.write()) return 'postponed'
+    const corrupt = log.integrity.corruptSegments
+    const segment = corrupt[this.#attempts++ % corrupt.length]
+    if (segment === undefined || log.unavailable() !== null || !log.writer.write()) return 'postponed'
     if (segment === log.segments.active) log.guarded(() => rollSegment(log, log.logEndOffset))
+    await this.#retryUnreadable(segment)
     if (!(await log.writer.sync()) || log.unavailable() !== null || !log.access.canCompact) return 'postponed'
     if (!log.segments.has(segment) || segment === log.segments.active) return 'postponed'
-    if (this.#current?.segment !== segment)
-      this.#current = new SegmentRepair(log, segment, ({ firstOffset, endOffset, range }) =>
-        this.#reportLoss(firstOffset, endOffset, `${segment.logPath} was corrupt (${range.problem})`),
-      )
     try {
       const rebuilt: Segment[] = []
-      const isRepaired = await this.#current.attempt(source, () => {
+      const isRepaired = await this.#repairOf(segment).attempt(source, () => {
         rebuilt.push(...this.#rebuildProducers(), ...completeAbortedAfterRepair(log, segment))
       })
       if (!isRepaired) return 'postponed'
-      this.#current = null
+      this.#attempts = 0
       this.#writeIndexes(rebuilt)
       const facts = { event: 'log-repaired', partition: log.name, path: segment.logPath }
       log.ports.logger.info(facts, `Replaced the corrupt segment ${segment.logPath} of partition ${log.name}`)
@@ -73,10 +73,35 @@ export class LogRepairer implements LogRepair {
     }
   }
 
+  /**
+   * Gives up the unreadable blocks of the segments that are known to be corrupt now, unless another replica has their
+   * records. Returns false if there is no such segment.
+   */
+  skipUnreadable(): boolean {
+    const { integrity } = this.#log
+    for (const segment of integrity.corruptSegments) this.#repairOf(segment).skipsUnreadable = true
+    integrity.abandonRecovery()
+    return integrity.corruptSegments.length > 0
+  }
+
+  /** Returns true if a block that recovery could not read has become readable, or may have. */
+  async isReadableAgain(): Promise<boolean> {
+    const { integrity, ports } = this.#log
+    for (const segment of integrity.corruptSegments) if (await this.#retryUnreadable(segment)) return true
+    return integrity.corruptSegments.every(({ logPath }) => ports.files.unreadablePosition(logPath) === null)
+  }
+
   intactBatches(missing: OffsetRange): ReplicaBatches {
     const log = this.#log
     const isReadable = log.unavailable() === null && log.writer.write()
-    return (isReadable ? log.guarded(() => intactBatches(log, missing)) : null) ?? { kind: 'unknown' }
+    const found = isReadable ? log.guarded(() => intactBatches(log, missing)) : null
+    if (found?.kind !== 'none') return found ?? { kind: 'unknown' }
+    const segment = log.segments.all[log.segments.indexFor(missing.firstOffset)]!
+    if (log.ports.files.unreadablePosition(segment.logPath) === null || this.#repairOf(segment).skipsUnreadable)
+      return found
+    // This replica may have the batches, so the leader must wait and ask again.
+    void this.#retryUnreadable(segment)
+    return { kind: 'unknown' }
   }
 
   skipMissingTail(leaderEpoch: LeaderEpoch): void {
@@ -97,6 +122,25 @@ export class LogRepairer implements LogRepair {
     if (log.integrity.missingEndOffset === null) return
     log.guarded(() => log.recovery.lower(log.logEndOffset))
     log.integrity.clearMissingTail()
+  }
+
+  #retryUnreadable({ logPath }: Segment): Promise<boolean> {
+    const { files, logDirectory } = this.#log.ports
+    return files.retryUnreadable(logPath).catch((error: unknown) => {
+      logDirectory.fail(error)
+      return false
+    })
+  }
+
+  #repairOf(segment: Segment): SegmentRepair {
+    return this.#repairs.getOrInsertComputed(
+      segment,
+      () =>
+        new SegmentRepair(this.#log, segment, ({ firstOffset, endOffset, range, isUnreadable }) => {
+          const cause = isUnreadable ? 'unreadable (an operator has skipped them)' : `corrupt (${range.problem})`
+          this.#reportLoss(firstOffset, endOffset, `${segment.logPath} was ${cause}`)
+        }),
+    )
   }
 
   /**

@@ -1,7 +1,8 @@
 /**
  * Rewrites one corrupt segment. Intact batches are copied. Each corrupt range is replaced with batches from another
  * replica, with its corrected bytes, or with an empty batch if the records are lost. The new segment is installed like
- * the output of a compaction, so a crash leaves either the old or the new one.
+ * the output of a compaction, so a crash leaves either the old or the new one. The old file is set aside. Records in
+ * unreadable blocks are lost only on an operator's command.
  */
 import type { File } from '@kavka/kernel'
 import { batchesIn, batchFault, isLossBatch, verifyBatchCrc } from '@kavka/protocol'
@@ -12,6 +13,7 @@ import { walkBatches } from '../batches/walk-batches.ts'
 import { CleanedSegment } from '../cleaner/cleaned-segment.ts'
 import { SegmentSwap } from '../cleaner/segment-swap.ts'
 import { eraseMarkedInBackground } from '../deletion/deletion-gate.ts'
+import type { SetAside } from '../deletion/set-aside.ts'
 import type { LogState } from '../log-state.ts'
 import { abortedIn, distrustAborted } from '../recovery/aborted-rebuild.ts'
 import type { Segment } from '../segment/segment.ts'
@@ -33,6 +35,7 @@ export type LocatedRange = CorruptRange & { readonly endOffset: number }
 
 export interface LostRecords {
   readonly range: LocatedRange
+  readonly isUnreadable: boolean
   /** The part of the range that no other replica had. */
   readonly firstOffset: number
   readonly endOffset: number
@@ -52,7 +55,9 @@ export class SegmentRepair {
   /** Kept between attempts, which repeat while a replica is unreachable. */
   #ranges: readonly LocatedRange[] | null = null
   #surveyed: File | null = null
-  #isSpaceReported = false
+  #reportedWait = ''
+  /** True if an operator has given up the unreadable blocks of the segment. */
+  skipsUnreadable = false
 
   /**
    * The segment must be sealed and synced. `onLost` receives the records that no replica has. It runs before the swap,
@@ -126,6 +131,7 @@ export class SegmentRepair {
     const options = { directory, baseOffset, indexIntervalBytes: log.config.indexIntervalBytes }
     const output = new CleanedSegment({ ...options, pieceBytes: SLICE_BYTES }, { fs: ports.fs, clock: ports.scheduler })
     const lost: LostRecords[] = []
+    let aside: SetAside | null
     try {
       let position = 0
       for (const range of ranges) {
@@ -137,10 +143,8 @@ export class SegmentRepair {
       for (const entry of abortedIn(log, this.segment)) output.addAborted(entry)
       // A removed file stays readable while it is open.
       await output.finish(ports.fs.exists(logPath) ? ports.fs.modifiedMs(logPath) : ports.scheduler.wallMs())
-      // The sync has shown that the disk works now, so read errors from an outage do not cost records.
-      if (lost.length > 0) await this.#confirmUnreadable(file)
       this.#check()
-      this.#setAside(lost)
+      aside = this.#createAside(ranges)
       for (const { firstOffset, endOffset } of lost)
         log.lostOffsets.add(firstOffset, endOffset, log.ports.scheduler.wallMs())
     } catch (error) {
@@ -149,15 +153,9 @@ export class SegmentRepair {
     }
     for (const records of lost) this.#onLost(records)
     const repaired = ports.segment({ ...options, sizeBytes: output.sizeBytes, state: '.cleaned' })
-    const swap = new SegmentSwap(log, [this.segment], repaired, onInstalled)
+    const swap = new SegmentSwap(log, [this.segment], repaired, { onInstalled, aside })
     await swap.run()
     if (log.unavailable() === null) for (const path of swap.deletedPaths) await eraseMarkedInBackground(ports.fs, path)
-  }
-
-  async #confirmUnreadable(file: BadBlockFile): Promise<void> {
-    if (!(await file.retryUnreadable())) return
-    this.#ranges = null
-    throw new Postponed()
   }
 
   async #copy(file: File, { start, end }: { start: number; end: number }, output: CleanedSegment): Promise<void> {
@@ -181,7 +179,12 @@ export class SegmentRepair {
   }
 
   /** Returns the parts of the range that no replica has. */
-  async #fill(file: File, range: LocatedRange, source: BatchSource, output: CleanedSegment): Promise<LostRecords[]> {
+  async #fill(
+    file: BadBlockFile,
+    range: LocatedRange,
+    source: BatchSource,
+    output: CleanedSegment,
+  ): Promise<LostRecords[]> {
     const lost: LostRecords[] = []
     let receivedBytes = 0
     for (let firstOffset = range.firstOffset; firstOffset < range.endOffset;) {
@@ -192,7 +195,7 @@ export class SegmentRepair {
         const { endOffset } = replacement
         const span = { firstOffset, endOffset, leaderEpoch: this.#log.epochs.epochAt(firstOffset) }
         output.add(lossBatch(span, this.#log.ports.scheduler.wallMs()))
-        lost.push({ range, firstOffset, endOffset })
+        lost.push({ range, firstOffset, endOffset, isUnreadable: file.isUnreadable(range.start, range.end) })
         firstOffset = endOffset
         continue
       }
@@ -219,7 +222,12 @@ export class SegmentRepair {
   }
 
   /** Returns verified batches that continue the range at `firstOffset`, or the end of the records that are lost. */
-  async #replacement(file: File, range: LocatedRange, firstOffset: number, source: BatchSource): Promise<Replacement> {
+  async #replacement(
+    file: BadBlockFile,
+    range: LocatedRange,
+    firstOffset: number,
+    source: BatchSource,
+  ): Promise<Replacement> {
     const { start, end, endOffset } = range
     if (firstOffset >= endOffset) return { kind: 'lost', endOffset }
     const bytes = bytesAt(file, start, BATCH_BYTES_MAX, range)
@@ -235,28 +243,43 @@ export class SegmentRepair {
     const corrected = isWhole ? correctedBatch(bytes, span) : null
     if (corrected !== null) return { kind: 'batches', batches: [new BatchView(corrected, 0)] }
     if (response.kind === 'unknown') throw new Postponed()
+    if (file.isUnreadable(start, end) && !this.skipsUnreadable) this.#waitForOperator(firstOffset, endOffset - 1)
     const nextOffset = (response.kind === 'none' ? response.nextOffset : undefined) ?? endOffset
     return { kind: 'lost', endOffset: nextOffset > firstOffset ? Math.min(nextOffset, endOffset) : endOffset }
   }
 
-  #setAside(lost: readonly LostRecords[]): void {
-    const kept = [...new Set(lost.map(({ range }) => range))].filter(({ start, end }) => start < end)
-    if (kept.length === 0) return
+  /** Returns null if the new segment has all bytes of the old one. */
+  #createAside(ranges: readonly LocatedRange[]): SetAside | null {
+    const kept = ranges.filter(({ start, end }) => start < end)
+    if (kept.length === 0) return null
     const offsets = kept.map(({ firstOffset, endOffset }) => `${firstOffset} to ${endOffset - 1}`).join(', ')
-    const aside = this.#log.ports.gate.setAside(this.#log, 'corruption', `the corrupt bytes at offsets ${offsets}`)
-    for (const range of kept) aside.copyRange(this.segment.logPath, range, range.firstOffset)
+    return this.#log.ports.gate.setAside(this.#log, 'corruption', `the segment that is corrupt at offsets ${offsets}`)
+  }
+
+  #waitForOperator(firstOffset: number, lastOffset: number): never {
+    const partition = this.#log.name
+    this.#wait(
+      { firstOffset, lastOffset },
+      `Offsets ${firstOffset} to ${lastOffset} of partition ${partition} are unreadable in ${this.segment.logPath}, ` +
+        'and no other replica has them. The broker keeps the file and retries. Check the disk. To give up these ' +
+        `records, run \`kavka broker scrub --skip-unreadable ${partition}\``,
+    )
   }
 
   #checkSpace(): void {
     const { ports, directory, name: partition } = this.#log
     const neededBytes = this.segment.sizeBytes + RESERVED_BYTES
     if (ports.fs.space(directory).usableBytes >= neededBytes) return
-    if (!this.#isSpaceReported)
-      ports.logger.warn(
-        { event: 'log-repair-waiting', partition, neededBytes },
-        `The repair of partition ${partition} needs ${neededBytes} bytes of free space in ${ports.logDirectory.path}`,
-      )
-    this.#isSpaceReported = true
+    this.#wait(
+      { neededBytes },
+      `The repair of partition ${partition} needs ${neededBytes} bytes of free space in ${ports.logDirectory.path}`,
+    )
+  }
+
+  #wait(facts: Record<string, number>, message: string): never {
+    const { ports, name: partition } = this.#log
+    if (message !== this.#reportedWait) ports.logger.warn({ event: 'log-repair-waiting', partition, ...facts }, message)
+    this.#reportedWait = message
     throw new Postponed()
   }
 

@@ -448,7 +448,11 @@ export class Segment {
     this.#heldOffsetBytes = UNKNOWN
     this.#heldTimeBytes = UNKNOWN
     if (this.#sizeBytes === 0) return emptyIndexes(this.baseOffset)
-    return rebuildIndexes(this.#ports.files.file(this.logPath), this, this.#indexIntervalBytes)
+    const file = this.#ports.files.file(this.logPath)
+    const indexes = rebuildIndexes(file, this, this.#indexIntervalBytes)
+    // Retention must not judge unreadable records by the timestamps before them.
+    this.#endsWithoutTimestamp ||= file.unreadablePosition !== null
+    return indexes
   }
 
   #updateFiles(suffix: SegmentSuffix, content: Buffer, heldBytes: number, written: string[]): number {

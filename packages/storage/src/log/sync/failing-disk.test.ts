@@ -80,13 +80,12 @@ test('corrupt data is never served', async () => {
 test.each([
   ['a time', (log: PartitionLog) => log.offsetForTimestamp(0)],
   ['the latest time', (log: PartitionLog) => log.offsetOfMaxTimestamp()],
-])('a read error in the lookup of %s takes the directory offline', async (_what, lookUp) => {
+])('a disk that fails all reads in the lookup of %s takes the directory offline', async (_what, lookUp) => {
   const fixture = new LogFixture({ manager: { tailCacheBytesMax: 0 } })
   const log = await fixture.log()
-  // One unreadable block alone would not show that the disk has failed.
   log.appendAsLeader(batch(5_000), EPOCH, 'client')
   await fixture.settle()
-  fixture.fs.inject({ operation: 'read', code: 'EIO', pathIncludes: '.log' })
+  fixture.fs.inject({ operation: 'read', code: 'EIO' })
   expect(await lookUp(log)).toBeNull()
   expect(fixture.manager.directories).toMatchObject([{ state: 'offline' }])
 })
@@ -278,7 +277,7 @@ test('persistent descriptor exhaustion takes the directory offline with advice i
 })
 
 test.each(['append', 'look-up by time'])(
-  'an unreadable sector takes the directory offline, also during %s',
+  'an unreadable disk takes the directory offline, also during %s',
   async (where) => {
     const fixture = new LogFixture({ manager: { tailCacheBytesMax: 0 } })
     const before = await fixture.log()
@@ -289,7 +288,7 @@ test.each(['append', 'look-up by time'])(
     const log = await fixture.log()
     const failures: string[] = []
     log.onFailed((cause) => failures.push(cause.message))
-    fixture.fs.inject({ operation: 'read', code: 'EIO', pathIncludes: '.log' })
+    fixture.fs.inject({ operation: 'read', code: 'EIO' })
     if (where === 'append') expect(() => log.appendAsLeader(batch(), EPOCH, 'client')).not.toThrow()
     else expect(await log.offsetForTimestamp(1_700_000_400_000)).toBeNull()
     await fixture.settle()

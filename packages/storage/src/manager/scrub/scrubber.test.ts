@@ -3,7 +3,7 @@ import { buildBatch } from '@kavka/protocol'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
 import type { DiskLog } from '../../log/disk-log.ts'
 import type { ScrubPace } from '../../log/scrub/segment-scrub.ts'
-import { LogFixture, PARTITION, TOPIC_ID } from '../../testing/log-fixture.ts'
+import { LOG_DIR, LogFixture, PARTITION, TOPIC_ID } from '../../testing/log-fixture.ts'
 import type { LogFixtureOptions } from '../../testing/log-fixture.ts'
 import { backgroundLimits, ScrubThrottle } from './scrub-throttle.ts'
 
@@ -71,6 +71,7 @@ describe.each(['running', 'stopped'])('a fault while the broker is %s', (state) 
     inject(fs)
     const log = await fixture.log()
     const { pass, status } = scrubberOf(fixture)
+    if (log.awaitsRecovery) log.repair.skipUnreadable()
     expect((await pass()).corruptSegments).toBe(1)
     expect(await repair(fixture, log, batches)).toBe('repaired')
     expect([(await pass()).corruptSegments, log.corruption, status().state]).toEqual([0, null, 'idle'])
@@ -98,20 +99,27 @@ describe('read errors', () => {
     expect([log.corruption, status().state, status().hasFullPass]).toEqual([null, 'offline', false])
   })
 
-  test('without another replica, only the batches in the block are lost', async () => {
+  test('without another replica, only an operator skips the batches in the block, and the file is kept', async () => {
     const { fixture, log } = await written()
-    fixture.fs.makeUnreadable(pathOf(4), 5_000)
+    const original = fixture.fs.peek(pathOf(4))
+    const heal = fixture.fs.makeUnreadable(pathOf(4), 5_000)
     expect((await scrubberOf(fixture).pass()).findings[0]).toContain('cannot read the block at byte 4096')
+    expect([await repair(fixture, log, []), await repair(fixture, log, [])]).toEqual(['postponed', 'postponed'])
+    expect(log.repair.skipUnreadable()).toBe(true)
     expect(await repair(fixture, log, [])).toBe('repaired')
     expect(log.repair.lostRanges).toEqual([{ firstOffset: 5, endOffset: 7 }])
+    heal()
+    const aside = `${LOG_DIR}/${fixture.fs.list(LOG_DIR).find((name) => name.endsWith('-aside'))}`
+    expect(fixture.fs.readFile(`${aside}/00000000000000000004.log`).equals(original)).toBe(true)
   })
 
-  test('nothing is lost if the block is readable again by the end of the repair', async () => {
+  test('nothing is lost if the block is readable again during the repair', async () => {
     const { fixture, log } = await written()
     const heal = fixture.fs.makeUnreadable(pathOf(4), 5_000)
     await scrubberOf(fixture).pass()
+    expect(await repair(fixture, log, [])).toBe('postponed')
     heal()
-    expect([await repair(fixture, log, []), await repair(fixture, log, [])]).toEqual(['postponed', 'repaired'])
+    expect(await repair(fixture, log, [])).toBe('repaired')
     expect(log.repair.lostRanges).toEqual([])
   })
 

@@ -33,6 +33,11 @@ export class Scrubber {
     for (const directory of this.#directories) directory.scrubNow(bytesPerSecond)
   }
 
+  /** See `LogRepairer`. `partition` has the form `topic-partition`. */
+  skipUnreadable(partition: string): boolean {
+    return this.#logs.all().some(({ log }) => log.name === partition && log.repair.skipUnreadable())
+  }
+
   /** Verifies one replica. Repeat the call while it returns `running`. */
   verify(replica: TopicPartition & { readonly topicId: Uuid }, request: CheckRequest): ReplicaVerdict {
     const held = this.#logs.get(replica)
