@@ -3,6 +3,7 @@
  * only while other live nodes have all of that host's data. No other fault is injected until the host has caught up,
  * because the cluster is not required to survive two such faults at once.
  */
+import { replaceFileDurably } from '@kavka/kernel'
 import { BATCH_HEADER_BYTES, batchBaseOffset, batchesIn, offset } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
@@ -200,6 +201,8 @@ export class DiskDamage {
       : Buffer.alloc(Math.min(SECTOR_BYTES, content.length - at))
     if (dice[0]! > 0.6) {
       disk.makeUnreadable(path, at)
+      // The operator's consent, in case the host also loses power before the node returns.
+      if (path.endsWith('.journal')) replaceFileDurably(disk, '/data/skip-unreadable-journal', '')
       this.#cluster.world.probes.hit('unreadable auxiliary file')
     } else disk.corrupt(path, at, damaged)
     this.#cluster.machine(id).rottenFiles.add(path)

@@ -1,6 +1,5 @@
 /** Slow disks and I/O errors. A method may return a function that lifts its fault. `DiskDamage` corrupts data. */
 import type { NodeId } from '@kavka/protocol'
-import type { MemoryFileSystem } from '@kavka/testkit'
 import type { Cluster } from '../cluster.ts'
 import { STORE_FAILURE } from '../node/machine.ts'
 import type { PlannedFault } from './fault-plan.ts'
@@ -23,18 +22,13 @@ export class DiskFaults {
     }
   }
 
-  /**
-   * Fails a few reads, or all reads for a period, as an outage of the disk does. If only segments fail and the disk has
-   * just one, that is an unreadable block. `DiskDamage` injects those, where another replica has the records.
-   */
+  /** Fails a few reads, or all reads for a period, of the segments or of the whole disk. No record may be lost. */
   readErrors(id: NodeId, { dice }: PlannedFault): (() => void) | null {
     if (this.#cluster.node(id) === null) return null
     this.#cluster.world.probes.hit('read error')
     const times = dice[2]! < 0.5 ? { times: 1 + Math.floor(dice[3]! * 4) } : {}
     const pathIncludes = dice[1]! < 0.5 ? '.log' : '/data/'
-    const { disk } = this.#cluster.machine(id)
-    const appliesWhile = (): boolean => pathIncludes !== '.log' || segmentCountOf(disk) !== 1
-    return disk.inject({ operation: 'read', code: 'EIO', pathIncludes, appliesWhile, ...times })
+    return this.#cluster.machine(id).disk.inject({ operation: 'read', code: 'EIO', pathIncludes, ...times })
   }
 
   fileFault(
@@ -58,12 +52,4 @@ export class DiskFaults {
     this.#cluster.world.probes.hit('metadata store write lost')
     this.#cluster.machine(id).store.failNext('write', new Error(STORE_FAILURE))
   }
-}
-
-/** Counts the segments that have records. */
-function segmentCountOf(disk: MemoryFileSystem): number {
-  const entries = (path: string): string[] =>
-    disk.isDirectory(path) ? disk.list(path).map((name) => `${path}/${name}`) : []
-  const files = entries('/data').flatMap((directory) => (/-\d+$/.test(directory) ? entries(directory) : []))
-  return files.filter((path) => path.endsWith('.log') && disk.sizeBytes(path) > 0).length
 }

@@ -157,10 +157,13 @@ export class ObservedLogs {
       if (batch.last >= log.logStartOffset) shadow.append(batch)
       else shadow.belowStart.push(batch)
     }
-    shadow.truncate(log.logEndOffset)
+    // Such a log does not know its end, but its files must keep all batches.
+    if (log.awaitsRecovery !== true) shadow.truncate(log.logEndOffset)
     shadow.foundEnd = log.logEndOffset
     if (this.#rot.isIn(log.directory))
       shadow.returnedFrom = firstReturned(shadow.batches, this.#rot.before(log.topicPartition))
+    for (const replaced of this.#replicas.keys())
+      if (replaced.awaitsRecovery === true && replaced.directory === log.directory) this.#replicas.delete(replaced)
     this.#replicas.set(log, replica)
     this.#wrap(replica)
     this.#observer.opened(replica)

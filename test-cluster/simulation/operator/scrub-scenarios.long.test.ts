@@ -1,6 +1,7 @@
 /** Corruption that nobody reads, in whole clusters on the virtual clock. Node 1 is the controller. */
-import { ApiKey } from '@kavka/protocol'
+import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
+import { verdictsOf } from '../faults/diagnosis.ts'
 import { offsetsIn, range, withTieredCluster } from '../tiering/tiered-cluster.ts'
 import type { TieredCluster } from '../tiering/tiered-cluster.ts'
 import { Commands } from './commands.ts'
@@ -274,6 +275,69 @@ test('a node whose identity, checkpoint and leader epochs are unreadable rejoins
     await cluster.heal()
     await orders.untilIntact()
     expect(logDirs()).toEqual(before)
+  }))
+
+describe('read errors on the only replica', () => {
+  const failReads = (orders: Orders): (() => void) =>
+    orders.machine(2).disk.inject({ operation: 'read', code: 'EIO', pathIncludes: '.log' })
+
+  const restart = (how: 'clean' | 'kill' | 'power') => async (_: Orders, cluster: TieredCluster) => {
+    await cluster.hosts.stop(2 as NodeId, how)
+    cluster.hosts.start(2 as NodeId)
+  }
+
+  test.each<[string, (orders: Orders, cluster: TieredCluster) => Promise<unknown>]>([
+    ['a fetch', (_, cluster) => cluster.fetch({ orders: 5 })],
+    ['a scrub', (orders) => orders.kavka('broker scrub 2')],
+    ['compaction', (_, cluster) => cluster.configure('orders', { 'cleanup.policy': 'compact' })],
+    ['the start after a clean stop', restart('clean')],
+    ['the start after a kill', restart('kill')],
+    ['the start after a power failure', restart('power')],
+  ])('lose nothing if they pass after %s', (_, meet) =>
+    withOrders([2], NO_SCHEDULE, async (orders, cluster) => {
+      const lift = failReads(orders)
+      await meet(orders, cluster)
+      await cluster.sleep(40_000)
+      await cluster.until(async () => (await verdictsOf(cluster, 'corrupt-logs')).length > 0)
+      expect((await cluster.fetch({ orders: 5 }))[0]).toMatchObject({ errorCode: ErrorCode.KAFKA_STORAGE_ERROR })
+      await cluster.configure('orders', { 'cleanup.policy': 'delete' })
+      const { incarnations } = orders.machine(2)
+      lift()
+      await orders.untilIntact()
+      expect(await cluster.readAll('orders')).toEqual(range(0, RECORDS))
+      expect(orders.machine(2).incarnations).toBe(incarnations)
+    }),
+  )
+
+  test.each([
+    ['a fetch', 1, range(5, 7), (_: Orders, cluster: TieredCluster) => cluster.fetch({ orders: 5 })],
+    ['the start', 3, [13], restart('clean')],
+  ])('that %s finds are skipped only by the command', (_, segment, lost, meet) =>
+    withOrders([2], NO_SCHEDULE, async (orders, cluster) => {
+      expect(await orders.kavka('broker scrub --skip-unreadable orders-0')).toBeNull()
+      orders.makeUnreadable(2, segment)
+      await meet(orders, cluster)
+      await cluster.sleep(30_000)
+      expect(orders.content(2)).toBeNull()
+      expect(await orders.kavka('broker scrub --skip-unreadable orders-0')).toMatchObject({ brokers: [2] })
+      await cluster.until(() => orders.content(2) !== null)
+      await cluster.produce('orders', 1)
+      // One empty batch stands for the lost offsets.
+      const bases = range(0, RECORDS + 1).toSpliced(lost[0]! + 1, lost.length - 1)
+      expect(await cluster.readAll('orders')).toEqual(bases)
+      expect(await verdictsOf(cluster, 'records-lost')).toHaveLength(1)
+    }),
+  )
+})
+
+test('a leader does not skip corrupt records while its follower cannot read them', () =>
+  withOrders([2, 3], NO_SCHEDULE, async (orders, cluster) => {
+    const lift = orders.machine(3).disk.inject({ operation: 'read', code: 'EIO', pathIncludes: '.log' })
+    orders.flip(2, 1)
+    await orders.kavka('broker scrub')
+    await cluster.sleep(30_000)
+    lift()
+    await orders.untilIntact()
   }))
 
 test('the set-aside bytes of a lost batch outlast kavka.stray.log.retention.ms', () =>

@@ -159,7 +159,10 @@ export class KeptOnDisk {
       const batches = shadow.batches.filter(({ base }) => base < shadow.returnedFrom)
       const one = { topicId, topic: topicPartition.topic, partition: topicPartition.partition, durableEnd, batches }
       held.push(one)
-      if (this.isRotten(replica)) rotten.push(one)
+      // A log that was never recovered still owes what the previous process had made durable.
+      const owed = log.awaitsRecovery === true ? this.remainsOf(replica) : null
+      if (owed !== null) remains.push(owed)
+      else if (this.isRotten(replica)) rotten.push(one)
       else remains.push(one)
     }
     this.#held.set(node.id, held)

@@ -37,7 +37,8 @@ export function offsetDensity(world: World, replica: ObservedReplica, from: numb
     world.judge('P13 OffsetDensity', batch.base === previous.last + 1 && batch.epoch >= previous.epoch, details)
   }
   const ends = () => ({ node: nodeId, partition: nameOf(replica), end: shadow.end, log: log.logEndOffset })
-  if (shadow.batches.length > 0) world.judge('P13 OffsetDensity', shadow.end === log.logEndOffset, ends)
+  if (shadow.batches.length > 0 && log.awaitsRecovery !== true)
+    world.judge('P13 OffsetDensity', shadow.end === log.logEndOffset, ends)
 }
 
 /** Exposes the first segment's offset, which the replication interface hides. */
