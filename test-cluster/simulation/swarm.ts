@@ -178,6 +178,7 @@ export type FaultKind =
   | 'rot-before-election'
   | 'recreate-while-down'
   | 'forget-while-down'
+  | 'planned-handover'
   | 'commit-untold'
   | 'silent-host'
   | 'sick-node'
@@ -326,6 +327,7 @@ export function chooseSwarm(random: Random): SwarmOptions {
       ...(oneIn(5) ? ['elect-who-is-behind' as const] : []),
       ...(oneIn(5) ? ['lost-by-successor' as const] : []),
       ...(oneIn(6) ? ['rot-before-election' as const] : []),
+      ...(replicationFactor > 1 && oneIn(3) ? ['planned-handover' as const] : []),
       // Both faults need a third replica.
       ...handOverFaults.filter(() => oneIn(4) && replicationFactor > 2),
       ...(oneIn(5) ? ['recreate-while-down' as const] : []),

@@ -44,6 +44,7 @@ export type {
   MetadataChanges,
   MetadataImage,
   MetadataPublisher,
+  Handover,
   PartitionRegistration,
   TopicImage,
 } from './metadata/image.ts'

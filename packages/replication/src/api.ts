@@ -217,3 +217,10 @@ export interface RecordSource {
   /** Like `read`, but waits up to 30 s for a download. */
   readOrWait(request: LogReadRequest): Promise<LogReadOutcome>
 }
+
+/** A pending handover whose successor has every record that this leader has acknowledged or will acknowledge. */
+export interface ReadyHandover {
+  readonly topicId: Uuid
+  readonly partitionIndex: number
+  readonly partitionEpoch: number
+}

@@ -38,6 +38,7 @@ import { HostedPartitions } from './hosting/hosted-partitions.ts'
 import { IsrUpdates } from './controller-requests/isr-updates.ts'
 import { LeaderStreams } from './streams/leader-streams.ts'
 import { LeadershipListeners } from './hosting/leadership-listeners.ts'
+import { LeaderHandovers } from './leader-handovers.ts'
 import type { LogStore } from './log-store.ts'
 import { readMetrics } from './metrics-view.ts'
 import type { ReplicationMetricsView } from './metrics-view.ts'
@@ -97,6 +98,8 @@ export interface ReplicaManagerDependencies {
   readonly brokerEpoch: () => number
   /** While this is true, `acks=1` waits for the ISR. False by default. */
   readonly mayBeFencedEarly?: () => boolean
+  /** Called when `handovers.ready` has news for the controller. */
+  readonly onHandoverReady?: () => void
   /** The network's round trip to a follower that seems late. 0 by default. */
   readonly roundTripMs?: (follower: NodeId) => number
   /** Returns the effective settings of a topic in that metadata image. */
@@ -118,6 +121,7 @@ export interface ReplicaManagerDependencies {
 
 export class ReplicaManagerShell implements ReplicaManager {
   readonly delays: DelaySampler
+  readonly handovers: LeaderHandovers
   readonly #options: ReplicaManagerOptions
   readonly #brokers: BrokerDirectory
   readonly #hosted = new HostedPartitions()
@@ -143,6 +147,7 @@ export class ReplicaManagerShell implements ReplicaManager {
     this.#options = options
     const { scheduler, transport, lineageRules = NO_LINEAGE_RULES } = dependencies
     this.#lineageRules = lineageRules
+    this.handovers = new LeaderHandovers(dependencies)
     this.#brokers = new BrokerDirectory({ listener: options.interBrokerListener })
     const directory: PartitionDirectory = {
       find: (topicPartition) => this.#hosted.find(topicPartition),
@@ -381,6 +386,7 @@ export class ReplicaManagerShell implements ReplicaManager {
         },
         emptied: (partition) => this.#assignments.review(partition),
         verified: (partition) => this.#streams.partitionChanged(partition),
+        handoverChanged: (partition) => this.handovers.review(partition),
       },
     }
   }

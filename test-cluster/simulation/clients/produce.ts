@@ -46,7 +46,7 @@ export async function produce(
     return null
   }
   const sent = topics.flat()
-  const witness = options.acks === -1 ? acknowledgments(cluster, sent) : {}
+  const witness = options.acks === -1 ? acknowledgments(cluster, sent) : leaderAcknowledgments(cluster, sent)
   const answer = await connection.ask<ProduceResponse>(request, options.timeoutMs * 2, witness, options.isInThisTick)
   if (answer === null) return null
   const produced = answer.responses.flatMap(({ partitionResponses }) => partitionResponses)
@@ -67,6 +67,25 @@ function requestOf(topics: readonly (readonly ProducedBatch[])[], { acks, timeou
     apiKey: ApiKey.Produce,
     ...(isById ? VERSIONS_BY_ID : VERSIONS_BY_NAME),
     body: { transactionalId: null, acks, timeoutMs, topicData },
+  }
+}
+
+function leaderAcknowledgments({ replication }: Cluster, sent: readonly ProducedBatch[]): Witness<ProduceResponse> {
+  return {
+    answering: ({ responses }, node) => {
+      const results = responses.flatMap(({ partitionResponses }) => partitionResponses)
+      for (const [at, { errorCode, baseOffset: base }] of results.entries()) {
+        const { topicPartition, topicId, crc } = sent[at]!
+        const view = node.replicas?.partition(topicPartition) ?? null
+        // A topic that is addressed by name may have been created again since the write.
+        if (errorCode !== ErrorCode.NONE || topicId === null || view?.topicId !== topicId) continue
+        const truth = replication.truth.of(topicId, topicPartition.topic, topicPartition.partition)
+        // A response can wait behind others, so the epoch is that of the stored batch.
+        const log = node.logs?.replica(topicPartition)?.shadow
+        const stored = log?.batches[log.indexOf(base)]
+        if (stored?.crc === crc) replication.handovers.acknowledged(node.id, stored.epoch, truth, { base, crc })
+      }
+    },
   }
 }
 

@@ -25,6 +25,7 @@ import { reassign } from './reassign.ts'
 import type { BothSides } from './replaced-in-silence.ts'
 import { overload } from './overload.ts'
 import { overtakeProposal } from './overtaken-proposal.ts'
+import { handOverUnderLoad } from './planned-handover.ts'
 import { rotBeforeElection } from './rot-before-election.ts'
 import { sickenNode } from './sick-node.ts'
 import { silenceHost } from './silent-host.ts'
@@ -205,6 +206,12 @@ export class FaultInjector {
         return loseBySuccessor(this.#cluster, this.#mayStrike, fault)
       case 'successor-lacks-tail':
         return void leaveTailBehind(this.#cluster, this.#admin, this.#mayStrike, fault)
+      case 'planned-handover': {
+        const restart = (leader: NodeId): void => {
+          if (this.#mayStrike()) this.#processes.cleanRestart(leader, fault)
+        }
+        return void handOverUnderLoad(this.#cluster, this.#admin, restart, fault)
+      }
       case 'commit-untold':
         return void dieBeforeItTells(this.#cluster, this.#mayStrike, fault)
       case 'leader-hears-late':
@@ -260,6 +267,7 @@ function isDestructive({ kind }: PlannedFault): boolean {
     'rot-before-election',
     'successor-lacks-tail',
     'leader-hears-late',
+    'planned-handover',
     'commit-untold',
     'recreate-while-down',
     'forget-while-down',

@@ -63,6 +63,7 @@ export const predicateNames = [
   'P18 ListedAsItIs',
   'P18 ArrivesWhereSent',
   'P18 NothingIsLeft',
+  'P19 HandoverKeepsAcknowledged',
   'T1 ProduceIsLegal',
   'T1 SequenceContiguous',
   'T1 SequenceContinues',

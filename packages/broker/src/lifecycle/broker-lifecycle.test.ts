@@ -74,6 +74,7 @@ function setUp(script: Script, replicaLagMsMax = 30_000) {
       peers: () => null,
       offlineLogDirs: () => [],
       fullLogDirs: () => [],
+      readyHandovers: () => [],
       isNearlyFull: () => false,
       cordonedLogDirs: () => [],
       registered: () => {},

@@ -56,6 +56,7 @@ export interface BrokerLifecycleDeps extends BrokerLeaseDeps {
   peers(): readonly PeerReport[] | null
   isNearlyFull(): boolean
   fullLogDirs(): readonly Uuid[]
+  readyHandovers(): BrokerHeartbeatRequest['readyHandovers']
   /** Called before the first heartbeat with this epoch. */
   registered(brokerEpoch: BrokerEpoch): void
 }
@@ -169,8 +170,8 @@ export class BrokerLifecycle {
   }
 
   /**
-   * For changes that must not wait for the next interval: a failed or cordoned log directory, a probe result, or a
-   * voter lease that needs a heartbeat to hold again.
+   * For changes that must not wait for the next interval: a failed or cordoned log directory, a probe result, a
+   * handover, or a voter lease that needs a heartbeat to hold again.
    */
   heartbeatNow(): void {
     // A heartbeat in flight does not include this change.
@@ -277,6 +278,7 @@ export class BrokerLifecycle {
       peers: this.#deps.peers(),
       isNearlyFull: this.#deps.isNearlyFull(),
       fullLogDirs: this.#deps.fullLogDirs(),
+      readyHandovers: this.#deps.readyHandovers(),
       vitals: this.#vitals,
       leaseOffset: this.#lease.offset,
     }

@@ -10,7 +10,7 @@ import type {
   VoterLease,
 } from '@kavka/controller'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
-import type { BrokerEpoch, Uuid } from '@kavka/protocol'
+import type { BrokerEpoch, BrokerHeartbeatRequest, Uuid } from '@kavka/protocol'
 import { BrokerLifecycle } from './broker-lifecycle.ts'
 import type { BrokerState } from './broker-state.ts'
 import type { ClientGate } from './client-gate.ts'
@@ -40,6 +40,7 @@ export interface BrokerMembershipDeps {
   readonly logs: LogDirectoryStates
   /** Whether this broker can connect to each other broker. Null if it does not probe. */
   peers(): readonly PeerReport[] | null
+  readyHandovers(): BrokerHeartbeatRequest['readyHandovers']
   /** Called when the broker is unfenced for the first time. */
   joined(): void
   /** Opened after `joined`, once the local metadata also shows the broker as unfenced. */
@@ -109,6 +110,7 @@ export class BrokerMembership implements Membership {
         offlineLogDirs: () => directoriesThatAre('offline'),
         cordonedLogDirs: () => this.#cordonedLogDirs(),
         peers: () => deps.peers(),
+        readyHandovers: () => deps.readyHandovers(),
         isNearlyFull: () => logs.isNearlyFull,
         fullLogDirs: () => logs.directories.flatMap(({ isFull, directoryId }) => (isFull === true ? directoryId : [])),
         registered: (brokerEpoch) => {
@@ -196,6 +198,11 @@ export class BrokerMembership implements Membership {
 
   /** A probe of another broker has a new result. */
   peersChanged(): void {
+    this.#lifecycle.heartbeatNow()
+  }
+
+  /** The successor of a partition that this broker leads has caught up. */
+  handoverReady(): void {
     this.#lifecycle.heartbeatNow()
   }
 

@@ -55,6 +55,14 @@ export interface PartitionRegistration {
   readonly partitionEpoch: PartitionEpoch
   /** The leader epoch of the latest election outside the ISR and ELR. Absent if there was none. */
   readonly uncleanEpoch?: LeaderEpoch
+  readonly handover?: Handover
+}
+
+/** A planned leader change that waits for the leader (`partitions/handover.ts`). */
+export interface Handover {
+  readonly successor: NodeId
+  /** A reassignment has met all its conditions, and completes with the election. */
+  readonly completesReassignment: boolean
 }
 
 export interface Endpoint {

@@ -31,6 +31,8 @@ export interface PartitionIndex {
   readonly imbalanced: PartitionSet
   /** Partitions with a non-empty ELR or last known ELR (KIP-966). */
   readonly withElr: PartitionSet
+  /** Partitions with a pending handover. */
+  readonly handingOver: PartitionSet
   /** Topic names, keyed by `collisionKey`. No two topics may have the same collision key. */
   readonly namesByCollisionKey: PersistentMap<string, string>
 }
@@ -42,6 +44,7 @@ const emptyIndex: PartitionIndex = {
   leaderless: emptyPartitionSet,
   imbalanced: emptyPartitionSet,
   withElr: emptyPartitionSet,
+  handingOver: emptyPartitionSet,
   namesByCollisionKey: PersistentMap.empty(),
 }
 
@@ -80,6 +83,7 @@ export class PartitionIndexDelta {
   readonly #leaderless: PartitionSetDelta
   readonly #imbalanced: PartitionSetDelta
   readonly #withElr: PartitionSetDelta
+  readonly #handingOver: PartitionSetDelta
   #namesByCollisionKey: PersistentMap<string, string>
 
   constructor(base: PartitionIndex) {
@@ -88,6 +92,7 @@ export class PartitionIndexDelta {
     this.#leaderless = new PartitionSetDelta(base.leaderless)
     this.#imbalanced = new PartitionSetDelta(base.imbalanced)
     this.#withElr = new PartitionSetDelta(base.withElr)
+    this.#handingOver = new PartitionSetDelta(base.handingOver)
     this.#namesByCollisionKey = base.namesByCollisionKey
   }
 
@@ -129,6 +134,7 @@ export class PartitionIndexDelta {
       leaderless: this.#leaderless.finish(),
       imbalanced: this.#imbalanced.finish(),
       withElr: this.#withElr.finish(),
+      handingOver: this.#handingOver.finish(),
       namesByCollisionKey: this.#namesByCollisionKey,
     }
   }
@@ -138,6 +144,7 @@ export class PartitionIndexDelta {
     move(this.#leaderless, topicId, partition, isLeaderless(before), isLeaderless(after))
     move(this.#imbalanced, topicId, partition, isImbalanced(before), isImbalanced(after))
     move(this.#withElr, topicId, partition, hasElr(before), hasElr(after))
+    move(this.#handingOver, topicId, partition, before?.handover !== undefined, after?.handover !== undefined)
   }
 
   #moveReplicas(topicId: Uuid, before: PartitionRegistration, after: PartitionRegistration): void {

@@ -4,7 +4,7 @@
  * use Kafka's schemas and are declared with their image part (`image-parts.ts`). A batch of records is atomic.
  */
 import type { BrokerEpoch, ConfigResourceType, NodeId, Uuid } from '@kavka/protocol'
-import type { Endpoint, PartitionRegistration } from './image.ts'
+import type { Endpoint, Handover, PartitionRegistration } from './image.ts'
 import type { PartRecord } from './image-parts.ts'
 
 export type MetadataRecord =
@@ -112,6 +112,8 @@ export interface PartitionChangeRecord {
   readonly addingReplicas: readonly NodeId[] | null
   readonly removingReplicas: readonly NodeId[] | null
   readonly leaderRecovery: 'recovered' | 'recovering' | null
+  /** Unchanged if absent, except that a change of the leader ends the handover. */
+  readonly handover?: Handover | 'none'
 }
 
 /** Also removes the topic's partitions and config overrides. */

@@ -60,7 +60,8 @@ export class LeaderElections {
     this.#countElections(records)
     for (const record of records) {
       if (record.kind === 'broker-change' && record.fenced === true) this.#handback.fenced(record.brokerId)
-      if (record.kind === 'partition-change' && record.isr !== null) this.#handback.isrChanged(record, image)
+      if (record.kind === 'partition-change' && (record.isr !== null || record.handover === 'none'))
+        this.#handback.isrChanged(record, image)
     }
     // Enabling unclean election takes effect immediately instead of at the next periodic pass.
     if (records.some(allowsUncleanElection)) this.recover()

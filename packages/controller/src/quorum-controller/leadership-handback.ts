@@ -50,6 +50,7 @@ export class LeadershipHandback {
     this.#schedule.fenced(brokerId, this.#deps.scheduler.monotonicMs())
   }
 
+  /** Also called when a handover is cancelled, so that it is tried again. */
   isrChanged({ topicId, partition }: PartitionRef, image: IndexedImage): void {
     const registration = image.topics.byId.get(topicId)?.partitions[partition]
     if (registration === undefined || !awaitsPreferred(image, registration)) return

@@ -48,9 +48,7 @@ export function* metadataEvents(
   const brokerChanges = records.flatMap((record) => brokerChangeOf(record, before, cause) ?? [])
   for (const change of brokerChanges) yield brokerEvent(change, changes)
   for (const feature of optionalFeatures) yield* feature.events?.(records, before) ?? []
-  const [first] = brokerChanges
-  const ofOperation =
-    first === undefined ? cause : { reason: first.event, description: `broker ${first.brokerId} ${first.what}` }
+  const ofOperation = causeOfPartitionChanges(records, before, cause)
   for (const change of changes) {
     // A broker reports a verified replica with the same request as a lost one.
     const why = cause === REPLICA_REPORT && change.record.replicas !== null ? REASSIGNMENT : ofOperation
@@ -59,6 +57,16 @@ export function* metadataEvents(
     // knows.
     if (cause !== LEADER_PROPOSAL && removedFromIsr(change).length > 0) yield shrinkEvent(change, why)
   }
+}
+
+/** A change of a broker explains the partition changes of the same operation. */
+export function causeOfPartitionChanges(
+  records: readonly MetadataRecord[],
+  before: MetadataImage,
+  cause: ChangeCause,
+): ChangeCause {
+  const [first] = records.flatMap((record) => brokerChangeOf(record, before, cause) ?? [])
+  return first === undefined ? cause : { reason: first.event, description: `broker ${first.brokerId} ${first.what}` }
 }
 
 interface BrokerChange {

@@ -40,8 +40,9 @@ import { RequestHandler } from './request-handler.ts'
 import type { RequestServices } from './request-operations.ts'
 import { MutationQuotas } from './mutation-quotas.ts'
 import { tokenKeysOf } from './token-keys.ts'
-import { metadataEvents } from './metadata-events.ts'
+import { causeOfPartitionChanges, metadataEvents } from './metadata-events.ts'
 import { DegradationWatch } from './degradation-watch.ts'
+import { HandoverWatch } from './handover-watch.ts'
 import type { QuorumControllerDependencies } from './controller-dependencies.ts'
 
 const PROCESS_GONE = {
@@ -58,6 +59,7 @@ type Activity =
       readonly queue: OperationQueue
       readonly voters: VoterChanges
       readonly degradation: DegradationWatch
+      readonly handovers: HandoverWatch
       readonly timers: readonly TimerHandle[]
     }
 
@@ -96,7 +98,9 @@ export class QuorumController implements ControllerService, ReplayObserver {
       onReachable: (brokers) => this.#elections.onReachable(brokers),
       onFullLogDirs: (brokerId) => this.#elections.onFullLogDirs(brokerId),
       onHeartbeat: (heartbeat) => {
-        if (this.#activity.kind === 'active') this.#activity.degradation.heartbeat(heartbeat)
+        if (this.#activity.kind !== 'active') return
+        this.#activity.degradation.heartbeat(heartbeat)
+        this.#activity.handovers.heartbeat(heartbeat)
       },
       recovery: this.#elections.recovery,
       scheduler: dependencies.calendar ?? scheduler,
@@ -196,6 +200,11 @@ export class QuorumController implements ControllerService, ReplayObserver {
 
   #activate(image: IndexedImage, role: RoleState): void {
     const { quorum, codec, scheduler, random, log } = this.#deps
+    const handovers = new HandoverWatch({
+      ...this.#deps,
+      committedImage: () => this.#deps.loader.image,
+      run: (operation) => this.#run(operation),
+    })
     const queue = new OperationQueue(image, role.epoch, {
       settings: this.#settings,
       quorum,
@@ -206,12 +215,13 @@ export class QuorumController implements ControllerService, ReplayObserver {
       reachability: this.#reachability,
       isNearlyFull: (brokerId) => this.#sessions.isNearlyFull(brokerId),
       fullLogDirs: (brokerId) => this.#sessions.fullLogDirs(brokerId),
-      onProposed: (records, { after }) => this.#onProposed(records, after),
+      onProposed: (records, { before, after }) => this.#onProposed(records, before, after),
       onCommitted: ({ cause }, records, before) => {
         const events = metadataEvents(records, before, cause, (election) =>
           this.#elections.recovery.verdictOf(election),
         )
         for (const event of events) logEvent(log, event)
+        handovers.onCommitted(records, before, causeOfPartitionChanges(records, before, cause))
       },
     })
     this.#sessions.reset(image, scheduler.monotonicMs())
@@ -224,7 +234,8 @@ export class QuorumController implements ControllerService, ReplayObserver {
       },
     })
     const degradation = this.#watchDegradation()
-    this.#activity = { kind: 'active', queue, voters, degradation, timers: [...this.#startTimers(), degradation] }
+    const timers = [...this.#startTimers(), degradation, handovers]
+    this.#activity = { kind: 'active', queue, voters, degradation, handovers, timers }
     this.#counters.newActiveControllers++
     log.info(
       { event: 'controller-active', epoch: role.epoch, offset: image.offset },
@@ -246,6 +257,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
     this.#elections.stop()
     this.#reachability.reset()
     activity.queue.close()
+    this.#operationEnds.notify()
     this.#deps.log.info(
       { event: 'controller-resigned' },
       'Renouncing the active controller role: this node lost the leadership of the metadata quorum',
@@ -293,7 +305,8 @@ export class QuorumController implements ControllerService, ReplayObserver {
     if (this.#replicationUpkeep.isDue({ image, settings: this.#settings })) this.#run(replicationDefaultsDuty())
   }
 
-  #onProposed(records: readonly MetadataRecord[], image: IndexedImage): void {
+  #onProposed(records: readonly MetadataRecord[], before: IndexedImage, image: IndexedImage): void {
+    this.#sessions.leadersChanged(before, image)
     for (const record of records) {
       if (record.kind === 'broker-change' && record.fenced === true)
         this.#sessions.fenced(record.brokerId, image.offset)

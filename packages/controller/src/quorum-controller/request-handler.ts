@@ -4,7 +4,9 @@ import { ApiKey, errorCodesIn, fromLegacyForm } from '@kavka/protocol'
 import type { BrokerHeartbeatRequest, ElectLeadersRequest, NodeId } from '@kavka/protocol'
 import { changedThings } from '../audit/changed-things.ts'
 import { isOfNode, servesClients } from '../metadata/access/permissions.ts'
-import { UNCLEAN } from '../metadata/partitions/elect-leaders.ts'
+import { partitionsIn } from '../metadata/partition-index.ts'
+import { afterHandovers, UNCLEAN } from '../metadata/partitions/elect-leaders.ts'
+import { HANDOVER_MS_MAX } from '../metadata/partitions/handover.ts'
 import { GRACE_MS } from '../metadata/unclean-recovery/choose-leader.ts'
 import { sendConverted } from '../extension-requests.ts'
 import type { ControllerReply, ControllerRequest } from '../ports.ts'
@@ -23,6 +25,13 @@ import type { QuorumControllerDependencies } from './controller-dependencies.ts'
 const HAND_OVER_MS_MAX = 500
 /** Propagating a commit takes one round trip. This limit keeps a stalled node from delaying all responses. */
 const KNOWN_EVERYWHERE_MS_MAX = 250
+
+/** The responses to these requests tell the caller that leaderships have moved. */
+const MOVES_LEADERS: ReadonlySet<number> = new Set([
+  ApiKey.ElectLeaders,
+  ApiKey.AlterPlacement,
+  ApiKey.AlterPartitionReassignments,
+])
 
 export interface RequestHandlerDependencies extends QuorumControllerDependencies {
   readonly services: RequestServices
@@ -91,6 +100,7 @@ export class RequestHandler {
     if (active === null || this.isHandingOver || this.#isOfFormerLeadership(request))
       return Promise.resolve(this.#notController())
     let changed: readonly string[] = []
+    let awaitsHandovers = false
     const isForClients = servesClients(request)
     return new Promise((resolve) => {
       this.#deps.run({
@@ -102,6 +112,10 @@ export class RequestHandler {
             decideRequest(context, request, this.#deps.services),
           )
           changed = isOfNode(request) ? [] : changedThings(decision.records, context.image)
+          // A repeated election finds its handovers pending, and has no records.
+          awaitsHandovers =
+            isPreferredElection(request) ||
+            (MOVES_LEADERS.has(request.apiKey) && decision.records.some((record) => 'handover' in record))
           return decision
         },
         completed: (body) => {
@@ -112,8 +126,9 @@ export class RequestHandler {
             else resolve(reply)
           }
           const step = runVoterStep(request, body, active.voters, this.#deps)
-          if (step === null) answer({ kind: 'answered', body })
-          else void step.then(answer)
+          if (step !== null) void step.then(answer)
+          else if (awaitsHandovers) void this.#afterHandovers(request, body).then(answer)
+          else answer({ kind: 'answered', body })
         },
         dropped: (fate) => {
           if (fate === 'unknown') this.#deps.audit.perhapsChanged(request, changed)
@@ -121,6 +136,20 @@ export class RequestHandler {
         },
       })
     })
+  }
+
+  /** Waits for the handovers that are pending now. After a failover, the next controller completes them. */
+  async #afterHandovers(request: ControllerRequest, body: unknown): Promise<ControllerReply> {
+    const { loader, operationEnds, scheduler } = this.#deps
+    const pending = [...partitionsIn(loader.image, loader.image.index.handingOver)]
+    const haveEnded = (): boolean =>
+      this.#deps.active() === null ||
+      pending.every(
+        ({ topic, registration }) =>
+          loader.image.topics.byId.get(topic.id)?.partitions[registration.partition]?.handover === undefined,
+      )
+    await operationEnds.until(haveEnded, scheduler, 2 * HANDOVER_MS_MAX)
+    return { kind: 'answered', body: isPreferredElection(request) ? afterHandovers(loader.image, body as never) : body }
   }
 
   /** Whether the request was sent in an earlier epoch. In that case, the sender has already retried or given up. */
@@ -141,4 +170,8 @@ export class RequestHandler {
     const { leaderId } = this.#deps.quorum.role
     return { kind: 'not-controller', leaderId: leaderId === this.#nodeId ? null : leaderId }
   }
+}
+
+function isPreferredElection({ apiKey, body }: ControllerRequest): boolean {
+  return apiKey === ApiKey.ElectLeaders && (body as ElectLeadersRequest).electionType !== UNCLEAN
 }

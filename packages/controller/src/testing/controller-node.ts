@@ -4,6 +4,7 @@ import type { Logger } from '@kavka/kernel'
 import { ApiKey } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import { VirtualScheduler } from '@kavka/testkit'
+import { partitionsIn } from '../metadata/partition-index.ts'
 import { MetadataLoader } from '../loader/metadata-loader.ts'
 import type { ControllerReply, LivenessProbe } from '../ports.ts'
 import { QuorumController } from '../quorum-controller/quorum-controller.ts'
@@ -25,6 +26,7 @@ export class ControllerNode {
   readonly controller: QuorumController
   /** The audit log messages, with their changes. */
   readonly audited: string[] = []
+  readonly #lastWants = new Map<number, object>()
 
   constructor(properties: Readonly<Record<string, string>> = {}) {
     const probe: LivenessProbe = {
@@ -60,14 +62,21 @@ export class ControllerNode {
     return this.settle()
   }
 
-  /** Runs pending event-loop ticks and commits their proposals. */
+  /** Runs pending event-loop ticks and commits their proposals. Leaders confirm their handovers at once. */
   async settle(ms = 0): Promise<this> {
     for (let i = 0; i < 3; i++) {
       await this.scheduler.advance(i === 0 ? ms : 0)
       this.quorum.commit()
     }
     await this.scheduler.advance(0)
-    return this
+    const { image } = this.loader
+    if (!this.controller.isActive || image.index.handingOver.size === 0) return this
+    for (const { topic, registration } of partitionsIn(image, image.index.handingOver)) {
+      const { leader, partition: partitionIndex, partitionEpoch } = registration
+      const readyHandovers = [{ topicId: topic.id, partitionIndex, partitionEpoch }]
+      void this.heartbeat(leader!, { ...this.#lastWants.get(leader!), readyHandovers })
+    }
+    return this.settle()
   }
 
   request(apiKey: number, apiVersion: number, body: unknown): Promise<ControllerReply> {
@@ -102,6 +111,7 @@ export class ControllerNode {
   }
 
   heartbeat(id: number, wants: object = {}): Promise<ControllerReply> {
+    this.#lastWants.set(id, wants)
     return this.request(ApiKey.BrokerHeartbeat, 1, {
       brokerId: id,
       brokerEpoch: this.epochOf(id),

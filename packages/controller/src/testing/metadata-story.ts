@@ -41,6 +41,7 @@ function play(seed: number, eligibility: Eligibility): void {
   const cleanSteps = eligibility === 'constant' ? steps : [...steps, [1, switchEligibleLeaders] as const]
   const random = seededRandom(seed)
   const cluster = new TestCluster({ seed, properties: { 'min.insync.replicas': String(1 + random.below(3)) } })
+  cluster.confirmsHandovers = false
   const topicIds = new Set<Uuid>()
   for (let step = 0; step < STEPS; step++) {
     const before = cluster.image
@@ -60,6 +61,7 @@ type Step = (cluster: TestCluster, random: Random, id: number) => unknown
 /** Weighted steps that never elect a replica outside the ISR and ELR. */
 const steps: readonly (readonly [weight: number, step: Step])[] = [
   [1, (cluster, _random, id) => cluster.register(id, directories(id))],
+  [1, (cluster, random) => cluster.endHandovers(random.below(3) === 0 ? 'timed-out' : 'ready')],
   [1, registerAfterAnyStop],
   [3, (cluster, _random, id) => cluster.heartbeat(id)],
   [1, (cluster, random, id) => random.below(2) === 0 && cluster.heartbeat(id, { shutDown: true })],
@@ -250,7 +252,8 @@ function alterIsr(cluster: TestCluster, random: Random): Unclean {
   else if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.NEW_LEADER_ELECTED)
     assert(cluster.image === before, 'a refused request changed the metadata', { errorCode })
   // The request completed a reassignment, and the new leader joined the ISR in the same step.
-  return errorCode === ErrorCode.NEW_LEADER_ELECTED ? 'unclean' : 'clean'
+  const elected = cluster.partition(name).leader
+  return elected !== leader && elected !== null && isr.includes(elected) ? 'unclean' : 'clean'
 }
 
 interface StepTaken {
@@ -298,6 +301,8 @@ function checkReplicas(
   assert([...addingReplicas, ...removingReplicas].every(isReplica), 'C2: reassigned, and not a replica', where)
   assert(!replicas.every((id) => removingReplicas.includes(id)), 'C2: all replicas are being removed', where)
   assert(!elr.some((id) => isr.includes(id)), 'C2: eligible and in sync', where)
+  const successor = partition.handover?.successor
+  assert(successor === undefined || (leader !== null && leader !== successor), 'a handover without two ends', where)
   const minIsr = minInsyncReplicas(image, settings, topic.name)
   assert(
     isr.length < Math.min(minIsr, replicas.length) || elr.length === 0,

@@ -22,7 +22,8 @@ import { FORMAT_FEATURE } from '../metadata/features/format-level.ts'
 import { registeredFeatures } from '../metadata/features/readable-parts.ts'
 import type { PartitionRegistration, TopicImage } from '../metadata/image.ts'
 import type { IndexedImage } from '../metadata/partition-index.ts'
-import { emptyIndexedImage } from '../metadata/partition-index.ts'
+import { endHandovers } from '../metadata/partitions/handover.ts'
+import { emptyIndexedImage, partitionsIn } from '../metadata/partition-index.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
 import { UncleanRecovery } from '../metadata/unclean-recovery/unclean-recovery.ts'
 import { optionalFeatures } from '../metadata/optional-features.ts'
@@ -81,6 +82,8 @@ export class TestCluster {
   readonly unconfirmed = new Set<number>()
   readonly settings: ControllerSettings
   readonly random: Random
+  /** Whether each leader confirms its handovers as soon as they are committed. */
+  confirmsHandovers = true
   #incarnations = 0
 
   constructor(
@@ -115,8 +118,13 @@ export class TestCluster {
         if (record.kind === 'broker-change' && record.fenced === true)
           this.sessions.fenced(record.brokerId, this.image.offset)
       }
+      if (this.confirmsHandovers) this.endHandovers('ready')
     }
     return this.image.offset
+  }
+
+  endHandovers(outcome: 'ready' | 'timed-out'): void {
+    this.commit(endHandovers(this.context, [...partitionsIn(this.image, this.image.index.handingOver)], outcome))
   }
 
   apply<Response>(decision: Decision<Response>): Response {

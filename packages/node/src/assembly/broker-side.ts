@@ -145,6 +145,7 @@ export function createBrokerSide(
     known: () => quorum.known,
     voterLease: metadata.voterLease,
     peers: () => replicationCheck?.reports ?? null,
+    readyHandovers: () => replicas.handovers.ready,
     joined: () => replicas.markStrayLogs(),
   })
   const servingChanges = new Signal()
@@ -162,6 +163,7 @@ export function createBrokerSide(
     logger,
     brokerEpoch: () => incarnation.brokerEpoch,
     mayBeFencedEarly: () => membership.mayBeFencedEarly,
+    onHandoverReady: () => membership.handoverReady(),
     // The dynamic configuration is updated before the replica manager receives the same image.
     logConfigOf: (topic) => dynamicConfig.topicConfig(topic),
     throttles: pausing,

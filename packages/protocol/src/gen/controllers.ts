@@ -850,6 +850,7 @@ export interface BrokerHeartbeatRequest {
   readonly fullLogDirs: readonly Uuid[]
   readonly vitals: BrokerHeartbeatRequestBrokerVitals | null
   readonly leaseOffset: number
+  readonly readyHandovers: readonly BrokerHeartbeatRequestReadyHandover[]
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -906,6 +907,13 @@ export interface BrokerHeartbeatRequestReplicaLateness {
   readonly unknownTags?: readonly UnknownTag[]
 }
 
+export interface BrokerHeartbeatRequestReadyHandover {
+  readonly topicId: Uuid
+  readonly partitionIndex: number
+  readonly partitionEpoch: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
 export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> = defineCodec({
   name: 'BrokerHeartbeatRequest',
   apiKey: 63,
@@ -926,6 +934,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         fullLogDirs: [],
         vitals: null,
         leaseOffset: -1,
+        readyHandovers: [],
       }
     }
 
@@ -943,6 +952,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
       let fullLogDirs: readonly Uuid[] = []
       let vitals: BrokerHeartbeatRequestBrokerVitals | null = null
       let leaseOffset: number = -1
+      let readyHandovers: readonly BrokerHeartbeatRequestReadyHandover[] = []
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -971,6 +981,9 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           case 10051:
             leaseOffset = r.int64()
             break
+          case 10052:
+            readyHandovers = readBrokerHeartbeatRequestReadyHandoverList(r, v, r.compactArrayCount(25))
+            break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
         }
@@ -990,6 +1003,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           fullLogDirs,
           vitals,
           leaseOffset,
+          readyHandovers,
           unknownTags,
         }
       }
@@ -1006,6 +1020,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         fullLogDirs,
         vitals,
         leaseOffset,
+        readyHandovers,
       }
     }
 
@@ -1033,6 +1048,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
       const fullLogDirs = x.fullLogDirs ?? []
       const vitals = x.vitals ?? null
       const leaseOffset = x.leaseOffset ?? -1
+      const readyHandovers = x.readyHandovers ?? []
       if (v <= 0) {
         const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
         let tags = unknown.length
@@ -1041,6 +1057,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         if (fullLogDirs.length !== 0) tags++
         if (vitals !== null) tags++
         if (leaseOffset !== -1) tags++
+        if (readyHandovers.length !== 0) tags++
         w.unsignedVarint(tags)
         let next = 0
         next = w.unknownTags(unknown, next, 10000)
@@ -1082,6 +1099,13 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           w.int64(leaseOffset)
           w.endTag(start)
         }
+        next = w.unknownTags(unknown, next, 10052)
+        if (readyHandovers.length !== 0) {
+          const start = w.beginTag(10052)
+          w.unsignedVarint(readyHandovers.length + 1)
+          writeBrokerHeartbeatRequestReadyHandoverList(w, readyHandovers, v)
+          w.endTag(start)
+        }
         w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
       } else if (v <= 1) {
         const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
@@ -1092,6 +1116,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         if (fullLogDirs.length !== 0) tags++
         if (vitals !== null) tags++
         if (leaseOffset !== -1) tags++
+        if (readyHandovers.length !== 0) tags++
         w.unsignedVarint(tags)
         let next = 0
         next = w.unknownTags(unknown, next, 0)
@@ -1140,6 +1165,13 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           w.int64(leaseOffset)
           w.endTag(start)
         }
+        next = w.unknownTags(unknown, next, 10052)
+        if (readyHandovers.length !== 0) {
+          const start = w.beginTag(10052)
+          w.unsignedVarint(readyHandovers.length + 1)
+          writeBrokerHeartbeatRequestReadyHandoverList(w, readyHandovers, v)
+          w.endTag(start)
+        }
         w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
       } else {
         const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
@@ -1151,6 +1183,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         if (fullLogDirs.length !== 0) tags++
         if (vitals !== null) tags++
         if (leaseOffset !== -1) tags++
+        if (readyHandovers.length !== 0) tags++
         w.unsignedVarint(tags)
         let next = 0
         next = w.unknownTags(unknown, next, 0)
@@ -1207,6 +1240,13 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         if (leaseOffset !== -1) {
           const start = w.beginTag(10051)
           w.int64(leaseOffset)
+          w.endTag(start)
+        }
+        next = w.unknownTags(unknown, next, 10052)
+        if (readyHandovers.length !== 0) {
+          const start = w.beginTag(10052)
+          w.unsignedVarint(readyHandovers.length + 1)
+          writeBrokerHeartbeatRequestReadyHandoverList(w, readyHandovers, v)
           w.endTag(start)
         }
         w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
@@ -1515,6 +1555,37 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
 
     function writeBrokerHeartbeatRequestReplicaLatenessList(w: Writer, list: readonly Encodable<BrokerHeartbeatRequestReplicaLateness>[], v: number): void {
       for (const item of list) writeBrokerHeartbeatRequestReplicaLateness(w, item, v)
+    }
+
+    function readBrokerHeartbeatRequestReadyHandover(r: Reader, _v: number): BrokerHeartbeatRequestReadyHandover {
+      const topicId: Uuid = r.uuid()
+      const partitionIndex: number = r.int32()
+      const partitionEpoch: number = r.int32()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topicId, partitionIndex, partitionEpoch, unknownTags }
+      }
+      return { topicId, partitionIndex, partitionEpoch }
+    }
+
+    function readBrokerHeartbeatRequestReadyHandoverList(r: Reader, v: number, count: number): BrokerHeartbeatRequestReadyHandover[] {
+      const list: BrokerHeartbeatRequestReadyHandover[] = []
+      for (let i = 0; i < count; i++) list.push(readBrokerHeartbeatRequestReadyHandover(r, v))
+      return list
+    }
+
+    function writeBrokerHeartbeatRequestReadyHandover(w: Writer, x: Encodable<BrokerHeartbeatRequestReadyHandover>, _v: number): void {
+      const topicId = x.topicId ?? ZERO_UUID
+      w.uuid(topicId)
+      const partitionIndex = x.partitionIndex ?? 0
+      w.int32(partitionIndex)
+      const partitionEpoch = x.partitionEpoch ?? 0
+      w.int32(partitionEpoch)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeBrokerHeartbeatRequestReadyHandoverList(w: Writer, list: readonly Encodable<BrokerHeartbeatRequestReadyHandover>[], v: number): void {
+      for (const item of list) writeBrokerHeartbeatRequestReadyHandover(w, item, v)
     }
 
     return { read: readBrokerHeartbeatRequest, write: writeBrokerHeartbeatRequest, defaults: defaultBrokerHeartbeatRequest }

@@ -205,6 +205,7 @@ export type {
   BrokerHeartbeatRequestBrokerWork,
   BrokerHeartbeatRequestLeaderStall,
   BrokerHeartbeatRequestReplicaLateness,
+  BrokerHeartbeatRequestReadyHandover,
   BrokerHeartbeatResponse,
   BrokerRegistrationRequest,
   BrokerRegistrationRequestListener,

@@ -24,6 +24,8 @@ interface PartitionEvents<Partition> {
   emptied(partition: Partition): void
   /** On a leader: the result of `verificationFor` may have changed. */
   verified(partition: Partition): void
+  /** The leader has made progress during a handover, or the handover has ended. */
+  handoverChanged(partition: Partition): void
 }
 
 export interface PartitionOptions {

@@ -132,8 +132,10 @@ export class Partition extends PartitionStatus implements PartitionView {
 
   /** Applies a partition registration. Stale or repeated metadata does not undo newer state. */
   follow(registration: PartitionRegistration): RoleChange {
+    const wasHandingOver = this.registration.handover !== undefined
     this.#isStandingBy = false
     this.setRegistration(registration)
+    if (wasHandingOver && registration.handover === undefined) this.#dependencies.events.handoverChanged(this)
     this.integrity.follow(registration)
     if (this.current.kind === 'offline') {
       if (!this.integrity.isAwaitingResync) return NO_CHANGE
@@ -161,6 +163,7 @@ export class Partition extends PartitionStatus implements PartitionView {
     const resigned = this.leaderState?.leaderEpoch ?? null
     this.setRole({ kind: 'offline', errorCode })
     this.#failAll(errorCode)
+    if (this.registration.handover !== undefined) this.#dependencies.events.handoverChanged(this)
     return { elected: null, resigned }
   }
 
@@ -366,6 +369,7 @@ export class Partition extends PartitionStatus implements PartitionView {
   #take(step: LeaderStep): void {
     if (step.highWatermark !== null) this.#committed(step.highWatermark)
     if (step.proposal !== null) this.#dependencies.events.proposed(this, step.proposal)
+    if (this.registration.handover !== undefined) this.#dependencies.events.handoverChanged(this)
     // Any step can make the ISR need a follower whose records were withheld.
     if (this.leaderState !== null && this.leaderState.shortFollowers.length > 0) this.waiters.notifyData()
   }

@@ -14,6 +14,7 @@ function write(acks: 1 | -1, durableEndOffset = 1) {
     highWatermark: 0,
     leaderState: { isUnderMinIsr: false, followerWithoutSpace: () => null },
     role: 'leader',
+    registration: {},
     lineage: NO_LINEAGE,
     integrity: { isHandingOver: false },
     current: { kind: 'leader' },

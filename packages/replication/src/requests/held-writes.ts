@@ -1,7 +1,7 @@
 /**
- * Writes with acks=1 that wait for the ISR because this broker may have been fenced early. Once new writes need only
- * the local sync again, so do these. Otherwise a stalled follower would block their connections until the request
- * timeout.
+ * Writes with acks=1 that wait for the ISR because their leader is handing over or may have been fenced early. Once
+ * new writes need only the local sync again, so do these. Otherwise a stalled follower would block their connections
+ * until the request timeout.
  */
 import type { Scheduler, TimerHandle } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
@@ -13,11 +13,11 @@ const CHECK_MS = 20
 
 export class HeldWrites {
   readonly #scheduler: Scheduler
-  readonly #mustHold: () => boolean
-  #held: { readonly partition: Partition; readonly waiter: PartitionWaiter }[] = []
+  readonly #mustHold: (partition: Partition) => boolean
+  readonly #held: { readonly partition: Partition; readonly waiter: PartitionWaiter }[] = []
   #check: TimerHandle | null = null
 
-  constructor(dependencies: { readonly scheduler: Scheduler; readonly mustHold: () => boolean }) {
+  constructor(dependencies: { readonly scheduler: Scheduler; readonly mustHold: (partition: Partition) => boolean }) {
     this.#scheduler = dependencies.scheduler
     this.#mustHold = dependencies.mustHold
   }
@@ -36,15 +36,16 @@ export class HeldWrites {
   #checkLater(): void {
     this.#check ??= this.#scheduler.after(CHECK_MS, () => {
       this.#check = null
-      this.#held = this.#held.filter(({ waiter }) => !waiter.isDone)
-      if (!this.#mustHold()) this.#release()
+      this.#release()
       if (this.#held.length > 0) this.#checkLater()
     })
   }
 
   #release(): void {
     for (const { partition, waiter } of this.#held.splice(0)) {
-      if (partition.log.durableEndOffset >= waiter.requiredOffset) waiter.finish(ErrorCode.NONE, null)
+      if (waiter.isDone) continue
+      if (this.#mustHold(partition)) this.#held.push({ partition, waiter })
+      else if (partition.log.durableEndOffset >= waiter.requiredOffset) waiter.finish(ErrorCode.NONE, null)
       else partition.waiters.durable.add(waiter)
     }
   }

@@ -57,7 +57,7 @@ export class ProducePath {
     this.#scheduler = dependencies.scheduler
     this.#mayBeFencedEarly = dependencies.mayBeFencedEarly ?? (() => false)
     this.#duplicateError = dependencies.duplicateError ?? (() => null)
-    this.#held = new HeldWrites({ scheduler: this.#scheduler, mustHold: this.#mayBeFencedEarly })
+    this.#held = new HeldWrites({ scheduler: this.#scheduler, mustHold: (partition) => this.#mayBeReplaced(partition) })
   }
 
   append(request: AppendRequest): Promise<readonly AppendResult[]> {
@@ -176,8 +176,7 @@ export class ProducePath {
 
   #wait(acks: -1 | 0 | 1, partition: Partition, endOffset: number, index: number, pending: PendingRequest): void {
     if (acks === 0) return
-    // A leader that has been replaced will truncate what only it has stored. Under min ISR, nothing would be committed.
-    if (acks === 1 && this.#mayBeFencedEarly() && partition.leaderState?.isUnderMinIsr === false) {
+    if (acks === 1 && this.#mayBeReplaced(partition)) {
       if (partition.highWatermark >= endOffset) return
       this.#held.add(partition, pending.waitFor(index, endOffset))
     } else if (acks === 1) {
@@ -186,6 +185,14 @@ export class ProducePath {
     } else if (partition.highWatermark < endOffset) {
       partition.waiters.committed.add(pending.waitFor(index, endOffset))
     }
+  }
+
+  /**
+   * A leader that is replaced truncates the records that only it has stored. Under min ISR nothing is committed, so
+   * writes then wait only for a handover, which is short.
+   */
+  #mayBeReplaced({ registration, leaderState }: Partition): boolean {
+    return registration.handover !== undefined || (this.#mayBeFencedEarly() && leaderState?.isUnderMinIsr === false)
   }
 }
 

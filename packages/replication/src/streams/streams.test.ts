@@ -53,6 +53,7 @@ function partitionAt(localId: typeof one, number: number, logs: LogManager, sche
         corruptionChanged: () => {},
         emptied: () => {},
         verified: () => {},
+        handoverChanged: () => {},
         acknowledge: ({ name }) => acknowledged.push(name),
       },
     },

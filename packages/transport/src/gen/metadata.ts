@@ -539,6 +539,7 @@ export interface PartitionRecord {
   readonly partitionEpoch: number
   readonly directories: readonly Uint8Array[]
   readonly uncleanEpoch: number | null
+  readonly handover: Handover | null
 }
 
 export function encodePartitionRecord(message: PartitionRecord, writer: Writer): Writer {
@@ -580,6 +581,7 @@ export function encodePartitionRecord(message: PartitionRecord, writer: Writer):
   if (message.partitionEpoch !== 0) writer.uint32(96).uint32(message.partitionEpoch)
   for (const element of message.directories) writer.uint32(106).bytes(element)
   if (message.uncleanEpoch !== null) writer.uint32(112).uint32(message.uncleanEpoch)
+  if (message.handover !== null) encodeHandover(message.handover, writer.uint32(122).fork()).ldelim()
   return writer
 }
 
@@ -598,6 +600,7 @@ export function decodePartitionRecord(reader: Reader, end: number): PartitionRec
   let partitionEpoch: number = 0
   const directories: Uint8Array[] = []
   let uncleanEpoch: number | null = null
+  let handover: Handover | null = null
   while (reader.pos < end) {
     const tag = reader.uint32()
     switch (tag) {
@@ -673,12 +676,46 @@ export function decodePartitionRecord(reader: Reader, end: number): PartitionRec
       case 112:
         uncleanEpoch = reader.uint32()
         break
+      case 122:
+        handover = decodeHandover(reader, reader.uint32() + reader.pos)
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   exactEnd(reader, end)
-  return { topicId, partition, replicas, isr, elr, lastKnownElr, addingReplicas, removingReplicas, leader, leaderRecovery, leaderEpoch, partitionEpoch, directories, uncleanEpoch }
+  return { topicId, partition, replicas, isr, elr, lastKnownElr, addingReplicas, removingReplicas, leader, leaderRecovery, leaderEpoch, partitionEpoch, directories, uncleanEpoch, handover }
+}
+
+export interface Handover {
+  readonly successor: number | null
+  readonly completesReassignment: boolean
+}
+
+export function encodeHandover(message: Handover, writer: Writer): Writer {
+  if (message.successor !== null) writer.uint32(8).uint32(message.successor)
+  if (message.completesReassignment) writer.uint32(16).bool(message.completesReassignment)
+  return writer
+}
+
+export function decodeHandover(reader: Reader, end: number): Handover {
+  let successor: number | null = null
+  let completesReassignment: boolean = false
+  while (reader.pos < end) {
+    const tag = reader.uint32()
+    switch (tag) {
+      case 8:
+        successor = reader.uint32()
+        break
+      case 16:
+        completesReassignment = reader.bool()
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  exactEnd(reader, end)
+  return { successor, completesReassignment }
 }
 
 export interface NodeIdList {
@@ -727,6 +764,7 @@ export interface PartitionChangeRecord {
   readonly removingReplicas: NodeIdList | null
   readonly leaderRecovery: LeaderRecovery | null
   readonly directories: UuidList | null
+  readonly handover: Handover | null
 }
 
 export function encodePartitionChangeRecord(message: PartitionChangeRecord, writer: Writer): Writer {
@@ -741,6 +779,7 @@ export function encodePartitionChangeRecord(message: PartitionChangeRecord, writ
   if (message.removingReplicas !== null) encodeNodeIdList(message.removingReplicas, writer.uint32(74).fork()).ldelim()
   if (message.leaderRecovery !== null) writer.uint32(80).int32(leaderRecoveryNumbers[message.leaderRecovery])
   if (message.directories !== null) encodeUuidList(message.directories, writer.uint32(90).fork()).ldelim()
+  if (message.handover !== null) encodeHandover(message.handover, writer.uint32(98).fork()).ldelim()
   return writer
 }
 
@@ -756,6 +795,7 @@ export function decodePartitionChangeRecord(reader: Reader, end: number): Partit
   let removingReplicas: NodeIdList | null = null
   let leaderRecovery: LeaderRecovery | null = null
   let directories: UuidList | null = null
+  let handover: Handover | null = null
   while (reader.pos < end) {
     const tag = reader.uint32()
     switch (tag) {
@@ -792,12 +832,15 @@ export function decodePartitionChangeRecord(reader: Reader, end: number): Partit
       case 90:
         directories = decodeUuidList(reader, reader.uint32() + reader.pos)
         break
+      case 98:
+        handover = decodeHandover(reader, reader.uint32() + reader.pos)
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   exactEnd(reader, end)
-  return { topicId, partition, leader, isr, elr, lastKnownElr, replicas, addingReplicas, removingReplicas, leaderRecovery, directories }
+  return { topicId, partition, leader, isr, elr, lastKnownElr, replicas, addingReplicas, removingReplicas, leaderRecovery, directories, handover }
 }
 
 export interface RemoveTopicRecord {

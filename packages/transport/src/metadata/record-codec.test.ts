@@ -103,6 +103,7 @@ const records: readonly MetadataRecord[] = [
     leaderEpoch: 5 as LeaderEpoch,
     partitionEpoch: 6 as PartitionEpoch,
     uncleanEpoch: 5 as LeaderEpoch,
+    handover: { successor: 0 as NodeId, completesReassignment: false },
   },
   ...(['none', 'unchanged', 0 as NodeId, 9 as NodeId] as const).map((leader): MetadataRecord => ({
     kind: 'partition-change',
@@ -117,6 +118,8 @@ const records: readonly MetadataRecord[] = [
     addingReplicas: null,
     removingReplicas: [],
     leaderRecovery: null,
+    ...(leader === 'unchanged' && { handover: { successor: 0 as NodeId, completesReassignment: true } }),
+    ...(leader === 9 && { handover: 'none' }),
   })),
   {
     kind: 'partition-change',
@@ -184,6 +187,7 @@ test('record fields map to the .proto fields of the same name', () => {
           leaderEpoch: 5,
           partitionEpoch: 6,
           uncleanEpoch: 5,
+          handover: { successor: 0 },
         },
       },
     ],

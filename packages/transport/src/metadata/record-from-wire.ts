@@ -1,5 +1,6 @@
 import type {
   BrokerChangeRecord,
+  Handover,
   MetadataRecord,
   PartitionChangeRecord,
   PartitionRecord,
@@ -119,6 +120,7 @@ function registerController(value: wire.RegisterControllerRecord): RegisterContr
 }
 
 function partition(value: wire.PartitionRecord): PartitionRecord {
+  const handover = handoverOf(value.handover)
   return {
     kind: 'partition',
     topicId: uuid(value.topicId),
@@ -136,6 +138,7 @@ function partition(value: wire.PartitionRecord): PartitionRecord {
     leaderEpoch: int32(value.leaderEpoch) as LeaderEpoch,
     partitionEpoch: int32(value.partitionEpoch) as PartitionEpoch,
     ...(value.uncleanEpoch !== null && { uncleanEpoch: int32(value.uncleanEpoch) as LeaderEpoch }),
+    ...(handover !== null && { handover }),
   }
 }
 
@@ -153,7 +156,13 @@ function partitionChange(value: wire.PartitionChangeRecord): PartitionChangeReco
     addingReplicas: list(value.addingReplicas),
     removingReplicas: list(value.removingReplicas),
     leaderRecovery: value.leaderRecovery,
+    ...(value.handover !== null && { handover: handoverOf(value.handover) ?? 'none' }),
   }
+}
+
+function handoverOf(value: wire.Handover | null): Handover | null {
+  if (value === null || value.successor === null) return null
+  return { successor: nodeId(value.successor), completesReassignment: value.completesReassignment }
 }
 
 function changedLeader(leader: number | null): PartitionChangeRecord['leader'] {

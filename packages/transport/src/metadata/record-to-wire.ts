@@ -72,6 +72,7 @@ function partition(record: PartitionRecord): wire.PartitionRecord {
     topicId: uuidToBytes(record.topicId),
     directories: isSaid ? directories(record.directories) : [],
     uncleanEpoch: record.uncleanEpoch ?? null,
+    handover: record.handover ?? null,
   }
 }
 
@@ -80,6 +81,8 @@ function partitionChange(record: PartitionChangeRecord): wire.PartitionChangeRec
     topicId: uuidToBytes(record.topicId),
     partition: record.partition,
     leader: leaderToWire(record.leader),
+    handover:
+      record.handover === 'none' ? { successor: null, completesReassignment: false } : (record.handover ?? null),
     isr: list(record.isr),
     elr: list(record.elr),
     lastKnownElr: list(record.lastKnownElr),

@@ -140,6 +140,7 @@ export class MetadataChecks {
       if (old === partition && image.brokers === previous.brokers) continue
       this.#steps(image, topic, partition, old)
       this.#replication.partitionChanged(topic.id, topic.name, partition, old)
+      this.#replication.handovers.changed(image, truth, partition, old)
     }
   }
 

@@ -12,6 +12,7 @@ import type { ShadowBatch } from '../../node/shadow-log.ts'
 import type { SimulatedProcess } from '@kavka/testkit'
 import type { World } from '../../world/world.ts'
 import type { ClusterView } from '../cluster-view.ts'
+import { HandoverChecks } from './handover-checks.ts'
 import { HolderChecks } from './holder-checks.ts'
 import { InSyncChecks } from './in-sync-checks.ts'
 import { KeptOnDisk } from './kept-on-disk.ts'
@@ -35,6 +36,7 @@ export class ReplicationChecks implements Omit<ReplicaObserver, 'shortened' | 'g
   readonly truth = new Truth()
   readonly content: LogContentChecks
   readonly disks: KeptOnDisk
+  readonly handovers: HandoverChecks
   readonly #world: World
   readonly #cluster: ClusterView
   readonly #isCleaned: (topic: string) => boolean
@@ -53,6 +55,7 @@ export class ReplicationChecks implements Omit<ReplicaObserver, 'shortened' | 'g
     this.content = new LogContentChecks(world)
     this.#cluster = cluster
     this.disks = new KeptOnDisk(cluster, this.content)
+    this.handovers = new HandoverChecks(world, cluster, this.disks)
     this.#inSync = new InSyncChecks(world, cluster, this.disks)
     this.#holders = new HolderChecks(world, cluster, this.disks)
   }

@@ -4,6 +4,7 @@
  */
 import type { BrokerEpoch, NodeId, Uuid } from '@kavka/protocol'
 import type { BrokerRegistration, MetadataImage } from '../image.ts'
+import type { IndexedImage } from '../partition-index.ts'
 import { isDemoted } from '../degradation-part.ts'
 
 interface Session {
@@ -157,6 +158,16 @@ export class BrokerSessions {
     const session = this.#current(brokerId, brokerEpoch)
     if (session === null) return
     session.controlledShutdownOffset = Math.max(session.controlledShutdownOffset ?? -1, offset)
+  }
+
+  /** A handover moves a leadership after the heartbeat that began it. */
+  leadersChanged(before: IndexedImage, after: IndexedImage): void {
+    if (before.index.leaderCounts === after.index.leaderCounts) return
+    for (const [id, count] of before.index.leaderCounts) {
+      const broker = after.brokers.get(id)
+      if (broker?.inControlledShutdown === true && after.index.leaderCounts.get(id) !== count)
+        this.shutdownRecordsAt(id, broker.epoch, after.offset)
+    }
   }
 
   /** The metadata offset that all active brokers have replayed. */

@@ -25,12 +25,13 @@ export function fenceBroker(
 }
 
 /**
- * Removes the broker from some of its ISRs and leaderships. Each of its heartbeats takes another step, and it keeps
- * serving the partitions that have not moved yet. The first step marks the broker, so that it rejoins no ISR.
+ * Removes the broker from some of its ISRs, and starts the handover of some of its leaderships. Each of its heartbeats
+ * takes another step, and it keeps serving the partitions that have not moved yet. The first step marks the broker, so
+ * that it rejoins no ISR.
  */
 export function continueControlledShutdown(context: DecisionContext, broker: BrokerRegistration): MetadataRecord[] {
   const marked = broker.inControlledShutdown ? [] : [brokerChange(broker, { inControlledShutdown: true })]
-  return [...leavePartitions(context, broker, 'leaves', CHANGES_PER_SHUTDOWN_STEP_MAX), ...marked]
+  return [...leavePartitions(context, broker, 'shuts-down', CHANGES_PER_SHUTDOWN_STEP_MAX), ...marked]
 }
 
 /** Unfences the broker and elects it as leader of the leaderless partitions for which it is eligible. */
@@ -64,7 +65,7 @@ export function loseDirectory(context: DecisionContext, broker: BrokerRegistrati
 function leavePartitions(
   context: DecisionContext,
   broker: BrokerRegistration,
-  transition: 'leaves' | 'times-out' = 'leaves',
+  transition: 'shuts-down' | 'leaves' | 'times-out' = 'leaves',
   changesMax = Infinity,
 ): MetadataRecord[] {
   const inSync = filtered(partitionsOn(context.image, broker.id), ({ registration }) =>

@@ -13,6 +13,7 @@ import type { PartImages, PartName } from '../image-parts.ts'
 import { isEmptyPart } from '../part-records.ts'
 import type { SupportedFeature } from '../records.ts'
 import { UNCLEAN_RECOVERY_FEATURE } from './unclean-recovery.ts'
+import { HANDOVER_FEATURE } from './handover.ts'
 import { REASSIGNMENT_CHECK_FEATURE } from './reassignment-check.ts'
 import { REPLICA_REBUILD_FEATURE } from './replica-rebuild.ts'
 import { SCHEMA_VALIDATION_FEATURE } from './schema-validation.ts'
@@ -30,6 +31,7 @@ export const registeredFeatures: readonly SupportedFeature[] = [
   UNCLEAN_RECOVERY_FEATURE,
   REPLICA_REBUILD_FEATURE,
   REASSIGNMENT_CHECK_FEATURE,
+  HANDOVER_FEATURE,
   EXTENSION_APIS_FEATURE,
   ...partNames.map((name) => ({ name: featureOf(name), min: 0, max: 1 })),
 ]

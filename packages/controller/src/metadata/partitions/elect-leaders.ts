@@ -8,11 +8,13 @@ import type { ElectLeadersRequest, ElectLeadersResponse, Encodable } from '@kavk
 import { describeHold } from '../reachability.ts'
 import type { ApiError, Decision, DecisionContext, PartOutcome } from '../decision.ts'
 import { apiError, decided, decidedInParts } from '../decision.ts'
+import type { MetadataImage, PartitionRegistration } from '../image.ts'
 import type { LocatedPartition } from '../partition-index.ts'
 import { partitionsIn } from '../partition-index.ts'
 import type { MetadataRecord } from '../records.ts'
 import { decidePartition } from './election.ts'
 import { partitionDecision } from './partition-changes.ts'
+import { changedPartition } from './topics-delta.ts'
 
 const PREFERRED = 0
 export const UNCLEAN = 1
@@ -89,10 +91,34 @@ function electPreferred(context: DecisionContext, located: LocatedPartition): Pa
   const { leader, replicas, isr } = located.registration
   if (leader === replicas[0]) return failed(NOT_NEEDED)
   const record = decidePartition({ ...partitionDecision(context, located), election: 'preferred' })
-  if (record !== null && record.leader === replicas[0]) return { records: [record], error: apiError(ErrorCode.NONE) }
+  const after = record === null ? located.registration : changedPartition(located.registration, record)
+  if (movesToPreferred(after)) return { records: record === null ? [] : [record], error: apiError(ErrorCode.NONE) }
   const hold = isr.includes(replicas[0]!) ? context.reachability?.holdOn(context.image, replicas[0]!, isr) : null
   const reason = hold && hold.kind !== 'unprobed' ? `: ${describeHold(hold, replicas[0]!)}` : ''
   return failed(apiError(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, `The preferred leader was not available${reason}.`))
+}
+
+function movesToPreferred({ leader, replicas, handover }: PartitionRegistration): boolean {
+  return (handover?.successor ?? leader) === replicas[0]
+}
+
+/** Corrects the response to a preferred election for the handovers that were cancelled after the decision. */
+export function afterHandovers(image: MetadataImage, response: Response): Response {
+  const error = apiError(
+    ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE,
+    'The preferred leader was not available: it failed or did not catch up during the handover.',
+  )
+  const replicaElectionResults = (response.replicaElectionResults ?? []).map(
+    ({ topic = '', partitionResult = [] }) => ({
+      topic,
+      partitionResult: partitionResult.map((result) => {
+        const registration = image.topics.byName.get(topic)?.partitions[result.partitionId!]
+        const isCancelled = registration !== undefined && !movesToPreferred(registration)
+        return result.errorCode === ErrorCode.NONE && isCancelled ? { ...result, ...error } : result
+      }),
+    }),
+  )
+  return { ...response, replicaElectionResults }
 }
 
 function electUncleanly(context: DecisionContext, located: LocatedPartition, recovery: UncleanRecovery): PartOutcome {

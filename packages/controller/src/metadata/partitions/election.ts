@@ -4,7 +4,7 @@
  */
 import { assert } from '@kavka/kernel'
 import type { NodeId, Uuid } from '@kavka/protocol'
-import type { PartitionRegistration } from '../image.ts'
+import type { Handover, PartitionRegistration } from '../image.ts'
 import type { PartitionChangeRecord } from '../records.ts'
 import { partitionChange } from '../records.ts'
 import { verifierOf } from './reassignment-verifier.ts'
@@ -33,6 +33,10 @@ export interface PartitionDecision {
   isOnline(replica: NodeId, directory: Uuid): boolean
   /** False if the broker runs a release that does not verify its replica for a reassignment. */
   canVerify(replica: NodeId): boolean
+  /** Whether the leader is alive and prepares a handover (`handover.ts`). Otherwise it is replaced at once. */
+  readonly canHandOver?: boolean
+  /** Ends the pending handover: the leader has confirmed it, or has not done so in time. */
+  readonly handoverOutcome?: 'ready' | 'timed-out'
   /** Null if ELR is disabled. */
   readonly elr: { readonly minIsr: number } | null
   /** False while a controller of an older release, which expects only the last leader there, is registered. */
@@ -71,11 +75,42 @@ interface Elected {
 
 /** Returns the change record, or null if nothing changes. */
 export function decidePartition(asked: PartitionDecision): PartitionChangeRecord | null {
-  const { topicId, partition } = asked
   const decision = withAssignment(asked)
   const isr = decision.isr ?? decision.partition.isr
+  const elected = elect(decision, isr, eligibleBeforeElection(decision, isr))
+  assert(elected.leader === null || canServe(decision, elected.leader), 'an inactive replica elected', {
+    leader: elected.leader,
+  })
+  if (elected.leader === null || !needsHandover(asked, elected.leader)) return changeOf(asked, decision, elected)
+  // Until the election, the leader stays in the ISR and in the assignment.
+  const { leader } = asked.partition
+  const waiting = withAssignment(
+    asked.isr?.includes(leader!) === false ? { ...asked, isr: asked.partition.isr } : asked,
+    'stays-ongoing',
+  )
+  const completesReassignment = decision.partition.replicas.length < waiting.partition.replicas.length
+  return changeOf(asked, waiting, { leader, unclean: false }, { successor: elected.leader, completesReassignment })
+}
+
+/** Whether the leader may still acknowledge records that `successor` lacks, and can be asked to stop that. */
+function needsHandover(asked: PartitionDecision, successor: NodeId): boolean {
+  const { partition, canHandOver, handoverOutcome, assignment, directories = partition.directories } = asked
+  const { leader, handover } = partition
+  if (leader === null || leader === successor || canHandOver !== true) return false
+  if (handoverOutcome === 'timed-out' || (handoverOutcome === 'ready' && handover?.successor === successor))
+    return false
+  const directory = directories[(assignment ?? partition).replicas.indexOf(leader)]
+  return directory !== undefined && asked.isOnline(leader, directory)
+}
+
+function changeOf(
+  { topicId, partition }: PartitionDecision,
+  decision: PartitionDecision,
+  elected: Elected,
+  handover?: Handover,
+): PartitionChangeRecord | null {
+  const isr = decision.isr ?? decision.partition.isr
   const candidates = eligibleBeforeElection(decision, isr)
-  const elected = elect(decision, isr, candidates)
   const isrAfter = isrAfterElection(decision, isr, elected)
   const elrAfter = eligibleAfterElection(decision, candidates, isrAfter, elected.leader)
   const after = {
@@ -89,10 +124,7 @@ export function decidePartition(asked: PartitionDecision): PartitionChangeRecord
     directories: decision.directories ?? decision.partition.directories,
     leaderRecovery: recoveryAfter(decision, elected),
   }
-  assert(after.leader === null || canServe(decision, after.leader), 'an inactive replica elected', {
-    leader: after.leader,
-  })
-  const change = differenceOf(topicId, partition, after)
+  const change = differenceOf(topicId, partition, after, handover)
   return change !== null && elected.unclean ? { ...change, leaderRecovery: 'recovering' } : change
 }
 
@@ -107,7 +139,7 @@ function recoveryAfter({ partition, leaderRecovery }: PartitionDecision, elected
  * Applies the target assignment. A reassignment (KIP-455) completes when all added replicas are in the ISR, and a
  * replica that stays is known to be intact (`reassignment-verifier.ts`). The replicas in `removing` are then dropped.
  */
-function withAssignment(decision: PartitionDecision): PartitionDecision {
+function withAssignment(decision: PartitionDecision, progress?: 'stays-ongoing'): PartitionDecision {
   const { partition } = decision
   const directories = decision.directories ?? partition.directories
   const { replicas, adding, removing } = decision.assignment ?? {
@@ -125,7 +157,8 @@ function withAssignment(decision: PartitionDecision): PartitionDecision {
   const hasJustCopied = added.some((id) => !partition.isr.includes(id))
   const verifier = hasJustCopied ? null : verifierOf({ ...ongoing, isr })
   const awaitsVerification = verifier !== null && verifier !== decision.verified && decision.canVerify(verifier)
-  if (!isCaughtUp || awaitsVerification) return { ...decision, partition: ongoing, isr, directories }
+  if (!isCaughtUp || awaitsVerification || progress === 'stays-ongoing')
+    return { ...decision, partition: ongoing, isr, directories }
   const kept = directories.filter((_, i) => stays(replicas[i]!))
   const target = {
     ...partition,
@@ -157,7 +190,7 @@ function mayLead(
 
 function elect(decision: PartitionDecision, isr: readonly NodeId[], elr: readonly NodeId[]): Elected {
   const {
-    partition: { replicas, leader },
+    partition: { replicas, leader, handover },
     election,
   } = decision
   if (decision.uncleanLeader !== undefined) return { leader: decision.uncleanLeader, unclean: true }
@@ -168,9 +201,12 @@ function elect(decision: PartitionDecision, isr: readonly NodeId[], elr: readonl
   const isWritable = (replica: NodeId): boolean => isReachable(replica) && !isFull(decision, replica)
   const isWanted = (replica: NodeId): boolean => decision.isAvoided?.(replica) !== true && isWritable(replica)
   if (election === 'preferred' && isWanted(preferred)) return { leader: preferred, unclean: false }
-  if (leader !== null && isWanted(leader)) return { leader, unclean: false }
-  const wanted =
-    replicas.find((id) => isWanted(id) && decision.stalled?.includes(id) !== true) ?? replicas.find(isWanted)
+  const isFit = (replica: NodeId): boolean => isWanted(replica) && decision.stalled?.includes(replica) !== true
+  const successor = handover !== undefined && isFit(handover.successor) ? handover.successor : undefined
+  // A handover that has timed out could lose records, so it is cancelled if the leader can stay.
+  const isHandingOver = successor !== undefined && decision.handoverOutcome !== 'timed-out'
+  if (leader !== null && isWanted(leader) && !isHandingOver) return { leader, unclean: false }
+  const wanted = successor ?? replicas.find(isFit) ?? replicas.find(isWanted)
   const leaderFirst = leader === null ? replicas : [leader, ...replicas]
   const clean = wanted ?? leaderFirst.find(isWritable) ?? leaderFirst.find(isReachable)
   return { leader: clean ?? replicas.find(isSafe) ?? null, unclean: false }
@@ -259,6 +295,7 @@ function differenceOf(
   topicId: Uuid,
   before: PartitionRegistration,
   after: PartitionAfter,
+  handover: Handover | undefined,
 ): PartitionChangeRecord | null {
   const loses = before.replicas.some((id) => !after.replicas.includes(id))
   const isSame = after.leader === before.leader
@@ -277,6 +314,11 @@ function differenceOf(
     leaderRecovery: after.leaderRecovery === before.leaderRecovery ? null : after.leaderRecovery,
   }
   const { leader: _, ...sets } = change
+  const isSameHandover =
+    handover?.successor === before.handover?.successor &&
+    handover?.completesReassignment === before.handover?.completesReassignment
+  if (isSame && !isSameHandover)
+    return partitionChange(topicId, before.partition, { ...change, handover: handover ?? 'none' })
   if (leader === 'unchanged' && Object.values(sets).every((set) => set === null)) return null
   return partitionChange(topicId, before.partition, change)
 }

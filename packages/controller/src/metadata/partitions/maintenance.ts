@@ -21,6 +21,7 @@ export function preferredElections(
   const ready = taken(partitionsIn(image, image.index.imbalanced), ({ registration }) => {
     const preferred = registration.replicas[0]!
     if (!awaitsPreferred(image, registration) || !mayHave(preferred)) return false
+    if (registration.handover?.successor === preferred) return false
     if (isOnFullDisk(context, preferred, directoryOf(registration, preferred))) return false
     return (reachability?.holdOn(image, preferred, registration.isr) ?? null) === null
   })

@@ -9,6 +9,7 @@ import type { LocatedPartition } from '../partition-index.ts'
 import { degradationOf, isAvoided } from '../degradation-part.ts'
 import type { PartitionChangeRecord } from '../records.ts'
 import { minIsrCap } from '../started-moves.ts'
+import { controllersCompleteHandovers, preparesHandovers } from '../features/handover.ts'
 import { verifiesForReassignments } from '../features/reassignment-check.ts'
 import { controllersCompareLogs } from '../features/unclean-recovery.ts'
 import type { ElectionKind, PartitionDecision } from './election.ts'
@@ -17,8 +18,11 @@ import { decidePartition } from './election.ts'
 /** A change of one broker's state that is not yet in the image. */
 export interface BrokerTransition {
   readonly brokerId: NodeId
-  /** `stopped-uncleanly`: the broker may have lost acknowledged records and is removed from the ELR. */
-  readonly transition: 'leaves' | 'times-out' | 'stopped-uncleanly' | 'returns'
+  /**
+   * `shuts-down`: the broker still serves, and hands its leaderships over.
+   * `stopped-uncleanly`: the broker may have lost acknowledged records and is removed from the ELR.
+   */
+  readonly transition: 'shuts-down' | 'leaves' | 'times-out' | 'stopped-uncleanly' | 'returns'
 }
 
 export function elrEnabled(image: MetadataImage): boolean {
@@ -49,7 +53,7 @@ export function partitionDecision(context: DecisionContext, located: LocatedPart
 }
 
 /** Like `partitionDecision` for many partitions, with per-topic settings looked up only once. */
-class PartitionDecisions {
+export class PartitionDecisions {
   readonly #context: DecisionContext
   readonly #isActive: (replica: NodeId) => boolean
   readonly #isConfirmed: (replica: NodeId) => boolean
@@ -60,6 +64,7 @@ class PartitionDecisions {
   readonly #canVerify: (replica: NodeId) => boolean
   readonly #elrEnabled: boolean
   readonly #keepsLastKnownElr: boolean
+  readonly #completesHandovers: boolean
   #policy: Pick<PartitionDecision, 'topicId' | 'elr'> | null = null
 
   constructor(context: DecisionContext) {
@@ -68,6 +73,7 @@ class PartitionDecisions {
     this.#isActive = (replica) => isActive(image, replica)
     this.#isConfirmed = (replica) => isActive(image, replica) && context.isUnconfirmed?.(replica) !== true
     this.#keepsLastKnownElr = controllersCompareLogs(image)
+    this.#completesHandovers = controllersCompleteHandovers(image)
     this.#isOnline = (replica, directory) => {
       const broker = image.brokers.get(replica)
       return broker !== undefined && hasOnlineDirectory(broker, directory)
@@ -82,6 +88,7 @@ class PartitionDecisions {
   of({ topic, registration }: LocatedPartition): PartitionDecision {
     if (this.#policy?.topicId !== topic.id) this.#policy = this.#policyOf(topic)
     const { topicId, elr } = this.#policy
+    const { leader } = registration
     const cap = minIsrCap(this.#context.image, topicId, registration)
     return {
       topicId,
@@ -94,6 +101,7 @@ class PartitionDecisions {
       isFull: this.#isFull,
       isHeld: this.#isHeld,
       canVerify: this.#canVerify,
+      canHandOver: this.#completesHandovers && leader !== null && preparesHandovers(this.#context.image, leader),
       stalled:
         registration.leader === null ? undefined : degradationOf(this.#context.image, registration.leader)?.peers,
       elr: elr !== null && cap < elr.minIsr ? { ...elr, minIsr: cap } : elr,
@@ -141,14 +149,20 @@ export function electionRecords(
   return records
 }
 
-function afterTransition(
+export function afterTransition(
   context: DecisionContext,
   decision: PartitionDecision,
   { brokerId, transition }: BrokerTransition,
 ): PartitionDecision {
   if (transition === 'returns') return { ...decision, isActive: (id) => id === brokerId || decision.isActive(id) }
   const isr = decision.partition.isr.filter((id) => id !== brokerId)
-  const left = { ...decision, isActive: (id: NodeId) => id !== brokerId && decision.isActive(id), isr }
+  const hasLeaderFailed = brokerId === decision.partition.leader && transition !== 'shuts-down'
+  const left = {
+    ...decision,
+    isActive: (id: NodeId) => id !== brokerId && decision.isActive(id),
+    isr,
+    ...(hasLeaderFailed && { canHandOver: false }),
+  }
   // After a power failure, the remaining ISR member may be down without being fenced yet. If it led alone, it would be
   // the only replica known to be complete. The partition therefore has no leader until that broker sends a heartbeat.
   const { partition, elr, keepsLastKnownElr } = decision

@@ -123,6 +123,7 @@ function createdPartition(record: PartitionRecord): PartitionRegistration {
     leaderEpoch: record.leaderEpoch,
     partitionEpoch: record.partitionEpoch,
     ...(record.uncleanEpoch !== undefined && { uncleanEpoch: record.uncleanEpoch }),
+    ...(record.handover !== undefined && { handover: record.handover }),
   }
 }
 
@@ -135,6 +136,8 @@ export function changedPartition(before: PartitionRegistration, record: Partitio
   const elects = record.leader !== 'unchanged'
   const leaderEpoch = (before.leaderEpoch + (elects ? 1 : 0)) as LeaderEpoch
   const uncleanEpoch = elects && record.leaderRecovery === 'recovering' ? leaderEpoch : before.uncleanEpoch
+  const leader = leaderAfter(before, record)
+  const handover = record.handover ?? (leader === before.leader ? before.handover : undefined) ?? 'none'
   return {
     partition: before.partition,
     replicas: record.replicas ?? before.replicas,
@@ -144,11 +147,12 @@ export function changedPartition(before: PartitionRegistration, record: Partitio
     lastKnownElr: record.lastKnownElr ?? before.lastKnownElr,
     addingReplicas: record.addingReplicas ?? before.addingReplicas,
     removingReplicas: record.removingReplicas ?? before.removingReplicas,
-    leader: leaderAfter(before, record),
+    leader,
     leaderRecovery: record.leaderRecovery ?? before.leaderRecovery,
     leaderEpoch,
     partitionEpoch: (before.partitionEpoch + 1) as PartitionEpoch,
     ...(uncleanEpoch !== undefined && { uncleanEpoch }),
+    ...(handover !== 'none' && { handover }),
   }
 }
 

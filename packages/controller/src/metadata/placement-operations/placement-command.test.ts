@@ -195,7 +195,7 @@ test('a broker in maintenance leads only where no other replica can', () => {
   cluster.fence(3)
   expect(cluster.partition('a').leader).toBe(1)
   cluster.start(3)
-  expect([cluster.alterIsr('a', [1, 3]), cluster.partition('a').leader]).toEqual([ErrorCode.NEW_LEADER_ELECTED, 3])
+  expect([cluster.alterIsr('a', [1, 3]), cluster.partition('a').leader]).toEqual([ErrorCode.NONE, 3])
   maintenance(1, false)
   expect(cluster.partition('a').leader).toBe(1)
 })

@@ -1,0 +1,107 @@
+/** P19: a leader change that replaces a live leader loses no record that was acknowledged with `acks=1`. */
+import { directoryOf, hasOnlineDirectory, isDemoted } from '@kavka/controller'
+import type { MetadataImage, PartitionRegistration } from '@kavka/controller'
+import type { NodeId } from '@kavka/protocol'
+import type { ShadowLog } from '../../node/shadow-log.ts'
+import type { World } from '../../world/world.ts'
+import type { ClusterView } from '../cluster-view.ts'
+import type { KeptOnDisk } from './kept-on-disk.ts'
+import type { PartitionTruth } from './truth.ts'
+
+/** The shortest timeouts of a handover, on a controller whose clock runs twice as fast. */
+const TIMEOUT_MS_MIN = { demoted: 450, healthy: 2_450 }
+
+interface Ack {
+  readonly base: number
+  readonly crc: number
+}
+
+/** The consecutive leader epochs of one broker. */
+interface Tenure {
+  readonly leader: NodeId | null
+  readonly fromEpoch: number
+  /** Acknowledged by this leader, or by those that handed over to it. */
+  acks: Ack[]
+  handoverSinceMs: number | null
+  /** If the tenure ended with a handover: the successor's log end offset. Later acknowledgments must be below it. */
+  ended?: { readonly successorEnd: number; readonly hasTimedOut: boolean }
+}
+
+export class HandoverChecks {
+  readonly #world: World
+  readonly #cluster: ClusterView
+  readonly #disks: KeptOnDisk
+  readonly #tenures = new Map<PartitionTruth, Tenure[]>()
+
+  constructor(world: World, cluster: ClusterView, disks: KeptOnDisk) {
+    this.#world = world
+    this.#cluster = cluster
+    this.#disks = disks
+  }
+
+  /** Called inside the node's process. The node may not know yet that it has been replaced. */
+  acknowledged(node: NodeId, leaderEpoch: number, truth: PartitionTruth, ack: Ack): void {
+    const tenure = this.#tenures.get(truth)?.findLast(({ fromEpoch }) => fromEpoch <= leaderEpoch)
+    if (tenure?.leader !== node) return
+    if (tenure.ended === undefined) tenure.acks.push(ack)
+    else this.#judge(truth, tenure, ack, ack.base < tenure.ended.successorEnd)
+  }
+
+  changed(
+    image: MetadataImage,
+    truth: PartitionTruth,
+    now: PartitionRegistration,
+    before?: PartitionRegistration,
+  ): void {
+    const tenures = this.#tenures.getOrInsert(truth, [])
+    const last = tenures.at(-1)
+    // An image can cover several elections, which may have included a failure.
+    const epochs = now.leaderEpoch - (before?.leaderEpoch ?? -Infinity)
+    if (last?.leader === now.leader && epochs <= 1) {
+      last.handoverSinceMs = now.handover === undefined ? null : (last.handoverSinceMs ?? this.#world.nowMs)
+      return
+    }
+    const acks = last !== undefined && epochs === 1 ? this.#handOver(image, truth, last, now) : []
+    tenures.push({ leader: now.leader, fromEpoch: now.leaderEpoch, acks, handoverSinceMs: null })
+  }
+
+  /** Returns the acknowledged records that the successor is now responsible for. */
+  #handOver(image: MetadataImage, truth: PartitionTruth, tenure: Tenure, now: PartitionRegistration): Ack[] {
+    const { leader } = tenure
+    if (leader === null || now.leader === null || !this.#isIntact(image, leader, now)) return []
+    const log = this.#isIntact(image, now.leader, now) ? this.#logOf(now.leader, truth) : null
+    if (log === null) return []
+    const waitedMs = this.#world.nowMs - (tenure.handoverSinceMs ?? Infinity)
+    const hasTimedOut = waitedMs >= TIMEOUT_MS_MIN[isDemoted(image, leader) ? 'demoted' : 'healthy']
+    tenure.ended = { successorEnd: log.end, hasTimedOut }
+    const isStored = ({ base, crc }: Ack): boolean => log.batches[log.indexOf(base)]?.crc === crc
+    for (const ack of tenure.acks) this.#judge(truth, tenure, ack, isStored(ack))
+    return tenure.acks.filter(isStored)
+  }
+
+  #judge(truth: PartitionTruth, { leader, ended }: Tenure, ack: Ack, isStored: boolean): void {
+    const isKept = isStored || truth.byBase.get(ack.base)?.crc === ack.crc
+    const details = { partition: `${truth.topic}-${truth.partition}`, leader, ...ack, ...ended }
+    this.#world.judgeUnless(
+      ended!.hasTimedOut ? 'handover timed out' : null,
+      'P19 HandoverKeepsAcknowledged',
+      isKept,
+      details,
+    )
+  }
+
+  /** Whether the controller knows of no failure of the replica, and no fault has destroyed its data. */
+  #isIntact(image: MetadataImage, id: NodeId, now: PartitionRegistration): boolean {
+    const broker = image.brokers.get(id)
+    if (broker === undefined || broker.fenced || this.#disks.isCorrupt(id)) return false
+    return !now.replicas.includes(id) || hasOnlineDirectory(broker, directoryOf(now, id))
+  }
+
+  /** Null if the replica has failed, which the controller may not know yet. */
+  #logOf(id: NodeId, truth: PartitionTruth): ShadowLog | null {
+    const node = this.#cluster.node(id)
+    const replica = node?.logs?.replica(truth) ?? null
+    const isServing = node?.replicas?.partition(truth)?.role === 'follower'
+    return isServing && replica?.topicId === truth.topicId && replica.log.corruption === null ? replica.shadow : null
+  }
+}
