@@ -2,7 +2,7 @@ import { ApiKey, batchCrc, buildBatch, ErrorCode } from '@kavka/protocol'
 import type { ElectLeadersResponse, NodeId } from '@kavka/protocol'
 import { produce } from '../clients/produce.ts'
 import { shadowBatchesOf } from '../node/shadow-log.ts'
-import { withTieredCluster } from '../tiering/tiered-cluster.ts'
+import { Position, withTieredCluster } from '../tiering/tiered-cluster.ts'
 import type { TieredCluster } from '../tiering/tiered-cluster.ts'
 import { makeSick } from './sick-node.ts'
 
@@ -28,8 +28,7 @@ function withWrites(scenario: (test: TieredCluster) => Promise<void>, minIsr = '
     await test.sleep(1_000)
     for (const [index, topic] of Object.keys(TOPICS).entries()) {
       const acknowledged = await writers[index]!
-      const { records } = (await test.fetch({ [topic]: 0 }))[0]!
-      const served = new Set(shadowBatchesOf(records!).map(({ crc }) => crc))
+      const served = await checksumsIn(test, topic)
       expect(acknowledged.size).toBeGreaterThan(50)
       expect({ topic, lost: acknowledged.difference(served).size }).toEqual({ topic, lost: 0 })
     }
@@ -41,7 +40,9 @@ async function write(test: TieredCluster, topic: string, isOver: () => boolean):
   const acknowledged = new Set<number>()
   let leader = test.leaderOf(topic)
   for (let count = 0; !isOver(); count++) {
-    const records = buildBatch([{ timestamp: 0, key: null, value: Buffer.from(`${topic} ${count}`) }])
+    const records = buildBatch([
+      { timestamp: Math.floor(test.client.process.wallMs()), key: null, value: Buffer.from(`${topic} ${count}`) },
+    ])
     const crc = batchCrc(records, 0)
     const batch = { topicPartition: { topic, partition: 0 }, topicId: null, records, crc, count: 1 }
     const connection = test.client.connections.orderedTo(leader)
@@ -52,6 +53,18 @@ async function write(test: TieredCluster, topic: string, isOver: () => boolean):
     await test.sleep(WRITE_INTERVAL_MS)
   }
   return acknowledged
+}
+
+async function checksumsIn(test: TieredCluster, topic: string): Promise<Set<number>> {
+  const checksums = new Set<number>()
+  const end = await test.offsetAt(topic, Position.latest)
+  for (let next = 0; next < end;) {
+    for (const { crc, last } of shadowBatchesOf((await test.fetch({ [topic]: next }))[0]!.records!)) {
+      checksums.add(crc)
+      next = last + 1
+    }
+  }
+  return checksums
 }
 
 /** The followers of A fall behind, for less time than a demotion needs. */

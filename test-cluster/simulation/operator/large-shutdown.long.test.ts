@@ -52,7 +52,8 @@ test(
         const [leaving, other] = cluster.nodeIds.filter((id) => id !== controller.id) as [NodeId, NodeId]
         const stopped = hosts.stop(leaving, 'clean')
         while (isrCount(controller.loader!.image, leaving) === PARTITIONS) await test.sleep(0.1)
-        expect(isrCount(controller.loader!.image, leaving)).toBe(100)
+        const { image } = controller.loader!
+        expect(isrCount(image, leaving) - image.index.handingOver.size).toBe(100)
         if (failure === 'broker') await hosts.stop(leaving, 'power')
         if (failure === 'controller') await hosts.stop(controller.id, 'power')
         if (failure === 'second shutdown') await hosts.stop(other, 'clean')

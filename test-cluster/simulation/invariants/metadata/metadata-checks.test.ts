@@ -64,7 +64,11 @@ function commit(
   entries: readonly (readonly MetadataRecord[])[],
 ): void {
   const truth = { of: () => ({ minIsr: 2 }) }
-  const replication = { truth, partitionChanged: () => {} } as unknown as MetadataChecksDependencies['replication']
+  const replication = {
+    truth,
+    partitionChanged: () => {},
+    handovers: { changed: () => {} },
+  } as unknown as MetadataChecksDependencies['replication']
   const minIsrOf: MetadataChecksDependencies['minIsrOf'] = (image) =>
     Number(image.configs.get('2:t')?.get('min.insync.replicas') ?? 2)
   const checks = new MetadataChecks({ replication, reassignments, world, minIsrOf })

@@ -96,7 +96,7 @@ export function decideAlterPartition(
     records.push(record)
     const after = changedPartition(registration, record)
     if (after.leader === registration.leader) return resultOf(after)
-    // The change replaced a leader that takes no part in a handover, for example by completing a reassignment (KIP-455).
+    // The change replaced the leader without a handover, for example by completing a reassignment (KIP-455).
     // This is the only error response that comes with a change.
     return { partitionIndex: registration.partition, errorCode: ErrorCode.NEW_LEADER_ELECTED }
   }
