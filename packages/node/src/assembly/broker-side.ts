@@ -134,16 +134,10 @@ export function createBrokerSide(
 ): BrokerSide {
   const { scheduler, random, loggers, incarnation } = deps
   const { logs, dynamicConfig } = opened
-  const { loader, channel, quorum } = metadata
+  const { loader, channel } = metadata
   const replicationCheck = watchReplication(settings, { ...deps, metadata, changed: () => membership.peersChanged() })
   const membership: BrokerMembership = new BrokerMembership(settings, {
-    ...deps,
-    logger: loggers.get('kafka.server.BrokerLifecycleManager'),
-    logs,
-    loader,
-    channel,
-    known: () => quorum.known,
-    voterLease: metadata.voterLease,
+    ...membershipDependencies(metadata, logs, deps),
     peers: () => replicationCheck?.reports ?? null,
     readyHandovers: () => replicas.handovers.ready,
     joined: () => replicas.markStrayLogs(),
@@ -197,6 +191,15 @@ export function createBrokerSide(
   }
   const parts = { logs, membership, replicas, replicationCheck, throttles, placement, peerProbes, features, tiering }
   return { ...coordinators, ...parts, backup, fetchSessions, pausedReplicas: pausing.pausedCount, stop }
+}
+
+function membershipDependencies(
+  { loader, channel, quorum, voterLease }: MetadataSide,
+  logs: LogManager,
+  deps: BrokerSideDependencies,
+): Omit<ConstructorParameters<typeof BrokerMembership>[1], 'peers' | 'readyHandovers' | 'joined'> {
+  const logger = deps.loggers.get('kafka.server.BrokerLifecycleManager')
+  return { ...deps, logger, logs, loader, channel, known: () => quorum.known, voterLease }
 }
 
 function createFetchSessions({ config }: NodeSettings, { random }: BrokerSideDependencies): FetchSessionCache {
