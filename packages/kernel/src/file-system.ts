@@ -3,7 +3,7 @@ import { dirname } from 'node:path'
 /**
  * The file system interface of the storage layer. Writes can be lost in a crash until `sync`. Creating, renaming or
  * removing a file is durable only after `syncDirectory` on its parent. Failures are Node.js errors (`code`: ENOENT,
- * EEXIST, ENOSPC, EIO, EMFILE …).
+ * EEXIST, ENOSPC, EDQUOT, EIO, EMFILE …).
  *
  * A new file is new: `open` with mode `create`, `createDirectory` and `rename` fail with EEXIST if the name is in use.
  * Only `writeFile` and a rename with `replace` discard an existing file.
@@ -113,6 +113,11 @@ export function isDiskError(error: unknown): error is NodeJS.ErrnoException {
 /** Returns true if the disk or a quota has no bytes or no inodes left. */
 export function isOutOfSpace(error: unknown): boolean {
   return isDiskError(error) && (error.code === 'ENOSPC' || error.code === 'EDQUOT')
+}
+
+/** Returns true if the node lacks space, file descriptors or memory. Such an error does not indicate a failed disk. */
+export function isResourceShortage(error: unknown): boolean {
+  return isOutOfSpace(error) || (isDiskError(error) && ['EMFILE', 'ENFILE', 'ENOMEM'].includes(error.code!))
 }
 
 /**

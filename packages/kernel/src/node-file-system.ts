@@ -4,6 +4,7 @@ import { linuxDirectReads } from './linux-direct-reads.ts'
 import { makeDirectory } from './make-directory.ts'
 import { isDiskError, isSharingError } from './file-system.ts'
 import type { File, FileMode, FileSystem, RenameMode } from './file-system.ts'
+import { namingErrors } from './system-errors.ts'
 
 /** Half a second in total. */
 const RENAME_PAUSES_MS = [1, 4, 15, 80, 400]
@@ -17,11 +18,11 @@ const flagsByMode: Record<FileMode, number> = {
 }
 
 /** The real file system. */
-export const nodeFileSystem: FileSystem = {
+export const nodeFileSystem = namingErrors<FileSystem>({
   // Other systems ignore O_DIRECT or take it as a hint, and no error reveals that.
   directReads: process.platform === 'linux' ? linuxDirectReads : undefined,
   open: (path, mode) => openFile(path, mode),
-  readFile: (path) => naming(path, () => fs.readFileSync(path)),
+  readFile: (path) => addingPath(path, () => fs.readFileSync(path)),
   writeFile: (path, content) => fs.writeFileSync(path, content),
   exists: (path) => fs.existsSync(path),
   list: (path) => fs.readdirSync(path).toSorted(),
@@ -47,7 +48,7 @@ export const nodeFileSystem: FileSystem = {
   syncDirectory,
   syncDirectoryInBackground,
   space: (path) => ({ ...spaceOf(fs.statfsSync(path)), device: String(fs.statSync(path).dev) }),
-}
+})
 
 /** Inode numbers can exceed the precision of a `number`. */
 function identityOf(path: string): string | null {
@@ -119,11 +120,11 @@ async function syncDirectoryInBackground(path: string): Promise<void> {
 function openFile(path: string, mode: FileMode): File {
   const descriptor = fs.openSync(path, flagsByMode[mode], 0o644)
   openPaths.set(descriptor, path)
-  return {
+  return namingErrors<File>({
     path,
     sizeBytes: () => fs.fstatSync(descriptor).size,
     readSync: (target, targetOffset, length, position) =>
-      naming(path, () => readFully(descriptor, target, targetOffset, length, position)),
+      addingPath(path, () => readFully(descriptor, target, targetOffset, length, position)),
     read: (target, targetOffset, length, position) =>
       new Promise((resolve, reject) => {
         fs.read(descriptor, target, targetOffset, length, position, (error, bytesRead) => {
@@ -145,10 +146,10 @@ function openFile(path: string, mode: FileMode): File {
       openPaths.delete(descriptor)
       fs.closeSync(descriptor)
     },
-  }
+  })
 }
 
-function naming<Result>(path: string, read: () => Result): Result {
+function addingPath<Result>(path: string, read: () => Result): Result {
   try {
     return read()
   } catch (error) {

@@ -2,7 +2,7 @@
  * Compacts the logs with `cleanup.policy=compact`, one at a time: the overdue ones first, then the dirtiest. An
  * uncleanable log is skipped for a while.
  */
-import { every, forEachInSlices } from '@kavka/kernel'
+import { every, forEachInSlices, isResourceShortage } from '@kavka/kernel'
 import type { FileSystem, Logger, Random, Scheduler, TimerHandle } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import type { CleaningRunner } from '../log/cleaner/cleaning-runner.ts'
@@ -41,8 +41,6 @@ const COORDINATORS_INTERVAL_MS = 1_000
 const LOGS_PER_CHECKPOINT_MAX = 128
 /** An uncleanable log is retried after this time, because the cause may be temporary. */
 const UNCLEANABLE_RETRY_MS = 600_000
-/** Resource shortages, which do not indicate a failed disk. */
-const TRANSIENT_ERRORS = ['EMFILE', 'ENFILE', 'ENOSPC', 'EDQUOT', 'ENOMEM']
 
 export class LogCleaner {
   readonly #dependencies: LogCleanerDependencies
@@ -239,7 +237,7 @@ export class LogCleaner {
     } else if (outcome.kind === 'refused' || outcome.kind === 'lost') {
       this.figures.refused(outcome.kind === 'lost')
       this.#setAside(log, outcome.problem)
-    } else if (TRANSIENT_ERRORS.includes(outcome.code)) {
+    } else if (isResourceShortage(outcome)) {
       this.#setAside(log, outcome.message)
     } else {
       log.cleaner.end(null)

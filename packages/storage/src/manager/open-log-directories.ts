@@ -1,5 +1,5 @@
 /** Locks and identifies the log directories at startup. A directory whose disk fails goes offline if others remain. */
-import { assert, failure, makeDirectoryDurably, success } from '@kavka/kernel'
+import { assert, failure, isOutOfSpace, makeDirectoryDurably, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import { ZERO_UUID } from '@kavka/protocol'
 import type { BoundFileSystem } from '../files/bound-file-system.ts'
@@ -110,8 +110,8 @@ function openStore(
     const opened = LogDirectoryStore.open(path, options, ports)
     return opened.ok ? opened : failure({ kind: 'locked-or-foreign', message: opened.error })
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException
-    const advice = code === 'ENOSPC' ? '. Free a few megabytes on its disk, but remove no file in the directory' : ''
+    const { message } = error as Error
+    const advice = isOutOfSpace(error) ? '. Free a few megabytes on its disk, but remove no file in the directory' : ''
     return failure({ kind: 'failed', message: `${path} cannot be used as a log directory: ${message}${advice}` })
   }
 }

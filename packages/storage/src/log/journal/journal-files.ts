@@ -7,7 +7,7 @@
  * A file is in exactly one of these states. A recovery replays the current and the filled files. All other records in
  * the files are stale, and are overwritten with new frames or with zeros.
  */
-import { assert, isDiskError, replaceFileDurably } from '@kavka/kernel'
+import { assert, isOutOfSpace, isResourceShortage, replaceFileDurably } from '@kavka/kernel'
 import type { File, FileSystem } from '@kavka/kernel'
 import { removeAuxiliaryFile } from '../../files/auxiliary-files.ts'
 import { markAsJournaled } from '../../files/meta-properties.ts'
@@ -57,7 +57,7 @@ export function removeJournal(fs: FileSystem, directory: string, incomplete: Rep
   try {
     replaceFileDurably(fs, checkpoint, replayed)
   } catch (error) {
-    if (!isDiskError(error) || error.code !== 'ENOSPC') throw error
+    if (!isOutOfSpace(error)) throw error
     // On a full disk, the files go first. A crash in between then looks like a missing journal, which is safe.
     removeFiles()
     replaceFileDurably(fs, checkpoint, replayed)
@@ -188,8 +188,7 @@ export class JournalFiles {
       }
       await this.#fs.syncDirectoryInBackground(this.#directory)
     } catch (error) {
-      if (isDiskError(error) && ['ENOSPC', 'EDQUOT', 'EMFILE', 'ENFILE'].includes(error.code!))
-        return file && this.#discard(file)
+      if (isResourceShortage(error)) return file && this.#discard(file)
       file?.close()
       throw error
     }

@@ -10,7 +10,7 @@
  * Steps 2 to 4 are synchronous, so no record is appended in between, and two live copies never exist.
  * `interrupted-moves.ts` handles a crash at each step.
  */
-import { isDiskError, replaceFileDurably, roomForCopies } from '@kavka/kernel'
+import { isDiskError, isResourceShortage, replaceFileDurably, roomForCopies } from '@kavka/kernel'
 import type { FileSystem } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import { leavingDirectoryName } from '../../files/log-directory-names.ts'
@@ -28,8 +28,6 @@ const LAST_BYTES_FIRST = 256 * 1024
 const LAST_BYTES_MAX = 32 * 1024 * 1024
 const POLL_MS = 50
 const SPACE_CHECK_BYTES = 16 * 1024 * 1024
-/** These end the move, but do not indicate a failed disk. */
-export const SHORTAGES = ['EMFILE', 'ENFILE', 'ENOSPC', 'EDQUOT', 'ENOMEM']
 
 export interface LogMoveDependencies {
   readonly fs: FileSystem
@@ -184,7 +182,7 @@ export class LogMove {
   #blame(error: unknown): string {
     const [store, cause] = error instanceof SourceError ? [this.source, error.cause] : [this.target, error]
     if (!isDiskError(cause)) throw cause
-    if (!SHORTAGES.includes(cause.code!)) store.directory.fail(cause)
+    if (!isResourceShortage(cause)) store.directory.fail(cause)
     return cause.message
   }
 }

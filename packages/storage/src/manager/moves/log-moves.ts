@@ -1,5 +1,5 @@
 /** Queues the moves between the log directories of a node, and removes the directories that they leave behind. */
-import { failure, success } from '@kavka/kernel'
+import { failure, isResourceShortage, success } from '@kavka/kernel'
 import type { FileSystem, Logger, Random, Result, Scheduler } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition, Uuid } from '@kavka/protocol'
@@ -10,7 +10,7 @@ import type { HeldLog } from '../held-logs.ts'
 import type { LogDirectoryStore } from '../log-directory-store.ts'
 import { settleInterruptedMoves } from './interrupted-moves.ts'
 import type { Leftover } from './interrupted-moves.ts'
-import { LogMove, problemOfMove, SHORTAGES, spaceProblem } from './log-move.ts'
+import { LogMove, problemOfMove, spaceProblem } from './log-move.ts'
 import type { MoveOutcome } from './log-move.ts'
 import { MOVE_TARGET_FILE, readMoveTarget } from './move-files.ts'
 import type { MoveTarget } from './move-files.ts'
@@ -255,8 +255,7 @@ export class LogMoves {
       return success('accepted')
     } catch (error) {
       // The directory is gone if the log has been deleted in the meantime.
-      const isShortage = SHORTAGES.includes((error as NodeJS.ErrnoException).code ?? '')
-      if (store.logs.has(log) && !isShortage) store.directory.fail(error)
+      if (store.logs.has(log) && !isResourceShortage(error)) store.directory.fail(error)
       return failure((error as Error).message)
     }
   }

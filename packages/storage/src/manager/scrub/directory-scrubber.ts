@@ -2,12 +2,11 @@
  * Runs the scrub passes of one log directory. A pass visits the logs in the order of their names. Startup verifies no
  * old segments, so each start of the broker begins a pass or resumes the unfinished one.
  */
-import { isDiskError } from '@kavka/kernel'
+import { isResourceShortage } from '@kavka/kernel'
 import type { FileSystem, Logger, Scheduler, TimerHandle } from '@kavka/kernel'
 import { ReplacedFile } from '../../files/replaced-file.ts'
 import type { DiskLog } from '../../log/disk-log.ts'
 import type { LogDirectoryStore } from '../log-directory-store.ts'
-import { SHORTAGES } from '../moves/log-move.ts'
 import { formatScrubCheckpoint, readScrubCheckpoint, SCRUB_CHECKPOINT_FILE } from './scrub-checkpoint.ts'
 import type { ScrubCheckpoint } from './scrub-checkpoint.ts'
 import { backgroundLimits, ScrubThrottle, urgentLimits } from './scrub-throttle.ts'
@@ -201,7 +200,7 @@ export class DirectoryScrubber {
       try {
         if (!this.#isOffline) await this.#file.replaceInBackground(formatScrubCheckpoint(this.#checkpoint))
       } catch (error) {
-        if (!isDiskError(error) || !SHORTAGES.includes(error.code!)) this.#store.directory.fail(error)
+        if (!isResourceShortage(error)) this.#store.directory.fail(error)
       }
     })
   }
