@@ -105,7 +105,7 @@ export function checkHeaders({ path, text }) {
 
 /** The deletion gate, the checked removal of files without records, and the wrappers of files and the file system. */
 const mayDestroy =
-  /\/(log\/deletion\/deletion-gate|files\/auxiliary-files|files\/(descriptor-retry|space-guard|bad-block-file|bound-file-system|missing-file))\.ts$/
+  /\/(log\/deletion\/deletion-gate|files\/auxiliary-files|files\/(descriptor-retry|space-retry|bad-block-file|bound-file-system|missing-file))\.ts$/
 const destruction =
   /\b(removeFile|removeDirectory|removeInBackground|f?truncateSync|rmSync|unlinkSync)\b|(\}\.deleted|\}-delete)`/
 

@@ -26,8 +26,15 @@ export { backgroundScheduler, systemScheduler } from './system-scheduler.ts'
 export { seededRandom } from './random.ts'
 export type { Random } from './random.ts'
 export { systemRandom } from './system-random.ts'
-export { isDiskError, isOutOfSpace, isResourceShortage, isSharingError, makeDirectoryDurably, replaceFileDurably } from './file-system.ts'
-export type { DirectFile, DirectReads, File, FileMode, FileSystem, RenameMode } from './file-system.ts'
+export {
+  isDiskError,
+  isOutOfSpace,
+  isResourceShortage,
+  isSharingError,
+  makeDirectoryDurably,
+  replaceFileDurably,
+} from './file-system.ts'
+export type { DirectFile, DirectReads, File, FileMode, FileSystem, FileSystemSpace, RenameMode } from './file-system.ts'
 export { isNearlyFull, roomForCopies } from './disk-space.ts'
 export type { DiskSpace } from './disk-space.ts'
 export { makeDirectory } from './make-directory.ts'

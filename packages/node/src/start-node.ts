@@ -40,7 +40,7 @@ import type { NodeListeners } from './assembly/listeners.ts'
 import { createMetadataSide } from './assembly/metadata-side.ts'
 import type { MetadataSide } from './assembly/metadata-side.ts'
 import { registerBrokerMetrics, registerNodeMetrics } from './assembly/node-metrics.ts'
-import { ScheduledBatchWorkers } from '@kavka/storage'
+import { DiskAccountants, ScheduledBatchWorkers } from '@kavka/storage'
 import type { BatchWorkers } from '@kavka/storage'
 import type { NodeSettings, RunningNode } from './assembly/node-settings.ts'
 import type { NodeDependencies, NodeParts } from './assembly/node-parts.ts'
@@ -208,6 +208,7 @@ async function openState(
     batchWorkers: batchWorkersOf(world, loggers),
     incarnation: newIncarnation(world.random),
     clients: new ClientGate(),
+    accountants: new DiskAccountants(),
   }
   stops.add(() => deps.batchWorkers.stop())
   const { incarnation } = deps

@@ -1,12 +1,12 @@
 import { AssertionError, silentLogger } from '@kavka/kernel'
 import type { Uuid } from '@kavka/protocol'
 import { LogDirectory } from './log-directory.ts'
-import type { DirectorySpace } from './space/directory-space.ts'
+import { DiskAccountant } from './space/disk-accountant.ts'
 
 const directory = () =>
   new LogDirectory(
     { path: '/data', directoryId: 'ASNFZ4mrze_-3LqYdlQyEA' as Uuid },
-    { logger: silentLogger, space: {} as DirectorySpace },
+    { logger: silentLogger, space: new DiskAccountant({ totalBytes: 0, usableBytes: 0 }) },
   )
 
 /** Returns the error thrown by an out-of-bounds buffer read. */

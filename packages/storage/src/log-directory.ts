@@ -2,19 +2,19 @@
 import { isDiskError, isOutOfSpace } from '@kavka/kernel'
 import type { Logger } from '@kavka/kernel'
 import type { Uuid } from '@kavka/protocol'
-import type { DirectorySpace } from './space/directory-space.ts'
+import type { DiskAccountant } from './space/disk-accountant.ts'
 
 export class LogDirectory {
   readonly path: string
   readonly directoryId: Uuid
-  readonly space: DirectorySpace
+  readonly space: DiskAccountant
   readonly #logger: Logger
   #failure: Error | null = null
   readonly #listeners = new Set<(cause: Error) => void>()
 
   constructor(
     options: { readonly path: string; readonly directoryId: Uuid },
-    dependencies: { readonly logger: Logger; readonly space: DirectorySpace },
+    dependencies: { readonly logger: Logger; readonly space: DiskAccountant },
   ) {
     this.path = options.path
     this.directoryId = options.directoryId

@@ -14,6 +14,7 @@ export type FileOperation =
 export type FileErrorCode =
   | 'EIO'
   | 'ENOSPC'
+  | 'EDQUOT'
   | 'ENOENT'
   | 'EISDIR'
   | 'ENOTDIR'

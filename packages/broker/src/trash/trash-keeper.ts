@@ -48,7 +48,7 @@ export class TrashKeeper {
     this.#reports = new TrashReports(nodeId, deps, (since) => {
       if (since?.trash !== this.#image!.trash) this.#review()
     })
-    deps.logs.trash.space.onEvicted((eviction) => this.#evicted(eviction))
+    deps.logs.trash.evictor.onEvicted((eviction) => this.#evicted(eviction))
   }
 
   /** Call it after the replica manager has applied the image, so that it knows the deleted topics. */
@@ -86,7 +86,7 @@ export class TrashKeeper {
     const image = this.#image!
     const { trash } = this.#deps.logs
     // The order visits the whole trash, and a large erasure takes many ticks.
-    if (image !== this.#erasingIn) trash.space.allowEviction(this.#evictionOrder(image))
+    if (image !== this.#erasingIn) trash.evictor.allowEviction(this.#evictionOrder(image))
     this.#erasingIn = null
     let erasures = 0
     for (const topicId of trash.topicIds) {
@@ -102,7 +102,7 @@ export class TrashKeeper {
     for (const id of this.#purged) if (!held.has(id) && !this.#deps.isRemovingLogsOf(id)) this.#purged.delete(id)
     // The controller learns where a log ended before it is evicted.
     this.#reports.sendDue(image)
-    trash.space.evict(this.#deps.config().kavkaTopicTrashMinFreeDiskPercent)
+    trash.evictor.evict(this.#deps.config().kavkaTopicTrashMinFreeDiskPercent)
     if (image.trash.size + held.size + this.#purged.size > 0) this.#reviewAfter(CHECK_INTERVAL_MS)
   }
 

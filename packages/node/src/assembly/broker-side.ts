@@ -6,7 +6,7 @@ import { nodeId as brandedNodeId } from '@kavka/protocol'
 import { lineageRules } from '@kavka/lineage'
 import { FetchSessionCache, ReplicaManagerShell } from '@kavka/replication'
 import { LogManager, logManagerDefaults } from '@kavka/storage'
-import type { BatchWorkers, LogCleanerSettings } from '@kavka/storage'
+import type { BatchWorkers, DiskAccountants, LogCleanerSettings } from '@kavka/storage'
 import { BrokerMembership, requestReplicaBatches, TrashedReplicas } from '@kavka/broker'
 import type { DynamicConfig, PlacementService } from '@kavka/broker'
 import { PeerProbes } from './peer-probes.ts'
@@ -69,7 +69,7 @@ const PRODUCER_BYTES = 414
 export async function openLogs(
   settings: NodeSettings,
   dynamicConfig: DynamicConfig,
-  deps: PartDependencies & { readonly batchWorkers: BatchWorkers } & DiskWorld &
+  deps: PartDependencies & { readonly batchWorkers: BatchWorkers; readonly accountants: DiskAccountants } & DiskWorld &
     Pick<World, 'calendar' | 'random' | 'process' | 'lockFile' | 'createCleaningRunner'>,
 ): Promise<Result<LogManager, string>> {
   const { config, layout, clusterId } = settings

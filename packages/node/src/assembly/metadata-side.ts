@@ -34,6 +34,7 @@ import type {
 import { protobufRecordCodec } from '@kavka/transport'
 import type { NodeAddress } from '@kavka/transport'
 import { CorruptStoreError, logManagerDefaults, noteOwner, openWithReserve, readOwner } from '@kavka/storage'
+import type { DiskAccountants } from '@kavka/storage'
 import type { ControllerTransport, NodeTransport, QuorumTransport } from '../world/node-transport.ts'
 import type { World } from '../world/world.ts'
 import { handOver } from './controller-hand-over.ts'
@@ -87,6 +88,7 @@ interface MetadataSideDependencies
   readonly transport: NodeTransport
   readonly clusterClock: ClusterClock
   readonly audit: AuditTrail
+  readonly accountants: DiskAccountants
   readonly incarnation: { readonly id: Uuid; readonly brokerEpoch: number }
   /** Reports a fatal error. */
   readonly fail: (cause: Error) => void

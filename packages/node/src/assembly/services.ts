@@ -224,7 +224,7 @@ function logDirectories({ logs, share }: BrokerSide, metadataDirectory: string, 
         const futures = moving
           .filter(({ target }) => target === path)
           .map(({ topicPartition, copiedBytes, offsetLag }) => ({ topicPartition, sizeBytes: copiedBytes, offsetLag }))
-        const reclaimableBytes = logs.trash.space.reclaimableBytes(path)
+        const reclaimableBytes = logs.trash.evictor.reclaimableBytes(path)
         const view = { path, directoryId, isCordoned: logs.isCordoned(path), reclaimableBytes, replicas, futures }
         return space === null ? { ...view, state: 'offline', ...NO_SPACE } : { ...view, state, ...space }
       })

@@ -3,7 +3,7 @@ import { seededRandom } from '@kavka/kernel'
 import { buildBatch } from '@kavka/protocol'
 import type { LeaderEpoch, Offset, Uuid } from '@kavka/protocol'
 import { chosenSeeds } from '@kavka/testkit'
-import type { TrashSpace } from '../manager/trash-space.ts'
+import { DiskAccountant } from '../space/disk-accountant.ts'
 import { LogFixture, PARTITION } from '../testing/log-fixture.ts'
 import type { DiskLog } from './disk-log.ts'
 
@@ -164,8 +164,9 @@ test.each([0, 1])(
     if (count > 0) log.appendAsLeader(batch(), EPOCH, 'client')
     await fixture.settle()
     const { trash } = fixture.manager
-    const makeRoom = jest.spyOn(trash.space as TrashSpace, 'makeRoom')
+    const measure = jest.spyOn(DiskAccountant.prototype, 'measure')
     trash.put(new Set([log.topicId]))
-    expect([trash.topicIds.size, makeRoom.mock.calls.length]).toEqual([1, count])
+    expect([trash.topicIds.size, measure.mock.calls.length]).toEqual([1, count])
+    measure.mockRestore()
   },
 )

@@ -177,7 +177,8 @@ export class DiskLog implements PartitionLog {
   }
 
   get spaceShortage(): string | null {
-    return this.#state.ports.logDirectory.space.shortage
+    const { space, path } = this.#state.ports.logDirectory
+    return space.shortageOf(path)
   }
 
   /** See `LogState`. */

@@ -282,14 +282,11 @@ export class LogCleaner {
     }
   }
 
-  /**
-   * Source segments stay on disk until after the swap, and a full disk fails all logs on that disk. This method checks
-   * the free space of the log directory, because the partition directory may have been deleted.
-   */
+  /** Source segments stay on disk until after the swap. */
   #roomProblem({ segments, segmentBytes }: CleaningJob, { directory }: LogDirectoryStore): string | null {
     const logBytes = segments.reduce((sum, segment) => sum + segment.sizeBytes, 0)
     const neededBytes = 2 * Math.min(logBytes, segmentBytes)
-    const { usableBytes } = this.#dependencies.fs.space(directory.path)
+    const usableBytes = directory.space.usableBytes()
     return usableBytes >= neededBytes
       ? null
       : `the disk has ${usableBytes} bytes free, but compaction needs ${neededBytes}`

@@ -1,5 +1,5 @@
 /** The manager's view of one log directory: its lock, identity, checkpoint files and logs. */
-import { isOutOfSpace, success } from '@kavka/kernel'
+import { success } from '@kavka/kernel'
 import type { FileSystem, Logger, Random, Result, Scheduler } from '@kavka/kernel'
 import { topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import type { Offset, TopicPartition, Uuid } from '@kavka/protocol'
@@ -8,6 +8,7 @@ import type { PartitionValue } from '../files/checkpoint-text.ts'
 import { hasCleanShutdown, readBrokerEpoch, UNCLEAN_BROKER_EPOCH } from '../files/clean-shutdown.ts'
 import { lockDirectory, wasKilledSinceBoot } from '../files/directory-lock.ts'
 import type { LockPorts } from '../files/directory-lock.ts'
+import { repeatWrite } from '../files/space-retry.ts'
 import { META_PROPERTIES_FILE } from '../files/meta-properties.ts'
 import { LOG_START_OFFSET_FILE, PartitionCheckpointFile } from '../files/partition-checkpoint-file.ts'
 import { hasRebootMarker, setRebootMarker } from '../files/reboot-marker.ts'
@@ -22,7 +23,7 @@ import { Journal } from '../log/journal/journal.ts'
 import type { TickEnd } from '../log/sync/tick-end.ts'
 import { LogDirectory } from '../log-directory.ts'
 import { forEachConcurrently } from './for-each-concurrently.ts'
-import type { DirectorySpace } from '../space/directory-space.ts'
+import type { DiskAccountant } from '../space/disk-accountant.ts'
 import type { LogCheckpoints } from '../files/log-checkpoints.ts'
 
 /** Kept low, so that checkpoints do not delay record syncs. */
@@ -34,7 +35,7 @@ export interface StorePorts extends LockPorts {
   readonly logger: Logger
   readonly scheduler: Scheduler
   readonly tickEnd: TickEnd
-  readonly spaces: { of(directory: string): DirectorySpace }
+  readonly spaces: { add(directory: string): DiskAccountant; remedies(path: string, bytes: number): Iterable<void> }
 }
 
 interface DirectoryLock {
@@ -144,6 +145,7 @@ export class LogDirectoryStore {
   /** Locks and identifies an existing directory, or returns an error message. Throws file system errors. */
   static open(path: string, options: LogManagerOptions, ports: StorePorts): Result<LogDirectoryStore, string> {
     const { fs, logger } = ports
+    const space = ports.spaces.add(path)
     const wasKilled = wasKilledSinceBoot(path, ports) && !hasRebootMarker(fs, path)
     if (!wasKilled && !hasCleanShutdown(fs, path) && fs.exists(`${path}/${META_PROPERTIES_FILE}`))
       setRebootMarker(fs, path, true)
@@ -158,10 +160,7 @@ export class LogDirectoryStore {
     // or a power failure could restore the old files.
     if (!hasCleanShutdown(fs, path)) fs.syncDirectory(path)
     rollBackInterruptedRenames(fs, path)
-    const directory = new LogDirectory(
-      { path, directoryId: identified.value },
-      { logger, space: ports.spaces.of(path) },
-    )
+    const directory = new LogDirectory({ path, directoryId: identified.value }, { logger, space })
     const store = new LogDirectoryStore(directory, { unlock: locked.value, wasKilled }, options, ports)
     return success(store)
   }
@@ -416,12 +415,10 @@ export class LogDirectoryStore {
 
 /** The lock does not go through the file system that uses the reserve. */
 function lockWithReserve(path: string, ports: StorePorts): ReturnType<typeof lockDirectory> {
-  for (let attempt = 0; ; attempt++) {
-    try {
-      return lockDirectory(path, ports)
-    } catch (error) {
-      if (!isOutOfSpace(error) || !ports.spaces.of(path).writeFailed(0, attempt)) throw error
-    }
+  try {
+    return lockDirectory(path, ports)
+  } catch (error) {
+    return repeatWrite(error, ports.spaces.remedies(`${path}/`, 0), () => lockDirectory(path, ports))
   }
 }
 

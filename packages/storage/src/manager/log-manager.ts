@@ -15,7 +15,7 @@ import type { LockFile, Processes } from '../files/directory-lock.ts'
 import type { MountPointOf } from '../files/known-log-dirs.ts'
 import { OpenFiles } from '../files/open-files.ts'
 import { setRebootMarker } from '../files/reboot-marker.ts'
-import { SpaceGuardFileSystem } from '../files/space-guard.ts'
+import { SpaceRetryFileSystem } from '../files/space-retry.ts'
 import { StepwiseRenameFileSystem } from '../files/stepwise-rename.ts'
 import { systemProcesses } from '../files/system-processes.ts'
 import type { LogConfig } from '../log-config.ts'
@@ -49,6 +49,7 @@ import { removeUnfinishedCopies, setAsideBytes } from './set-aside-directories.t
 import type { ScrubberDependencies } from './scrub/directory-scrubber.ts'
 import { Scrubber } from './scrub/scrubber.ts'
 import { StrayLogs } from './stray-logs.ts'
+import { DiskAccountants } from '../space/disk-accountant.ts'
 import { TrashBin } from './trash-bin.ts'
 import { DeletionGate } from '../log/deletion/deletion-gate.ts'
 import type { ReplicaDeletionReason } from '../log/deletion/deletion-reasons.ts'
@@ -58,6 +59,8 @@ export interface LogManagerDeps {
   readonly scheduler: Scheduler
   readonly random: Random
   readonly logger: Logger
+  /** Shared with the metadata store, which can be on the same disk. */
+  readonly accountants?: DiskAccountants
   /** Defaults to the processes of this host. */
   readonly processes?: Processes
   /** Takes the kernel file lock. If this is omitted, only the processes that `processes` can see are locked out. */
@@ -105,7 +108,6 @@ export class LogManager {
     options: LogManagerOptions,
     deps: LogManagerDeps & { readonly tickEnd: TickEnd; readonly spaces: LogSpaces },
     room: DescriptorRetryFileSystem,
-    guard: SpaceGuardFileSystem,
   ) {
     const { scheduler, random, logger, tickEnd, batchWorkers } = deps
     this.#options = options
@@ -131,7 +133,6 @@ export class LogManager {
       gate,
       removals: this.#removals,
       bytesPerSecond: options.moveBytesPerSecond,
-      reclaimableBytes: (path) => this.trash.space.reclaimableBytes(path),
       isAnyOffline: () => this.directories.some(({ state }) => state === 'offline'),
       find: (topicPartition) => this.#logs.get(topicPartition),
       relocate: (log, target) => this.#logs.relocate(log, target),
@@ -152,7 +153,9 @@ export class LogManager {
     const binPorts = { fs, gate, random, logger, removals: this.#removals, strandedMoves }
     this.#strays = stores.map(({ directory }) => new StrayLogs(directory, { fs, scheduler, logger, strandedMoves }))
     this.#bins = new Map(stores.map((store) => [store, new TrashBin(store, binPorts)]))
-    this.trash = new LogTrash([...this.#bins.values()], { logs: this.#logs, fs, guard, scheduler, logger })
+    this.trash = new LogTrash([...this.#bins.values()], { logs: this.#logs, fs, scheduler, logger })
+    const { evictor } = this.trash
+    this.space.serve({ stores, evictor, removals: this.#removals, applyRetention: () => this.#freeSpace() })
     this.#retention = new RetentionRounds({
       scheduler,
       logs: () => this.#allLogs(),
@@ -167,21 +170,24 @@ export class LogManager {
    */
   static async open(options: LogManagerOptions, deps: LogManagerDeps): Promise<Result<LogManager, LogStartupError>> {
     const bound = new BoundFileSystem({ disk: deps.fs, clock: deps.scheduler })
-    const reclaimFor = (path: string): boolean => guard.reclaimFor(path)
-    const spaces: LogSpaces = new LogSpaces(options, { ...deps, fs: bound, reclaimFor })
-    const guard = new SpaceGuardFileSystem({ disk: bound, useReserve: (...write) => spaces.writeFailed(...write) })
-    const room = new DescriptorRetryFileSystem({ disk: guard })
+    const spaces = new LogSpaces(options, {
+      ...deps,
+      fs: bound,
+      accountants: deps.accountants ?? new DiskAccountants(),
+    })
+    const retrying = new SpaceRetryFileSystem({ disk: bound, remedies: (path, bytes) => spaces.remedies(path, bytes) })
+    const room = new DescriptorRetryFileSystem({ disk: retrying })
     const { fs: disk, processes = systemProcesses, lockFile = withoutFileLock, mountPointOf = () => null } = deps
     const shared = { ...deps, spaces, tickEnd: new TickEnd(deps) }
     const opened = openLogDirectories(options, { ...shared, fs: room, bound, disk, processes, lockFile, mountPointOf })
     if (!opened.ok) return opened
-    const manager = new LogManager(opened.value, options, shared, room, guard)
+    const manager = new LogManager(opened.value, options, shared, room)
     const problem = await manager.#openLogs()
     if (problem !== null) {
       manager.#abandon()
       return failure(problem)
     }
-    spaces.start({ ...opened.value, removals: manager.#removals, applyRetention: () => manager.#freeSpace() })
+    spaces.start()
     manager.#startTimers(bound)
     // Most partitions are idle, and their files are reopened on demand.
     manager.#files.closeIdle()
@@ -228,7 +234,7 @@ export class LogManager {
   spaceOf(path: string): DiskSpace | null {
     try {
       const { totalBytes, usableBytes } = this.#fs.space(path)
-      return { totalBytes, freeBytes: usableBytes + this.trash.space.reclaimableBytes(path) }
+      return { totalBytes, freeBytes: usableBytes + this.trash.evictor.reclaimableBytes(path) }
     } catch {
       return null
     }

@@ -1,82 +1,89 @@
-/** The free space of all log directories, and the work that frees space in a full one. */
+/** Connects the log directories to the accountants of their disks, and runs the work that frees space in a full one. */
 import type { Logger, Scheduler, TimerHandle } from '@kavka/kernel'
 import { isInternalTopic } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
-import type { DiskLog } from '../log/disk-log.ts'
-import { DirectorySpace } from '../space/directory-space.ts'
+import type { SpaceState } from '../partition-log.ts'
+import type { DiskAccountant, DiskAccountants } from '../space/disk-accountant.ts'
+import { SpaceReserve } from '../space/space-reserve.ts'
 import type { ReservePorts } from '../space/space-reserve.ts'
 import type { DelayedRemovals } from './delayed-removals.ts'
 import type { LogDirectoryStore } from './log-directory-store.ts'
 import type { LogManagerOptions } from './log-manager-options.ts'
+import type { TrashEvictor } from './trash-evictor.ts'
 
 /** The output of a compaction and the copy of a move. Their writers give up when the disk is full. */
 const DISPENSABLE = /\.cleaned$|-future(\/|$)/
 
 export interface LogSpacesPorts extends ReservePorts {
+  readonly accountants: DiskAccountants
   readonly scheduler: Scheduler
   readonly logger: Logger
-  /** Erases a part of the trash on the disk of `path`. Returns false if nothing is left. */
-  reclaimFor(path: string): boolean
 }
 
 export interface SpaceUsers {
   readonly stores: readonly LogDirectoryStore[]
+  readonly evictor: TrashEvictor
   readonly removals: Pick<DelayedRemovals, 'hurry'>
   applyRetention(): void
 }
 
 export class LogSpaces {
-  readonly #scheduler: Scheduler
-  readonly #spaces: ReadonlyMap<string, DirectorySpace>
+  readonly #unitBytes: number
+  readonly #ports: LogSpacesPorts
+  /** By log directory. */
+  readonly #accounts = new Map<string, { readonly accountant: DiskAccountant; readonly reserve: SpaceReserve }>()
   readonly #listeners: (() => void)[] = []
-  /** Null before the logs are loaded and after the stop. */
+  /** Null while the directories are being locked. */
   #users: SpaceUsers | null = null
+  /** False before the logs are loaded and after the stop. */
+  #isRunning = false
   #notification: TimerHandle | null = null
-  /** At most one split runs in each directory. */
-  readonly #splits = new Map<LogDirectoryStore, Promise<void>>()
+  /** At most one split runs on each disk. */
+  readonly #splits = new Map<DiskAccountant, Promise<void>>()
 
   constructor(options: LogManagerOptions, ports: LogSpacesPorts) {
-    this.#scheduler = ports.scheduler
-    const unitBytes = options.reserveUnitBytes ?? options.journal.fileBytes
-    const spaceOf = (path: string): DirectorySpace =>
-      new DirectorySpace(
-        path,
-        { unitBytes },
-        {
-          ...ports,
-          reclaim: () => ports.reclaimFor(`${path}/`),
-          isShortElsewhere: (disk) =>
-            this.#users?.stores.some(
-              ({ directory }) => directory.state === 'online' && directory.space.shortDisk === disk,
-            ) === true,
-          changed: () => this.#notify(),
-          syncFailed: (error) =>
-            this.#users?.stores.find(({ directory }) => directory.path === path)?.directory.fail(error),
-        },
-      )
-    this.#spaces = new Map(options.logDirs.map((path) => [path, spaceOf(path)]))
+    this.#unitBytes = options.reserveUnitBytes ?? options.journal.fileBytes
+    this.#ports = ports
   }
 
-  of(directory: string): DirectorySpace {
-    return this.#spaces.get(directory)!
+  /** Adds an existing log directory to the accountant of its disk. Throws file system errors. */
+  add(path: string): DiskAccountant {
+    const store = (): LogDirectoryStore | undefined => this.#users?.stores.find((one) => one.directory.path === path)
+    const diskFailed = (error: unknown): void => store()?.directory.fail(error)
+    const reserve = new SpaceReserve(path, 'space-reserve', { ...this.#ports, diskFailed })
+    const accountant = this.#ports.accountants.of(reserve.disk())
+    this.#accounts.set(path, { accountant, reserve })
+    accountant.add({
+      reserve,
+      unitBytes: this.#unitBytes,
+      isOnline: () => store()?.directory.state === 'online',
+      logCount: () => store()!.logs.size,
+      trashBytes: () => this.#users!.evictor.reclaimableBytes(path),
+      evict: () => this.#users!.evictor.evictNow(path),
+      changed: (before) => this.#changed(path, before),
+    })
+    return accountant
   }
 
-  /** Returns true if the write can be repeated. Throws file system errors. */
-  writeFailed(path: string, bytes: number, attempt: number): boolean {
-    if (DISPENSABLE.test(path)) return false
-    for (const [directory, space] of this.#spaces)
-      if (path.startsWith(`${directory}/`)) return space.writeFailed(bytes, attempt)
-    return false
+  /** See `DiskAccountant.remedies`. */
+  *remedies(path: string, bytes: number): Generator<void> {
+    const [, account] = this.#accounts.entries().find(([directory]) => path.startsWith(`${directory}/`)) ?? []
+    yield* account?.accountant.remedies({ bytes, inodes: 1 }, DISPENSABLE.test(path) ? null : account.reserve) ?? []
+  }
+
+  /** Call this before the logs are loaded. */
+  serve(users: SpaceUsers): void {
+    this.#users = users
   }
 
   /** Creates the reserves. */
-  start(users: SpaceUsers): void {
-    this.#users = users
+  start(): void {
+    this.#isRunning = true
     this.review()
   }
 
   async stop(): Promise<void> {
-    this.#users = null
+    this.#isRunning = false
     this.#notification?.cancel()
     await Promise.all(this.#splits.values())
   }
@@ -88,9 +95,7 @@ export class LogSpaces {
 
   /** Consumer groups and transactions must be able to start on a full disk, so internal topics use the reserve. */
   hasRoomFor(topic: string, assigned: Uuid | null): boolean {
-    const online = (this.#users?.stores ?? []).flatMap(({ directory }) =>
-      directory.state === 'online' ? directory : [],
-    )
+    const online = this.#onlineStores().map(({ directory }) => directory)
     const named = online.filter(({ directoryId }) => directoryId === assigned)
     const hasRoom = ({ space }: (typeof online)[number]): boolean => {
       space.measure()
@@ -101,41 +106,58 @@ export class LogSpaces {
 
   /** Call this every second. */
   review(): void {
-    const users = this.#users
-    for (const store of users?.stores ?? []) {
-      const { directory } = store
-      if (directory.state !== 'online') continue
-      try {
-        directory.space.review(store.logs.size)
-      } catch (error) {
-        directory.fail(error)
-      }
-      if (directory.space.state === 'available') continue
-      users!.removals.hurry(directory.path)
-      void this.#splits.getOrInsertComputed(store, () =>
-        this.#splitSegments(store).finally(() => this.#splits.delete(store)),
+    for (const [space, stores] of Map.groupBy(this.#onlineStores(), ({ directory }) => directory.space)) {
+      space.review()
+      if (space.state === 'available') continue
+      for (const { directory } of stores) this.#users!.removals.hurry(directory.path)
+      void this.#splits.getOrInsertComputed(space, () =>
+        this.#splitSegments(stores).finally(() => this.#splits.delete(space)),
       )
     }
   }
 
   /** The segment with the fewest bytes to copy comes first, because its space makes the next split cheaper. */
-  async #splitSegments({ directory, logs }: LogDirectoryStore): Promise<void> {
-    const candidates = [...logs].flatMap((log): { log: DiskLog; bytes: number }[] => {
-      const bytes = log.splitBytes
-      return bytes === null ? [] : [{ log, bytes }]
-    })
-    const isStopped = (): boolean => this.#users === null
-    for (const { log } of candidates.toSorted((one, other) => one.bytes - other.bytes)) {
-      if (isStopped() || directory.space.state === 'available') return
-      if (!logs.has(log) || !(await log.splitAtLogStart(isStopped))) continue
-      this.#users?.applyRetention()
-      this.#users?.removals.hurry(directory.path)
+  async #splitSegments(stores: readonly LogDirectoryStore[]): Promise<void> {
+    const candidates = stores.flatMap((store) =>
+      [...store.logs].flatMap((log) => {
+        const bytes = log.splitBytes
+        return bytes === null ? [] : [{ store, log, bytes }]
+      }),
+    )
+    const isStopped = (): boolean => !this.#isRunning
+    for (const { store, log } of candidates.toSorted((one, other) => one.bytes - other.bytes)) {
+      if (isStopped() || store.directory.space.state === 'available') return
+      if (!store.logs.has(log) || !(await log.splitAtLogStart(isStopped)) || isStopped()) continue
+      this.#users!.applyRetention()
+      this.#users!.removals.hurry(store.directory.path)
     }
   }
 
-  #notify(): void {
-    if (this.#users === null) return
-    this.#notification ??= this.#scheduler.after(0, () => {
+  #onlineStores(): LogDirectoryStore[] {
+    return this.#isRunning ? this.#users!.stores.filter(({ directory }) => directory.state === 'online') : []
+  }
+
+  #changed(directory: string, before: SpaceState): void {
+    const { logger, scheduler } = this.#ports
+    const { accountant } = this.#accounts.get(directory)!
+    const freeBytes = accountant.usableBytes()
+    if (accountant.state === 'available')
+      logger.info(
+        { event: 'log-directory-has-space', directory, freeBytes },
+        `Log directory ${directory} has ${freeBytes} bytes free, and accepts records again`,
+      )
+    if (before === 'available')
+      logger.error(
+        { event: 'log-directory-full', directory, freeBytes },
+        `${accountant.shortageOf(directory)}. Remove other programs' files from the disk, delete a topic or its records, lower its retention, or enlarge the disk`,
+      )
+    if (accountant.state === 'exhausted')
+      logger.error(
+        { event: 'log-directory-exhausted', directory },
+        `Log directory ${directory} also rejects offset commits and transaction markers until space is freed`,
+      )
+    if (!this.#isRunning) return
+    this.#notification ??= scheduler.after(0, () => {
       this.#notification = null
       for (const listener of this.#listeners) listener()
     })

@@ -189,16 +189,16 @@ test.each([1, -1])('a log that lacks segment %i fails verification and is not re
 
 test('eviction erases a topic only when the disk is too full, without the deletion delay', async () => {
   const fixture = await trashed()
-  const { space } = fixture.manager.trash
+  const { evictor } = fixture.manager.trash
   const evicted = jest.fn()
-  space.onEvicted(evicted)
+  evictor.onEvicted(evicted)
   jest.spyOn(fixture.fs, 'space').mockReturnValue({ totalBytes: 10_000, usableBytes: 999 })
-  space.evict(10)
-  space.allowEviction([TOPIC_ID])
-  space.evict(9)
+  evictor.evict(10)
+  evictor.allowEviction([TOPIC_ID])
+  evictor.evict(9)
   expect(evicted).not.toHaveBeenCalled()
-  expect(space.reclaimableBytes(LOG_DIR)).toBeGreaterThan(1_000)
-  space.evict(10)
+  expect(evictor.reclaimableBytes(LOG_DIR)).toBeGreaterThan(1_000)
+  evictor.evict(10)
   expect(evicted.mock.calls).toMatchObject([[{ topicId: TOPIC_ID, directory: LOG_DIR, isUrgent: false }]])
   await fixture.scheduler.advance(500)
   expect([...namesEndingIn(fixture, 'trash'), ...namesEndingIn(fixture, '-delete')]).toEqual([])
@@ -217,8 +217,8 @@ test.each(['writes', 'another process'])(
     }
     await write(await fixture.log(), 3)
     fixture.manager.trash.put(new Set([TOPIC_ID]))
-    fixture.manager.trash.space.allowEviction([TOPIC_ID])
-    fixture.manager.trash.space.evict(0)
+    fixture.manager.trash.evictor.allowEviction([TOPIC_ID])
+    fixture.manager.trash.evictor.evict(0)
     const log = await fixture.log()
     if (filler === 'another process') fixture.fs.writeFile('/other', Buffer.alloc(600_000))
     const count = filler === 'writes' ? 9 : 3
@@ -231,8 +231,8 @@ test('a trashed log without records gives back its inodes when the disk has no o
   const fixture = new LogFixture()
   await fixture.log()
   fixture.manager.trash.put(new Set([TOPIC_ID]))
-  fixture.manager.trash.space.allowEviction([TOPIC_ID])
-  fixture.manager.trash.space.evict(100)
+  fixture.manager.trash.evictor.allowEviction([TOPIC_ID])
+  fixture.manager.trash.evictor.evict(100)
   expect(namesEndingIn(fixture, '-trash')).toHaveLength(1)
   fixture.fs.otherProgram.takeAll('inodes')
   await fixture.scheduler.advance(1_500)

@@ -8,7 +8,6 @@ import { topicPartitionName } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import { offsetFileName } from '../files/log-directory-names.ts'
 import { formatPartitionMetadata, PARTITION_METADATA_FILE } from '../files/partition-metadata.ts'
-import type { SpaceGuardFileSystem } from '../files/space-guard.ts'
 import { segmentsIn } from '../files/trash-manifest.ts'
 import type { TrashedLog } from '../files/trash-manifest.ts'
 import type { ReplicaDeletionReason } from '../log/deletion/deletion-reasons.ts'
@@ -20,7 +19,7 @@ import { inactiveLogs } from './inactive-logs.ts'
 import type { InactiveLog } from './inactive-logs.ts'
 import type { PartitionLogs } from './partition-logs.ts'
 import type { TrashBin } from './trash-bin.ts'
-import { TrashSpace } from './trash-space.ts'
+import { TrashEvictor } from './trash-evictor.ts'
 
 /** Identifies one log in the trash. */
 export interface WantedLog {
@@ -48,7 +47,6 @@ export interface VerifiedReplica extends TrashedReplica {
 export interface LogTrashDependencies {
   readonly logs: PartitionLogs
   readonly fs: FileSystem
-  readonly guard: SpaceGuardFileSystem
   readonly scheduler: Scheduler
   readonly logger: Logger
 }
@@ -59,7 +57,7 @@ interface RestoredTopic {
 }
 
 export class LogTrash {
-  readonly space: TrashSpace
+  readonly evictor: TrashEvictor
   readonly #bins: readonly TrashBin[]
   readonly #deps: LogTrashDependencies
   /** The last queued verification or restore of each topic. */
@@ -71,7 +69,7 @@ export class LogTrash {
   constructor(bins: readonly TrashBin[], deps: LogTrashDependencies) {
     this.#bins = bins
     this.#deps = deps
-    this.space = new TrashSpace(bins, { ...deps, isBusy: (topicId) => this.#busy.has(topicId) })
+    this.evictor = new TrashEvictor(bins, (topicId) => this.#busy.has(topicId))
   }
 
   get topicIds(): ReadonlySet<Uuid> {
@@ -128,8 +126,9 @@ export class LogTrash {
         if (kept.size > 0) bin.guarded(() => this.#moveIn(bin, topicId, entries))
       }
     }
-    // The check can visit the whole trash, and empty logs give it nothing more to reclaim.
-    if ([...topicIds].some((id) => this.#bins.some((bin) => bin.sizeOf(id) > 0))) this.#deps.guard.check()
+    // A measurement can visit the whole trash, and empty logs give it nothing more to reclaim.
+    for (const bin of this.#bins)
+      if (topicIds.values().some((id) => bin.sizeOf(id) > 0)) bin.store.directory.space.measure()
   }
 
   /** `entries` is keyed by the directory of each log. */

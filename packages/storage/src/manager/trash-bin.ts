@@ -51,10 +51,6 @@ export class TrashBin {
     return this.store.directory.path
   }
 
-  get usesSpace(): boolean {
-    return this.#topics.size + this.#erasing.size > 0
-  }
-
   /** Returns undefined if the log directory is offline. A disk error takes it offline. */
   guarded<Result>(work: () => Result): Result | undefined {
     const { directory } = this.store

@@ -1,13 +1,11 @@
 /**
  * Disk space that a node holds so that it can still write when any program has filled the disk. The file `NAME` holds
- * bytes, and the empty files `.NAME.N` hold inodes. The methods throw file system errors.
+ * bytes, and the empty files `.NAME.N` hold inodes.
  */
-import { isDiskError, isOutOfSpace } from '@kavka/kernel'
-import type { FileSystem, Random } from '@kavka/kernel'
+import { isDiskError, isOutOfSpace, isResourceShortage } from '@kavka/kernel'
+import type { FileSystem, FileSystemSpace, Random } from '@kavka/kernel'
 import { removeAuxiliaryFile, truncateAuxiliaryFile } from '../files/auxiliary-files.ts'
 
-/** A write also needs blocks for directory entries and extents. */
-const OVERHEAD_BYTES = 16 * 1024
 const DISK_SHARE_MAX = 1 / 32
 const INODE_SHARE_MAX = 1 / 16
 /** Random bytes take their space also on a file system that compresses. */
@@ -21,12 +19,12 @@ export interface Room {
 export interface ReservePorts {
   readonly fs: FileSystem
   readonly random: Random
-  /** Receives the disk error of a background sync, unless it is a lack of space. */
-  syncFailed?(error: unknown): void
+  /** Receives the errors that indicate a failed disk. */
+  diskFailed?(error: unknown): void
 }
 
 /** Limits a reserve on a small disk. A file system that does not count its inodes needs none. */
-export function affordable({ bytes, inodes }: Room, disk: ReturnType<FileSystem['space']>): Room {
+export function affordable({ bytes, inodes }: Room, disk: FileSystemSpace): Room {
   return {
     bytes: Math.min(bytes, Math.floor(disk.totalBytes * DISK_SHARE_MAX)),
     inodes: Math.min(inodes, Math.floor((disk.totalInodes ?? 0) * INODE_SHARE_MAX)),
@@ -36,34 +34,54 @@ export function affordable({ bytes, inodes }: Room, disk: ReturnType<FileSystem[
 export class SpaceReserve {
   readonly #directory: string
   readonly #name: string
+  readonly #path: string
   readonly #ports: ReservePorts
-  /** The names of the empty files, once the directory has been listed. */
-  #inodeFiles: string[] | null = null
+  readonly #inodeFiles: string[]
+  #bytes = 0
 
+  /** Takes over the files of an earlier process. Throws file system errors. */
   constructor(directory: string, name: string, ports: ReservePorts) {
     this.#directory = directory
     this.#name = name
+    this.#path = `${directory}/${name}`
     this.#ports = ports
+    this.#inodeFiles = ports.fs.list(directory).filter((file) => file.startsWith(`.${name}.`))
+    this.recount()
   }
 
   get held(): Room {
+    return { bytes: this.#bytes, inodes: this.#inodeFiles.length }
+  }
+
+  /** Throws file system errors. */
+  disk(): FileSystemSpace {
+    return this.#ports.fs.space(this.#directory)
+  }
+
+  /** Notices a reserve that somebody has deleted. */
+  recount(): void {
     const { fs } = this.#ports
-    return { bytes: fs.exists(this.#path) ? fs.sizeBytes(this.#path) : 0, inodes: this.#listInodeFiles().length }
+    try {
+      this.#bytes = fs.exists(this.#path) ? fs.sizeBytes(this.#path) : 0
+    } catch (error) {
+      this.#failed(error)
+    }
   }
 
-  /** Releases what the disk lacks for a write. Returns false if it has released nothing. */
-  makeRoom({ bytes, inodes }: Room): boolean {
-    const { usableBytes, freeInodes = Infinity } = this.#ports.fs.space(this.#directory)
-    return this.#release({ bytes: bytes + OVERHEAD_BYTES - usableBytes, inodes: inodes - freeInodes })
-  }
-
-  /**
-   * Releases space after a write has failed, more with each attempt. A quota can fail a write although the disk reports
-   * free space. Returns false if the reserve is empty.
-   */
-  releaseAfterFailure({ bytes, inodes }: Room, attempt: number): boolean {
-    const wanted = { bytes: bytes + OVERHEAD_BYTES * (2 ** attempt - 1), inodes: inodes * 2 ** attempt }
-    return this.makeRoom(wanted) || this.#release({ ...wanted, bytes: wanted.bytes + OVERHEAD_BYTES })
+  /** Frees as much of `lack` as it holds, and returns the rest. */
+  release(lack: Room): Room {
+    const { fs } = this.#ports
+    if (lack.bytes > 0) this.recount()
+    const before = this.held
+    try {
+      if (lack.bytes > 0 && before.bytes > 0) this.#truncate(Math.max(0, before.bytes - lack.bytes))
+      for (const name of lack.inodes > 0 ? this.#inodeFiles.splice(-lack.inodes) : [])
+        if (fs.exists(`${this.#directory}/${name}`)) removeAuxiliaryFile(fs, `${this.#directory}/${name}`)
+    } catch (error) {
+      this.#failed(error)
+    }
+    const { bytes, inodes } = this.held
+    return { bytes: lack.bytes - (before.bytes - bytes), inodes: lack.inodes - (before.inodes - inodes) }
   }
 
   /**
@@ -72,35 +90,26 @@ export class SpaceReserve {
    */
   growTo(size: Room): boolean {
     const { fs } = this.#ports
-    const { held } = this
-    if (held.bytes >= size.bytes && held.inodes >= size.inodes) return true
+    const names = this.#inodeFiles
+    this.recount()
+    if (this.#bytes >= size.bytes && names.length >= size.inodes) return true
     try {
-      const names = this.#listInodeFiles()
       for (let index = 0; names.length < size.inodes; index++) {
         const name = `.${this.#name}.${index}`
         if (names.includes(name)) continue
         fs.writeFile(`${this.#directory}/${name}`, '')
         names.push(name)
       }
-      if (held.bytes < size.bytes) this.#extend(size.bytes - held.bytes)
-      fs.syncDirectoryInBackground(this.#directory).catch(this.#syncFailed)
+      if (this.#bytes < size.bytes) this.#extend(size.bytes - this.#bytes)
+      fs.syncDirectoryInBackground(this.#directory).catch(this.#failed)
       return true
     } catch (error) {
-      if (isOutOfSpace(error)) return false
-      // The next call tries again.
-      if (isDiskError(error) && ['EMFILE', 'ENFILE'].includes(error.code!)) return true
-      throw error
+      this.#failed(error)
+      return !isOutOfSpace(error)
+    } finally {
+      // A failed write can extend the file too.
+      this.recount()
     }
-  }
-
-  get #path(): string {
-    return `${this.#directory}/${this.#name}`
-  }
-
-  #listInodeFiles(): string[] {
-    return (this.#inodeFiles ??= this.#ports.fs
-      .list(this.#directory)
-      .filter((name) => name.startsWith(`.${this.#name}.`)))
   }
 
   #extend(bytes: number): void {
@@ -118,28 +127,21 @@ export class SpaceReserve {
     file
       .sync()
       .finally(() => file.close())
-      .catch(this.#syncFailed)
+      .catch(this.#failed)
   }
 
-  readonly #syncFailed = (error: unknown): void => {
-    if (!isDiskError(error)) throw error
-    if (!isOutOfSpace(error)) this.#ports.syncFailed?.(error)
-  }
-
-  #release({ bytes, inodes }: Room): boolean {
-    const { fs } = this.#ports
-    const heldBytes = bytes > 0 ? this.held.bytes : 0
-    if (heldBytes > 0) {
-      const file = fs.open(this.#path, 'read-write')
-      try {
-        truncateAuxiliaryFile(file, Math.max(0, heldBytes - bytes))
-      } finally {
-        file.close()
-      }
+  #truncate(sizeBytes: number): void {
+    const file = this.#ports.fs.open(this.#path, 'read-write')
+    try {
+      truncateAuxiliaryFile(file, sizeBytes)
+      this.#bytes = sizeBytes
+    } finally {
+      file.close()
     }
-    const names = inodes > 0 ? this.#listInodeFiles().splice(-inodes) : []
-    for (const path of names.map((name) => `${this.#directory}/${name}`))
-      if (fs.exists(path)) removeAuxiliaryFile(fs, path)
-    return heldBytes > 0 || names.length > 0
+  }
+
+  readonly #failed = (error: unknown): void => {
+    if (!isDiskError(error)) throw error
+    if (!isResourceShortage(error)) this.#ports.diskFailed?.(error)
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Derives the state of a log directory from its free bytes and inodes. Pure.
+ * Derives the state of a disk from its free bytes and inodes. Pure.
  *
  *     available ──only the margin is left──▶ full ──half of the reserve is used──▶ exhausted
  *         ▲                                    │ ◀──────── space is freed ────────────┘
@@ -7,13 +7,14 @@
  */
 import type { SpaceState } from '../partition-log.ts'
 
-/** The margin is half of the space that the trash leaves free, so the trash alone never makes a directory full. */
 const MARGIN_SHARE = 1 / 40
 const MARGIN_BYTES_MAX = 128 * 1024 * 1024
 const MARGIN_INODE_SHARE = 1 / 8
 /** The checkpoint of a log can create three files. */
 const MARGIN_INODES = { least: 256, perLog: 3 } as const
 const RECOVERY_MARGINS = 1.5
+/** More than `RECOVERY_MARGINS`, so the trash alone never keeps a disk full. */
+const TRASH_MARGINS = 2
 
 /** One resource of a disk: its bytes or its inodes. */
 export interface Supply {
@@ -21,7 +22,7 @@ export interface Supply {
   readonly room: number
   /** The amount that the reserve should hold. */
   readonly reserve: number
-  /** The free amount beside the reserve below which the directory is full. */
+  /** The free amount beside the reserve below which the disk is full. */
   readonly margin: number
 }
 
@@ -42,4 +43,9 @@ export function spaceStateOf(supplies: readonly Supply[], before: SpaceState): S
 /** The amount that can be used before the state gets worse. */
 export function surplusOf({ room, reserve, margin }: Supply, state: SpaceState): number {
   return room - (state === 'available' ? reserve + margin : reserve / 2)
+}
+
+/** The amount that can be used before the trash is evicted. */
+export function trashSurplusOf({ room, reserve, margin }: Supply): number {
+  return room - reserve - TRASH_MARGINS * margin
 }

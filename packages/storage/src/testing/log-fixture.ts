@@ -8,6 +8,7 @@ import { LogManager } from '../manager/log-manager.ts'
 import { logManagerDefaults } from '../manager/log-manager-options.ts'
 import type { LogManagerOptions } from '../manager/log-manager-options.ts'
 import type { DiskLog } from '../log/disk-log.ts'
+import { DiskAccountants } from '../space/disk-accountant.ts'
 
 export const PARTITION: TopicPartition = { topic: 'golden', partition: 0 }
 export const TOPIC_ID = 'ASNFZ4mrze_-3LqYdlQyEA' as Uuid
@@ -38,6 +39,8 @@ export class LogFixture {
   readonly fs: MemoryFileSystem
   readonly scheduler: VirtualScheduler
   readonly random: Random
+  /** Those of the current process. */
+  accountants = new DiskAccountants()
   readonly #options: LogFixtureOptions
   #processId = 1
   #bootCount = 1
@@ -92,7 +95,8 @@ export class LogFixture {
     const incarnation = (other: number): string | null => (other === id ? 'now' : null)
     const processes = { id, host: 'test', bootId: `boot-${this.#bootCount}`, incarnation }
     const { logger = silentLogger } = this.#options
-    const opening = LogManager.open(this.managerOptions, { fs, scheduler, random, logger, processes })
+    const accountants = (this.accountants = new DiskAccountants())
+    const opening = LogManager.open(this.managerOptions, { fs, scheduler, random, logger, processes, accountants })
     let isSettled = false
     void Promise.allSettled([opening]).then(() => (isSettled = true))
     await this.scheduler.runUntil(() => isSettled)

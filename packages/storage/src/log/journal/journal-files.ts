@@ -113,9 +113,9 @@ export class JournalFiles {
   }
 
   /** The size that the journal can reach on this disk. */
-  capacityBytes(): number {
+  capacityBytes(usableBytes: number): number {
     const { fileBytes, filesMax } = this.#size
-    const affordable = (this.#fs.space(this.#directory).usableBytes + this.sizeBytes) * FREE_SPACE_SHARE
+    const affordable = (usableBytes + this.sizeBytes) * FREE_SPACE_SHARE
     return Math.max(this.count, Math.min(filesMax, Math.floor(affordable / fileBytes))) * fileBytes
   }
 

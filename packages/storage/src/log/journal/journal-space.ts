@@ -135,7 +135,7 @@ export class JournalSpace {
     const hasRoom = (): boolean => logDirectory.space.state === 'available'
     const created: JournalFile[] = []
     while (created.length === 0 || files.count < FILES_MIN) {
-      const fits = hasRoom() && files.sizeBytes < files.capacityBytes()
+      const fits = hasRoom() && files.sizeBytes < files.capacityBytes(logDirectory.space.usableBytes())
       if (fits && files.count === 0) {
         await this.#recordInBackground()
         markAsJournaled(fs, logDirectory.path, true)
@@ -163,7 +163,10 @@ export class JournalSpace {
     this.#offeredBytes = 0
     const { nextFrame } = files
     const left = segments.all
-    const facts = { segmentCount: left.length, capacityBytes: files.capacityBytes() }
+    const facts = {
+      segmentCount: left.length,
+      capacityBytes: files.capacityBytes(this.#ports.logDirectory.space.usableBytes()),
+    }
     for (const path of files.eraseTails()) await syncFile(fs, path)
     for (let share = 0; share < 1;) {
       await this.#pause()

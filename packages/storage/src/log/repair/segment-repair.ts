@@ -267,9 +267,9 @@ export class SegmentRepair {
   }
 
   #checkSpace(): void {
-    const { ports, directory, name: partition } = this.#log
+    const { ports, name: partition } = this.#log
     const neededBytes = this.segment.sizeBytes + RESERVED_BYTES
-    if (ports.fs.space(directory).usableBytes >= neededBytes) return
+    if (ports.logDirectory.space.usableBytes() >= neededBytes) return
     this.#wait(
       { neededBytes },
       `The repair of partition ${partition} needs ${neededBytes} bytes of free space in ${ports.logDirectory.path}`,

@@ -41,7 +41,7 @@ export function bytesToSplit(log: LogState): number | null {
   if (deletedBytes <= first.sizeBytes * DELETED_SHARE_MIN) return null
   const copiedBytes = first.sizeBytes - deletedBytes
   // Nothing is freed before the last piece, so the waste of all pieces must fit too.
-  const { borrowableBytes } = log.ports.logDirectory.space
+  const borrowableBytes = log.ports.logDirectory.space.borrowableBytes()
   return Math.ceil(copiedBytes / borrowableBytes) * PIECE_WASTE_BYTES <= borrowableBytes ? copiedBytes : null
 }
 
@@ -128,7 +128,7 @@ export class SegmentSplit {
 
   #affordable(atLogStart: LogCut): LogCut | null {
     const { sizeBytes, indexes } = this.#segment
-    const positionMin = sizeBytes - this.#log.ports.logDirectory.space.borrowableBytes
+    const positionMin = sizeBytes - this.#log.ports.logDirectory.space.borrowableBytes()
     if (atLogStart.position >= positionMin) return atLogStart
     const entry = indexes.offsets.firstAfter(positionMin) ?? indexes.offsets.last
     return entry === null || entry.position <= atLogStart.position ? atLogStart : locateCut(this.#log, entry.offset)
@@ -139,8 +139,8 @@ export class SegmentSplit {
     const log = this.#log
     const { directory, ports, config } = log
     const bytes = Math.ceil((this.#segment.sizeBytes - start) * (1 + INDEX_SHARE))
-    if (bytes > 2 * ports.logDirectory.space.borrowableBytes) return false
-    ports.logDirectory.space.makeRoom({ bytes, inodes: PIECE_INODES })
+    if (bytes > 2 * ports.logDirectory.space.borrowableBytes()) return false
+    ports.logDirectory.space.lend({ bytes, inodes: PIECE_INODES })
     const options = { directory, baseOffset, indexIntervalBytes: config.indexIntervalBytes, pieceBytes: SLICE_BYTES }
     let output: CleanedSegment | null = null
     let isComplete = false

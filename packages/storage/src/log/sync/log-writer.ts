@@ -206,9 +206,10 @@ export class LogWriter implements SyncedLog, JournaledWriter {
   /** Writes the staged data immediately. Returns false if the log directory has failed. */
   write(): boolean {
     const { logDirectory } = this.#ports
-    if (logDirectory.failure !== null) return false
-    if (this.#staged.length === 0) return true
+    if (this.#staged.length === 0) return logDirectory.failure === null
+    // Taken even after a failure, because other log directories can share the disk's accountant.
     const staged = this.#takeStaged()
+    if (logDirectory.failure !== null) return false
     try {
       this.#ports.beforeWrite()
       for (const run of staged) this.#writeRun(run)

@@ -31,8 +31,6 @@ const SPACE_CHECK_BYTES = 16 * 1024 * 1024
 
 export interface LogMoveDependencies {
   readonly fs: FileSystem
-  /** The size of the trash of a log directory, which counts as free space. */
-  readonly reclaimableBytes: (directory: string) => number
   readonly throttle: MoveThrottle
   /** False while the controller has not recorded the previous move of this log. */
   readonly isSettled: () => boolean
@@ -84,7 +82,7 @@ export class LogMove {
   async run(): Promise<MoveOutcome> {
     try {
       if (!(await this.#waitUntil(this.#dependencies.isSettled))) return this.#interrupted()
-      this.#problem = spaceProblem(this.#dependencies, this.target, this.log.sizeBytes)
+      this.#problem = spaceProblem(this.target, this.log.sizeBytes)
       if (!this.#goesOn()) return this.#interrupted()
       this.#copier = this.log.copierTo(this.futurePath)
       return await this.#copy(this.#copier)
@@ -158,7 +156,7 @@ export class LogMove {
     this.#bytesSinceSpaceCheck += bytes
     if (this.#bytesSinceSpaceCheck >= SPACE_CHECK_BYTES) {
       this.#bytesSinceSpaceCheck = 0
-      this.#problem ??= spaceProblem(this.#dependencies, this.target, 0)
+      this.#problem ??= spaceProblem(this.target, 0)
     }
     while (this.#goesOn() && throttle.waitMs > 0) await throttle.pause(throttle.waitMs)
     return this.#goesOn()
@@ -194,16 +192,10 @@ export function problemOfMove(log: DiskLog, source: LogDirectoryStore, target: L
   return log.corruption?.message ?? null
 }
 
-/** A full disk would take all its logs offline, so a move leaves a reserve. Throws file system errors. */
-export function spaceProblem(
-  ports: Pick<LogMoveDependencies, 'fs' | 'reclaimableBytes'>,
-  { directory }: LogDirectoryStore,
-  bytes: number,
-): string | null {
-  const { totalBytes, usableBytes: freeBytes } = ports.fs.space(directory.path)
-  const usableBytes = freeBytes + ports.reclaimableBytes(directory.path)
-  const neededBytes = bytes + usableBytes - roomForCopies({ totalBytes, freeBytes: usableBytes })
-  return usableBytes >= neededBytes
-    ? null
-    : `${directory.path} has ${usableBytes} bytes free, but the move needs ${neededBytes}`
+/** A move leaves room for producers. */
+export function spaceProblem({ directory }: LogDirectoryStore, bytes: number): string | null {
+  const space = directory.space.spaceWithTrash()
+  const lackingBytes = bytes - roomForCopies(space)
+  if (lackingBytes <= 0) return null
+  return `${directory.path} has ${space.freeBytes} bytes free, but the move needs ${space.freeBytes + lackingBytes}`
 }

@@ -25,7 +25,6 @@ const PREFERRED_MAX = 50_000
 export interface LogMovesDependencies {
   readonly stores: readonly LogDirectoryStore[]
   readonly fs: FileSystem
-  readonly reclaimableBytes: (directory: string) => number
   readonly scheduler: Scheduler
   readonly random: Random
   readonly logger: Logger
@@ -203,7 +202,6 @@ export class LogMoves {
       { log, source, target, id: Buffer.from(random.bytes(16)).toString('hex') },
       {
         fs,
-        reclaimableBytes: this.#dependencies.reclaimableBytes,
         throttle: this.#throttle,
         isSettled: () => !this.#moved.has(name) && !this.#discarding.has(name),
         switchOver: (path) => this.#switchOver(move, path),
@@ -351,12 +349,7 @@ export class LogMoves {
   #spaceProblem(log: DiskLog, target: LogDirectoryStore): string | null {
     let bytes = log.sizeBytes
     for (const move of this.#moves.values()) if (move.target === target) bytes += move.log.sizeBytes - move.copiedBytes
-    try {
-      return spaceProblem(this.#dependencies, target, bytes)
-    } catch (error) {
-      target.directory.fail(error)
-      return (error as Error).message
-    }
+    return spaceProblem(target, bytes)
   }
 }
 

@@ -1,9 +1,12 @@
+import { silentLogger } from '@kavka/kernel'
 import { buildBatch } from '@kavka/protocol'
-import type { LeaderEpoch } from '@kavka/protocol'
+import type { LeaderEpoch, Offset } from '@kavka/protocol'
+import { MemoryKeyValueStore } from '@kavka/testkit'
 import type { DiskLog } from '../log/disk-log.ts'
 import { JournalFixture } from '../testing/journal-fixture.ts'
 import type { JournalFixtureOptions } from '../testing/journal-fixture.ts'
 import { LOG_DIR, TOPIC_ID } from '../testing/log-fixture.ts'
+import { openWithReserve } from './reopening-store.ts'
 
 const CAPACITY_BYTES = 16 * 1024 * 1024
 const RESERVE = `${LOG_DIR}/space-reserve`
@@ -87,8 +90,8 @@ describe.each(['bytes', 'inodes'] as const)('when another program takes all %s',
 test('a quota makes the directory full although the disk reports free space', async () => {
   const fixture = await start()
   const isReserveWhole = (): boolean => fixture.fs.sizeBytes(RESERVE) === RESERVE_BYTES
-  const raiseQuota = fixture.fs.inject({ operation: 'write', code: 'ENOSPC', pathIncludes: 'space-reserve' })
-  fixture.fs.inject({ operation: 'write', code: 'ENOSPC', times: 1, appliesWhile: isReserveWhole })
+  const raiseQuota = fixture.fs.inject({ operation: 'write', code: 'EDQUOT', pathIncludes: 'space-reserve' })
+  fixture.fs.inject({ operation: 'write', code: 'EDQUOT', times: 1, appliesWhile: isReserveWhole })
   await fixture.writeAll('third')
   await fixture.scheduler.advance(5_000)
   expect(fixture.logOf(0).space).toBe('full')
@@ -128,7 +131,7 @@ test('log directories on one disk are full together, although only one of them h
   const freeBytes = 3 * RESERVE_BYTES
   fixture.fs.writeFile('/later-freed', Buffer.alloc(freeBytes))
   fixture.fs.otherProgram.takeAll('bytes')
-  fixture.manager.space.of(LOG_DIR).makeRoom({ bytes: RESERVE_BYTES, inodes: 0 })
+  fixture.accountants.of(fixture.fs.space(LOG_DIR)).lend({ bytes: RESERVE_BYTES, inodes: 0 })
   fixture.fs.otherProgram.takeAll('bytes')
   await fixture.scheduler.advance(2_000)
   fixture.fs.removeFile('/later-freed')
@@ -137,4 +140,64 @@ test('log directories on one disk are full together, although only one of them h
   fixture.fs.otherProgram.returnAll()
   await fixture.scheduler.advance(3_000)
   expect(areFull()).toEqual([false, false])
+})
+
+/** Returns a log of 2 MB, on a disk that reports free space although a quota has failed a write. */
+async function overQuota(): Promise<{ fixture: JournalFixture; log: DiskLog }> {
+  const fixture = await start({ config: { segmentBytes: CAPACITY_BYTES } })
+  const log = fixture.logOf(0)
+  for (let index = 0; index < 100; index++) await fixture.write(log, 'x'.repeat(20_000))
+  log.updateHighWatermark(log.logEndOffset)
+  const reported = fixture.fs.space(LOG_DIR)
+  fixture.fs.space = () => reported
+  fixture.fs.otherProgram.takeAll('bytes')
+  await fixture.write(log, 'x'.repeat(20_000))
+  await fixture.scheduler.advance(2_000)
+  expect(log.spaceShortage).toContain('a file system quota is used up')
+  return { fixture, log }
+}
+
+test.each<[string, (fixture: JournalFixture, log: DiskLog) => void]>([
+  ['DeleteRecords inside the active segment', (_, log) => log.advanceLogStartOffset(80 as Offset)],
+  [
+    'a topic that enters the trash',
+    ({ manager: { trash } }) => {
+      trash.put(new Set([TOPIC_ID]))
+      trash.evictor.allowEviction([TOPIC_ID])
+    },
+  ],
+])('%s frees space under a quota', async (_, remedy) => {
+  const { fixture, log } = await overQuota()
+  remedy(fixture, log)
+  await fixture.scheduler.advance(8_000)
+  expect(fixture.manager.directories).toMatchObject([{ state: 'online', isFull: false }])
+})
+
+test('the metadata log takes the trash first, then its own reserve, and then that of the logs', async () => {
+  const fixture = await start()
+  const { fs, random, accountants, manager } = fixture
+  const ports = { fs, random, accountants, logger: silentLogger, open: async () => new MemoryKeyValueStore({}, {}) }
+  const store = await openWithReserve(LOG_DIR, { unitBytes: RESERVE_BYTES / 2 }, ports)
+  await fixture.write(fixture.logOf(0), 'x'.repeat(200_000))
+  manager.trash.put(new Set([TOPIC_ID]))
+  manager.trash.evictor.allowEviction([TOPIC_ID])
+  const heldAfterWrite = async (): Promise<unknown[]> => {
+    fs.otherProgram.takeAll('bytes')
+    await store.write([{ kind: 'put', key: 'key', value: Buffer.alloc(150_000) }])
+    const sizes = [`${LOG_DIR}/metadata-reserve`, RESERVE].map((path) => fs.sizeBytes(path))
+    return [manager.trash.topicIds.size, ...sizes.map((bytes) => bytes === RESERVE_BYTES)]
+  }
+  expect(await heldAfterWrite()).toEqual([0, true, true])
+  expect(await heldAfterWrite()).toEqual([0, false, true])
+  expect(await heldAfterWrite()).toEqual([0, false, false])
+})
+
+test('a log directory uses the reserve of another one on its disk, but never that of the metadata log', async () => {
+  const fixture = await start({ manager: { logDirs: [LOG_DIR, '/other'] } })
+  const { fs } = fixture
+  fs.writeFile(`${LOG_DIR}/metadata-reserve`, Buffer.alloc(RESERVE_BYTES))
+  fs.otherProgram.takeAll('bytes')
+  await fixture.write(fixture.logOf(0), 'x'.repeat(1.5 * RESERVE_BYTES))
+  expect(fixture.manager.directories).toMatchObject([{ state: 'online' }, { state: 'online' }])
+  expect([fixture.logOf(1).space, fs.sizeBytes(`${LOG_DIR}/metadata-reserve`)]).toEqual(['exhausted', RESERVE_BYTES])
 })

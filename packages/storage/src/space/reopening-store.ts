@@ -1,9 +1,10 @@
 /**
  * Keeps the metadata store writable on a full disk, so that the operator can still delete a topic or change its
- * retention. The store has its own reserve, which records and offset commits cannot use up.
+ * retention. The disk's accountant makes room, and the store is reopened after a failed write.
  */
-import { isDiskError, isOutOfSpace } from '@kavka/kernel'
+import { isOutOfSpace } from '@kavka/kernel'
 import type { KeyValueStore, KeyValueWrite, Logger } from '@kavka/kernel'
+import type { DiskAccountant, DiskAccountants } from './disk-accountant.ts'
 import { affordable, SpaceReserve } from './space-reserve.ts'
 import type { ReservePorts, Room } from './space-reserve.ts'
 
@@ -15,20 +16,29 @@ const ROOM_TO_OPEN: Room = { bytes: 64 * 1024, inodes: 6 }
 /** The reserve grows back only if it leaves as much again for the others. */
 const REFILL_FACTOR = 2
 
-export interface ReservedStorePorts extends ReservePorts {
+export interface StorePorts extends ReservePorts {
+  readonly accountants: DiskAccountants
   readonly logger: Logger
   open(): Promise<KeyValueStore>
+}
+
+interface StoreSpace {
+  readonly directory: string
+  readonly size: Room
+  readonly reserve: SpaceReserve
+  readonly accountant: DiskAccountant
 }
 
 /** `directory` holds the reserve, and must be on the store's disk. */
 export async function openWithReserve(
   directory: string,
   { unitBytes }: { readonly unitBytes: number },
-  ports: ReservedStorePorts,
+  ports: StorePorts,
 ): Promise<KeyValueStore> {
   const size = { bytes: RESERVE_UNITS * unitBytes, inodes: RESERVE_INODES }
   const reserve = new SpaceReserve(directory, 'metadata-reserve', ports)
-  const store = await openStore(reserve, ports).catch((error: unknown) => {
+  const space = { directory, size, reserve, accountant: ports.accountants.of(reserve.disk()) }
+  const store = await openStore(space, ports).catch((error: unknown) => {
     if (!isFull(error)) throw error
     throw new Error(
       `The disk of the metadata log in ${directory} has no free bytes or inodes, and the node's reserve is used up. ` +
@@ -36,36 +46,30 @@ export async function openWithReserve(
       { cause: error },
     )
   })
-  return new ReservedStore(store, { directory, size, reserve }, ports)
+  return new ReopeningStore(store, space, ports)
 }
 
-async function openStore(reserve: SpaceReserve, ports: ReservedStorePorts): Promise<KeyValueStore> {
-  reserve.makeRoom(ROOM_TO_OPEN)
-  for (let attempt = 1; ; attempt++) {
+async function openStore({ accountant, reserve }: StoreSpace, ports: StorePorts): Promise<KeyValueStore> {
+  accountant.makeRoom(ROOM_TO_OPEN, reserve)
+  for (const remedies = accountant.remedies(ROOM_TO_OPEN, reserve); ;) {
     try {
       return await ports.open()
     } catch (error) {
-      if (!isFull(error) || !reserve.releaseAfterFailure(ROOM_TO_OPEN, attempt)) throw error
+      if (!isFull(error) || remedies.next().done === true) throw error
     }
   }
 }
 
-interface StoreReserve {
-  readonly directory: string
-  readonly size: Room
-  readonly reserve: SpaceReserve
-}
-
-class ReservedStore implements KeyValueStore {
-  readonly #space: StoreReserve
-  readonly #ports: ReservedStorePorts
+class ReopeningStore implements KeyValueStore {
+  readonly #space: StoreSpace
+  readonly #ports: StorePorts
   /** Pending while the store is being reopened. */
   #store: Promise<KeyValueStore>
   /** Writes run one at a time, so that a repeated write cannot overtake a later one. */
   #lastWrite: Promise<unknown> = Promise.resolve()
   readonly #reads = new Set<Promise<unknown>>()
 
-  constructor(store: KeyValueStore, space: StoreReserve, ports: ReservedStorePorts) {
+  constructor(store: KeyValueStore, space: StoreSpace, ports: StorePorts) {
     this.#store = Promise.resolve(store)
     this.#space = space
     this.#ports = ports
@@ -104,15 +108,15 @@ class ReservedStore implements KeyValueStore {
 
   /** LevelDB accepts no write after a failed one until it is reopened. Repeating a batch gives the same result. */
   async #write(writes: readonly KeyValueWrite[]): Promise<void> {
-    const { reserve, directory } = this.#space
+    const { accountant, reserve, directory } = this.#space
     const bytes = writes.reduce((sum, write) => sum + (write.kind === 'put' ? write.value.length : 0), 0)
     const room = { bytes, inodes: 2 }
-    if (!reserve.makeRoom(room)) this.#refill()
-    for (let attempt = 1; ; attempt++) {
+    if (!accountant.makeRoom(room, reserve)) this.#refill()
+    for (const remedies = accountant.remedies(room, reserve); ;) {
       try {
         return await (await this.#store).write(writes)
       } catch (error) {
-        if (!isFull(error) || !reserve.releaseAfterFailure(room, attempt)) throw error
+        if (!isFull(error) || remedies.next().done === true) throw error
         this.#ports.logger.warn(
           { event: 'metadata-directory-full', directory },
           `The disk of the metadata log in ${directory} is full; continuing with its reserve. Free space on that disk`,
@@ -125,21 +129,15 @@ class ReservedStore implements KeyValueStore {
   async #reopen(store: Promise<KeyValueStore>, reads: readonly Promise<unknown>[]): Promise<KeyValueStore> {
     await Promise.allSettled(reads)
     await (await store).close()
-    return openStore(this.#space.reserve, this.#ports)
+    return openStore(this.#space, this.#ports)
   }
 
   #refill(): void {
-    const { directory, reserve } = this.#space
-    try {
-      const disk = this.#ports.fs.space(directory)
-      const size = affordable(this.#space.size, disk)
-      const hasRoom =
-        disk.usableBytes >= REFILL_FACTOR * size.bytes && (disk.freeInodes ?? 0) >= REFILL_FACTOR * size.inodes
-      if (hasRoom) reserve.growTo(size)
-    } catch (error) {
-      // The store's own writes report a failed disk.
-      if (!isDiskError(error)) throw error
-    }
+    const { accountant, reserve } = this.#space
+    const disk = accountant.query(reserve)
+    const size = affordable(this.#space.size, disk)
+    if (disk.usableBytes >= REFILL_FACTOR * size.bytes && (disk.freeInodes ?? 0) >= REFILL_FACTOR * size.inodes)
+      reserve.growTo(size)
   }
 }
 

@@ -1,7 +1,8 @@
 import { seededRandom, silentLogger } from '@kavka/kernel'
 import type { KeyValueStore } from '@kavka/kernel'
 import { MemoryFileSystem, MemoryKeyValueStore, VirtualScheduler } from '@kavka/testkit'
-import { openWithReserve } from './reserved-store.ts'
+import { DiskAccountants } from './disk-accountant.ts'
+import { openWithReserve } from './reopening-store.ts'
 
 const UNIT_BYTES = 256 * 1024
 const LEVEL_ERROR = new Error('IO error: /metadata/000003.log: No space left on device')
@@ -17,11 +18,11 @@ async function start() {
     opened.push(new MemoryKeyValueStore({}, {}, opened.at(-1)?.content))
     return opened.at(-1)!
   }
-  const ports = { fs, random: seededRandom(1), logger: silentLogger, open }
+  const ports = { fs, random: seededRandom(1), logger: silentLogger, accountants: new DiskAccountants(), open }
   const store = await openWithReserve('/metadata', { unitBytes: UNIT_BYTES }, ports)
   await scheduler.advance(10)
   const put = (key: string, bytes = 1) => store.write([{ kind: 'put', key, value: Buffer.alloc(bytes) }])
-  return { fs, scheduler, store, opened, openFailures, put }
+  return { fs, ports, scheduler, store, opened, openFailures, put }
 }
 
 test('a write first gets its bytes and inodes from the reserve, which later grows back', async () => {
@@ -46,8 +47,7 @@ test('a store that has failed for lack of space is reopened, and the writes keep
 })
 
 test('a start without any space says what to free', async () => {
-  const { fs } = await start()
-  const ports = { fs, random: seededRandom(1), logger: silentLogger, open: () => Promise.reject(LEVEL_ERROR) }
+  const ports = { ...(await start()).ports, open: () => Promise.reject(LEVEL_ERROR) }
   await expect(openWithReserve('/metadata', { unitBytes: UNIT_BYTES }, ports)).rejects.toThrow(
     /metadata log in \/metadata has no free bytes.*Stop any program/,
   )
