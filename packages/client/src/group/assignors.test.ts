@@ -41,7 +41,7 @@ test('sticky assignment moves only the partitions needed for balance', () => {
   expect(second!.length).toBe(5)
 })
 
-test.each(assignors.map(({ name }) => name))('%s assigns every partition to exactly one subscriber', (name) => {
+test.each(assignors.map(({ name }) => name))('%s assigns every partition to exactly one subscriber', async (name) => {
   const anyMembers = fc.uniqueArray(
     fc.record({
       memberId: fc.string({ minLength: 1, maxLength: 3 }),
@@ -53,7 +53,7 @@ test.each(assignors.map(({ name }) => name))('%s assigns every partition to exac
     }),
     { selector: ({ memberId }) => memberId, minLength: 1, maxLength: 5 },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(anyMembers, (some) => {
       const assignment = assignors.find((one) => one.name === name)!.assign(some, counts)
       const given = [...assignment].flatMap(([memberId, partitions]) => partitions.map((one) => ({ memberId, ...one })))

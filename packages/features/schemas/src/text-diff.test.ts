@@ -13,7 +13,7 @@ test('a diff keeps the common lines', () => {
   expect(changes).toEqual(['removed a', 'added x', 'same b', 'removed c', 'same d,', 'added e'])
 })
 
-test('a diff contains both texts', () => {
+test('a diff contains both texts', async () => {
   const text = fc.array(fc.constantFrom('a', 'b', 'c', '')).map((lines) => lines.join('\n'))
   const check = (before: string, after: string): void => {
     const without = (omitted: string): string =>
@@ -22,5 +22,5 @@ test('a diff contains both texts', () => {
         .join('\n')
     expect([without('added'), without('removed')]).toEqual([before, after])
   }
-  fc.assert(fc.property(text, text, check), { seed: 1 })
+  await fc.assert(fc.property(text, text, check), { seed: 1 })
 })

@@ -34,9 +34,9 @@ test('a subject crafted for catastrophic backtracking is matched quickly', () =>
   expect(name('RULE:(a+)+$/x/,DEFAULT', `${'a'.repeat(50_000)}!`)).toHaveLength(50_001)
 })
 
-test('arbitrary input never throws', () => {
+test('arbitrary input never throws', async () => {
   const piece = fc.constantFrom('RULE:', 'DEFAULT', '/', ',', '^', '(', ')', '.*', '$1', 'L', 'U', '\\', ' ', 'CN=')
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 12 }), (pieces) => void name(pieces.join(''))),
     { seed: 23, numRuns: 1_000 },
   )

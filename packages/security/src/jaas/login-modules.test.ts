@@ -34,9 +34,9 @@ test.each([
   expect(read(text)).toBe(problem)
 })
 
-test('arbitrary values survive a format and parse round trip', () => {
+test('arbitrary values survive a format and parse round trip', async () => {
   const word = fc.stringMatching(/^[A-Za-z_][\w.$-]{0,20}$/)
-  fc.assert(
+  await fc.assert(
     fc.property(word, fc.array(fc.tuple(word, fc.string({ unit: 'binary' }))), (name, pairs) => {
       const module = { name, options: new Map(pairs) }
       expect(parseLoginModules(formatLoginModule(module))).toEqual({ ok: true, value: [module] })
@@ -45,8 +45,8 @@ test('arbitrary values survive a format and parse round trip', () => {
   )
 })
 
-test('never throws on arbitrary input', () => {
-  fc.assert(
+test('never throws on arbitrary input', async () => {
+  await fc.assert(
     fc.property(
       fc.string({ unit: fc.constantFrom('a', 'b', ' ', '=', '"', "'", ';', '\\', '/', '*', '\n'), maxLength: 60 }),
       (text) => void parseLoginModules(text),

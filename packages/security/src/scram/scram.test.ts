@@ -124,7 +124,7 @@ test.each([
   expect(() => client.verify(Buffer.from('v=AAAA'))).toThrow(ScramError)
 })
 
-test('parses or rejects arbitrary messages', () => {
+test('parses or rejects arbitrary messages', async () => {
   const pieces = fc.array(
     fc.constantFrom(
       'n',
@@ -147,7 +147,7 @@ test('parses or rejects arbitrary messages', () => {
     ),
     { maxLength: 14 },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(pieces, (parts) => {
       const text = parts.join('')
       const first = parseClientFirst(text)

@@ -137,7 +137,7 @@ test('payloads are bounded', () => {
   expect(parse(testdata('legacy.proto')).validate(Buffer.from('08005354', 'hex'))).toContain('required field name')
 })
 
-test('numbers and strings survive a round trip', () => {
+test('numbers and strings survive a round trip', async () => {
   const long = fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n)
   const text = fc.string({ unit: fc.constantFrom('a', '"', '\0', 'ž', '\ufeff', '😀'), maxLength: 100, size: 'max' })
   const check = (id: bigint, d: bigint, weight: number, ratio: number, sku: string): void => {
@@ -146,7 +146,7 @@ test('numbers and strings survive a round trip', () => {
     expect(decoded).toMatchObject({ orderId: String(id), d: String(d), lines: [{ sku }] })
     expect([Math.fround(Number(decoded['weight'])), Number(decoded['ratio'])]).toEqual([weight + 0, ratio + 0])
   }
-  fc.assert(fc.property(long, long, fc.float(), fc.double(), text, check), RUNS)
+  await fc.assert(fc.property(long, long, fc.float(), fc.double(), text, check), RUNS)
 })
 
 describe('corrupt input is rejected or stays consistent', () => {
@@ -167,21 +167,21 @@ describe('corrupt input is rejected or stays consistent', () => {
     parse(result.value.formattedText('serialized'), references)
   }
 
-  test.each(['order', 'legacy'])('the text and descriptor of %s.proto', (name) => {
+  test.each(['order', 'legacy'])('the text and descriptor of %s.proto', async (name) => {
     const descriptor = Buffer.from(recorded[name]?.descriptor ?? '', 'base64')
     const texts = fc.oneof(
       mutations(Buffer.from(testdata(`${name}.proto`))).map(String),
       mutations(descriptor).map((bytes) => bytes.toString('base64')),
     )
-    fc.assert(fc.property(texts, reparses), RUNS)
+    await fc.assert(fc.property(texts, reparses), RUNS)
   })
 
-  test('a payload', () => {
+  test('a payload', async () => {
     const check = (payload: Buffer): void => {
       const decoded = order.decode(payload)
       if (decoded.ok) expect([order.validate(payload), typeof JSON.parse(decoded.value)]).toEqual([null, 'object'])
     }
-    fc.assert(fc.property(mutations(Buffer.from(recorded['order']?.payload ?? '', 'hex')), check), RUNS)
+    await fc.assert(fc.property(mutations(Buffer.from(recorded['order']?.payload ?? '', 'hex')), check), RUNS)
   })
 })
 

@@ -19,8 +19,8 @@ function unlessRejected(decompress: () => Buffer): string | null {
   }
 }
 
-test.each(['crc32', 'crc32c'] as const)('%s equals that of the native module', (name) => {
-  fc.assert(fc.property(blocks, (bytes) => portable[name](bytes) === native[name](bytes)))
+test.each(['crc32', 'crc32c'] as const)('%s equals that of the native module', async (name) => {
+  await fc.assert(fc.property(blocks, (bytes) => portable[name](bytes) === native[name](bytes)))
 })
 
 describe.each([
@@ -32,8 +32,8 @@ describe.each([
     native[decompress](portable[compress](plain), plain.length).equals(plain) &&
     portable[decompress](native[compress](plain), plain.length).equals(plain)
 
-  test("the portable and the native codec read each other's blocks", () => {
-    fc.assert(fc.property(blocks, isExchanged))
+  test("the portable and the native codec read each other's blocks", async () => {
+    await fc.assert(fc.property(blocks, isExchanged))
     const sizes = [...Array.from({ length: 300 }).keys(), blockBytes]
     expect(sizes.filter((size) => !isExchanged(noise(size)) || !isExchanged(Buffer.alloc(size)))).toEqual([])
   })
