@@ -1,6 +1,6 @@
 /**
  * Tests a running node against vulnerabilities (CVEs) of Apache Kafka. docs/reference/published-faults.md lists all of
- * them and their tests.
+ * them, and this package's README names their tests.
  */
 import { createServer } from 'node:net'
 import type { AddressInfo } from 'node:net'
