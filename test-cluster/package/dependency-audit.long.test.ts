@@ -20,15 +20,10 @@ async function checkedAgainst(
   answer: string,
 ): Promise<{ readonly code: number; readonly said: string }> {
   const registry = createServer((request, response) => {
-    request
-      .resume()
-      .on(
-        'end',
-        () =>
-          void (request.url === ADVISORIES
-            ? response.writeHead(status).end(answer)
-            : response.writeHead(404).end('{}')),
-      )
+    request.resume().on('end', () => {
+      if (request.url === ADVISORIES) response.writeHead(status).end(answer)
+      else response.writeHead(404).end('{}')
+    })
   })
   await once(registry.listen(0, '127.0.0.1'), 'listening')
   const { port } = registry.address() as AddressInfo

@@ -136,7 +136,9 @@ export class MeteredCluster {
       },
       createTransport: this.#switchboard.transportFactory(),
       process: { descriptorsMax: Infinity, heapBytesMax: Infinity, lastingHeapBytesMax: Infinity, describe: () => {} },
-      assembled: (parts) => void (id === 1 && (this.#parts = parts)),
+      assembled: (parts) => {
+        if (id === 1) this.#parts = parts
+      },
     })
     if (!started.ok) throw new Error(started.error)
   }

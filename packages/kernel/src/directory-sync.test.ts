@@ -2,7 +2,9 @@ import { checkDirectorySync } from './directory-sync.ts'
 
 /** Real devices have no negative numbers. */
 let device = 0
-beforeEach(() => void device--)
+beforeEach(() => {
+  device--
+})
 const fail = (code: string) => () => checkDirectorySync(device, Object.assign(new Error(code), { code }))
 
 test.each(['EPERM', 'EINVAL', 'ENOTSUP'])('%s is a failure only on a device that has synced a directory', (code) => {

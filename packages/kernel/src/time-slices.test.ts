@@ -83,7 +83,9 @@ test.each([3, 30, 300])('%d jobs of each kind take two slices per tick together'
   }
   for (let job = 0; job < count; job++) {
     const scheduler = job % 2 === 0 ? loop : variant
-    const retry = (): void => void (runInline(scheduler, step) ?? loop.soon(retry))
+    const retry = (): void => {
+      if (runInline(scheduler, step) === null) loop.soon(retry)
+    }
     loop.soon(retry)
     inNextSlice(scheduler, step)
     void forEachInSlices(scheduler, 'abcd', step)

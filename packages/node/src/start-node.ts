@@ -350,12 +350,16 @@ function createEndpoints(
   )
   stops.add(() => [pools.requests, pools.responses].forEach((pool) => pool.stop()))
   stops.add(() => http.close())
-  stops.add(async () => void (await Promise.all(listeners.map((listener) => listener.close(CONNECTION_GRACE_MS)))))
+  stops.add(() => closeListeners(listeners))
   stops.add(() => clients.stop())
   followMetadata(loader, broker, { dynamicConfig, listeners: nodeListeners, nodeSecurity, topicMeters })
   deps.assembled?.({ metadata, broker, tables, listeners, nodeSecurity, schemaRegistry: deps.schemaRegistry, failed })
 
   return { ...nodeListeners, http, logins, memberships, reporter, peerServices }
+}
+
+async function closeListeners(listeners: Endpoints['listeners']): Promise<void> {
+  await Promise.all(listeners.map((listener) => listener.close(CONNECTION_GRACE_MS)))
 }
 
 function membershipsOf(

@@ -15,7 +15,12 @@ test.each(['at once', 'in a microtask', 'when its canceled call ends'])(
     const counting = Object.create(base) as ChannelCredentials
     counting._createSecureConnector = (...parameters) => {
       connectors++
-      return { ...base._createSecureConnector(...parameters), destroy: () => void connectors-- }
+      return {
+        ...base._createSecureConnector(...parameters),
+        destroy: () => {
+          connectors--
+        },
+      }
     }
     const channel = dial(address, { scheduler: systemScheduler, credentialsOf: () => counting }, () => {})
     const ended = new Promise((resolve) => {

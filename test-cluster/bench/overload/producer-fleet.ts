@@ -55,7 +55,12 @@ export class ProducerFleet {
         requests: new ProduceRequests({ ...shape, partitions, producer: { producerId, producerEpoch } }, 0),
         inFlight,
         latencies: { add: (ms) => this.#latencies.add(ms) },
-        retry: { timeoutMs: TIMEOUT_MS, onRetry: () => void this.reconnects++ },
+        retry: {
+          timeoutMs: TIMEOUT_MS,
+          onRetry: () => {
+            this.reconnects++
+          },
+        },
       })
       this.#producers.push(producer)
     }

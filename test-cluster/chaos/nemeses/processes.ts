@@ -23,8 +23,9 @@ export const killProcess: Nemesis = {
     const description = `kill -9 of process ${index + 1} of ${describeNode(stage, victim)}`
     signalEach([brokers[index]!], 'SIGKILL')
     const isRestarted = (): boolean => childrenOf(victim.pid!).some((pid) => !brokers.includes(pid))
-    const heal = async (): Promise<void> =>
-      void (await eventually(isRestarted, { what: 'the supervisor restarts the broker', withinMs: 60_000 }))
+    const heal = async (): Promise<void> => {
+      await eventually(isRestarted, { what: 'the supervisor restarts the broker', withinMs: 60_000 })
+    }
     return Promise.resolve({ description, holds: [victim.nodeId], heal })
   },
 }

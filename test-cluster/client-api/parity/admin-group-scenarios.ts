@@ -25,10 +25,9 @@ export const adminGroupScenarios: Scenarios = {
   'resetOffsets moves a group to the start or the end': async (world) => {
     const { admin, topic, groupId } = await groupOf(world)
     const other = { groupId: world.name('other'), topic, earliest: false }
-    await Promise.all([
-      admin.resetOffsets({ groupId, topic, earliest: true }),
-      (await world.admin()).resetOffsets(other),
-    ])
+    const reset = admin.resetOffsets({ groupId, topic, earliest: true })
+    const otherAdmin = await world.admin()
+    await Promise.all([reset, otherAdmin.resetOffsets(other)])
     world.differs([await world.committed(topic), await world.committed(topic, other.groupId)].join(' '), {
       kafkajs: '-2,-2 -1,-1',
       kavka: '0,0 3,0',

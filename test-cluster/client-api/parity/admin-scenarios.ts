@@ -1,4 +1,5 @@
-import type { Admin, ITopicConfig } from 'kafkajs'
+import kafkajs from 'kafkajs'
+import type { Admin, ConfigResourceTypes, ITopicConfig } from 'kafkajs'
 import { eventually } from '../../support/process/eventually.ts'
 import { adminGroupScenarios } from './admin-group-scenarios.ts'
 import { outcome, outcomes } from './normalize.ts'
@@ -110,7 +111,7 @@ export const adminScenarios: Scenarios = {
     const name = await world.topic('topic', 1, { 'retention.ms': '86400000' })
     const admin = await world.admin()
     const { TOPIC: type, BROKER } = world.library.ConfigResourceTypes
-    const describe = async (resource: { type: number; name: string }, ...configNames: string[]) =>
+    const describe = async (resource: { type: ConfigResourceTypes; name: string }, ...configNames: string[]) =>
       (await admin.describeConfigs({ resources: [{ ...resource, configNames }], includeSynonyms: true })).resources
     const alter = (key: string, value: string, validateOnly = false) =>
       admin.alterConfigs({ resources: [{ type, name, configEntries: [{ name: key, value }] }], validateOnly })
@@ -130,9 +131,20 @@ export const adminScenarios: Scenarios = {
 
   'ACLs are created, described and deleted, if the cluster has an authorizer': async (world) => {
     const admin = await world.admin()
-    const resource = { resourceType: 2, resourceName: world.name('topic'), resourcePatternType: 3 }
-    const acl = { ...resource, principal: 'User:alice', host: '*', operation: 3, permissionType: 3 }
-    const filter = { ...resource, operation: 1, permissionType: 1 }
+    const { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } = kafkajs
+    const resource = {
+      resourceType: AclResourceTypes.TOPIC,
+      resourceName: world.name('topic'),
+      resourcePatternType: ResourcePatternTypes.LITERAL,
+    }
+    const acl = {
+      ...resource,
+      principal: 'User:alice',
+      host: '*',
+      operation: AclOperationTypes.READ,
+      permissionType: AclPermissionTypes.ALLOW,
+    }
+    const filter = { ...resource, operation: AclOperationTypes.ANY, permissionType: AclPermissionTypes.ANY }
     const describe = async () => (await admin.describeAcls(filter)).resources
     return outcomes({
       created: async () => {

@@ -1,3 +1,4 @@
+import { CompressionTypes } from 'kafkajs'
 import type { Batch, ConsumerConfig, ConsumerSubscribeTopics, EachMessagePayload } from 'kafkajs'
 import { eventually } from '../../support/process/eventually.ts'
 import { collect, commits, events, filledTopic, reaches, startAt, subscriber } from './consuming.ts'
@@ -26,7 +27,7 @@ export const consumerScenarios: Scenarios = {
   'eachMessage reads gzip batches and the log append time': async (world) => {
     const topic = await world.topic('topic', 1, { 'message.timestamp.type': 'LogAppendTime' })
     const messages = ['a', 'b'].map((value) => ({ value, timestamp: '5' }))
-    const [result] = await world.witness.producer.send({ topic, messages, compression: 1 })
+    const [result] = await world.witness.producer.send({ topic, messages, compression: CompressionTypes.GZIP })
     const times: boolean[] = []
     const values = await collect(await subscriber(world, topic), {
       eachMessage: async ({ message }) => void times.push(message.timestamp === result!.logAppendTime),
@@ -141,7 +142,9 @@ export const consumerScenarios: Scenarios = {
     const consumer = await subscriber(world, topic)
     let resume = (): void => {}
     const values = await collect(consumer, {
-      eachMessage: async ({ message, pause }) => void (message.offset === '1' && (resume = pause())),
+      eachMessage: async ({ message, pause }) => {
+        if (message.offset === '1') resume = pause()
+      },
     })
     await commits(world, topic, 2)
     const whilePaused = [[...values], consumer.paused()]

@@ -17,8 +17,9 @@ export const differenceScenarios: Scenarios = {
     const producer = await world.producer()
     const { Snappy, LZ4, ZSTD } = world.library.CompressionTypes
     for (const compression of [Snappy, LZ4, ZSTD]) {
-      const send = async () =>
-        void (await producer.send({ topic, compression, messages: [{ value: `${compression}` }] }))
+      const send = async () => {
+        await producer.send({ topic, compression, messages: [{ value: `${compression}` }] })
+      }
       world.differs(await outcome(send), {
         kafkajs: { rejected: { name: 'KafkaJSNotImplemented', retriable: false } },
         kavka: {},

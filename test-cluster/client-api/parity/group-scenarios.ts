@@ -92,7 +92,9 @@ export const groupScenarios: Scenarios = {
     const [first, second] = [await subscriber(world, topic), await subscriber(world, topic)]
     const isRebalancing = async () =>
       (await world.witness.admin.describeGroups([world.name('group')])).groups[0]!.state === 'PreparingRebalance'
-    const eachMessage = async () => void (await eventually(isRebalancing, { what: 'a rebalance starts' }))
+    const eachMessage = async () => {
+      await eventually(isRebalancing, { what: 'a rebalance starts' })
+    }
     const values = [await collect(first, { eachMessage })]
     await reaches(values[0]!, 1)
     values.push(await collect(second))

@@ -69,7 +69,8 @@ export const moduleScenarios: Scenarios = {
 
   'a logCreator gets the entries up to the log level': async (world) => {
     const seen: unknown[] = []
-    for (const level of [undefined, 0, 1, 2, 4, 5] as const) {
+    const { NOTHING, ERROR, WARN, INFO, DEBUG } = kafkajs.logLevel
+    for (const level of [undefined, NOTHING, ERROR, WARN, INFO, DEBUG]) {
       const { entries, config } = capturedLog(level)
       const logger = new world.library.Kafka({ brokers: world.witness.brokers, ...config }).logger()
       for (const method of ['error', 'warn', 'info', 'debug'] as const) logger[method](method, { order: 17 })
@@ -112,7 +113,9 @@ export const moduleScenarios: Scenarios = {
     const consumer = await world.consumer({}, world.kafka(handler.config))
     await consumer.subscribe({ topic: await filledTopic(world, 1), fromBeginning: true })
     let failures = 1
-    const eachMessage = async () => void (failures-- > 0 && (await Promise.reject(new Error('no database'))))
+    const eachMessage = async () => {
+      if (failures-- > 0) await Promise.reject(new Error('no database'))
+    }
     await reaches(await collect(consumer, { eachMessage }), 2)
     return [mentions(connection.entries, brokers[0]!), mentions(handler.entries, 'no database')]
   },

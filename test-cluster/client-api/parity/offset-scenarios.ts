@@ -112,8 +112,9 @@ export const offsetScenarios: Scenarios = {
     const consumer = await world.consumer()
     await consumer.subscribe({ topic })
     const values = await collect(consumer, {
-      eachMessage: async ({ message }) =>
-        void (message.offset === '0' && consumer.seek({ topic, partition: 0, offset: '-1' })),
+      eachMessage: async ({ message }) => {
+        if (message.offset === '0') consumer.seek({ topic, partition: 0, offset: '-1' })
+      },
     })
     await reaches(values, 1)
     await reaches(events(consumer, 'FETCH'), 3)
@@ -126,8 +127,9 @@ export const offsetScenarios: Scenarios = {
     const topic = await filledTopic(world, 6)
     const consumer = await subscriber(world, topic)
     const values = await collect(consumer, {
-      eachMessage: async ({ message }) =>
-        void (message.offset === '1' && consumer.seek({ topic, partition: 0, offset: '4' })),
+      eachMessage: async ({ message }) => {
+        if (message.offset === '1') consumer.seek({ topic, partition: 0, offset: '4' })
+      },
     })
     await commits(world, topic, 6)
     return values

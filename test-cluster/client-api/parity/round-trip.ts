@@ -19,5 +19,7 @@ export async function roundTrip(world: World, config: Partial<KafkaConfig>): Pro
 /** Returns how `connect` ends with these settings and one retry. */
 export function connection(world: World, config: Partial<KafkaConfig>): Promise<object> {
   const retry = { retries: 1, initialRetryTime: 10 }
-  return outcome(async () => void (await world.producer({}, world.kafka({ retry, ...config }))))
+  return outcome(async () => {
+    await world.producer({}, world.kafka({ retry, ...config }))
+  })
 }

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { Kafka, logLevel } from 'kafkajs'
+import kafkajs, { Kafka, logLevel } from 'kafkajs'
 import { KafkaCluster } from '../../support/apache-kafka/kafka-cluster.ts'
 import { eventually } from '../../support/process/eventually.ts'
 import { ProcessCluster } from '../../support/process/process-cluster.ts'
@@ -117,7 +117,7 @@ async function topicIsTheSame(kafka: Kafka): Promise<void> {
     resources: [resource],
   } = await admin.describeConfigs({
     includeSynonyms: false,
-    resources: [{ type: 2, name: TOPIC, configNames: ['retention.ms'] }],
+    resources: [{ type: kafkajs.ConfigResourceTypes.TOPIC, name: TOPIC, configNames: ['retention.ms'] }],
   })
   same(
     [topic?.partitions.length, resource?.configEntries[0]?.configValue],

@@ -42,7 +42,9 @@ export const steps: readonly Step[] = [
     async run(operator) {
       await operator.start(4, 5)
       await addController(operator, 4)
-      await Promise.all([addController(operator, 5), crash(operator, await activeController(operator))])
+      const added = addController(operator, 5)
+      const active = await activeController(operator)
+      await Promise.all([added, crash(operator, active)])
       await operator.untilVoters(1, 2, 3, 4, 5)
     },
   },

@@ -1,4 +1,4 @@
-import { CompressionTypes, Kafka, logLevel } from 'kafkajs'
+import kafkajs, { CompressionTypes, Kafka, logLevel } from 'kafkajs'
 import type { Consumer } from 'kafkajs'
 import { eventually } from '../../support/process/eventually.ts'
 import { freshName, same } from '../check.ts'
@@ -120,13 +120,19 @@ async function administer(bootstrap: string): Promise<void> {
   )
   await admin.alterConfigs({
     validateOnly: false,
-    resources: [{ type: 2, name: topic, configEntries: [{ name: 'retention.ms', value: '60000' }] }],
+    resources: [
+      {
+        type: kafkajs.ConfigResourceTypes.TOPIC,
+        name: topic,
+        configEntries: [{ name: 'retention.ms', value: '60000' }],
+      },
+    ],
   })
   await eventually(
     async () => {
       const { resources } = await admin.describeConfigs({
         includeSynonyms: false,
-        resources: [{ type: 2, name: topic, configNames: ['retention.ms'] }],
+        resources: [{ type: kafkajs.ConfigResourceTypes.TOPIC, name: topic, configNames: ['retention.ms'] }],
       })
       return resources[0]!.configEntries[0]!.configValue === '60000'
     },

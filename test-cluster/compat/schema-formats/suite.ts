@@ -48,7 +48,10 @@ export const schemaFormatsSuite: CompatSuite = {
   name: 'protoc and Ajv',
   pace: 'long',
   hasOwnClusters: true,
-  install: async () => void [pythonWith('grpcio-tools'), installAjv()],
+  install: async () => {
+    pythonWith('grpcio-tools')
+    installAjv()
+  },
   checks: [
     {
       name: `message indexes, values and compatible changes agree with protoc on ${PROTOBUF_PAIRS} generated pairs`,

@@ -21,7 +21,8 @@ export class AdminFaults {
     const exists = this.#cluster.image.topics.byName.get(topic)
     switch (kind) {
       case 'create-topic':
-        return void (await this.#admin.createTopic(topic, 1 + Math.floor(dice[3]! * 3), {}))
+        await this.#admin.createTopic(topic, 1 + Math.floor(dice[3]! * 3), {})
+        return
       case 'delete-topic':
         return await this.#admin.deleteTopic(topic)
       case 'recreate-topic':

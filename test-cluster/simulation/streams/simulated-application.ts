@@ -43,7 +43,8 @@ export class SimulatedApplication extends ScriptedApplication {
   async eventually(assertion: () => unknown, withinMs = 60_000): Promise<void> {
     for (const untilMs = this.world.nowMs + withinMs; ; await this.sleep(500)) {
       try {
-        return void (await assertion())
+        await assertion()
+        return
       } catch (error) {
         if (this.world.nowMs > untilMs) throw error
       }

@@ -64,7 +64,10 @@ export class StoreProxy {
       if (delayed.length > 0) timer = setTimeout(flush, Math.max(1, delayed[0]!.dueMs - performance.now()))
       regulate()
     }
-    const regulate = (): void => void (delayedBytes + to.writableLength > WINDOW_BYTES ? from.pause() : from.resume())
+    const regulate = (): void => {
+      if (delayedBytes + to.writableLength > WINDOW_BYTES) from.pause()
+      else from.resume()
+    }
     const delay = (chunk: Buffer | null): void => {
       delayed.push({ dueMs: performance.now() + this.latencyMs / 2, chunk })
       delayedBytes += chunk?.length ?? 0

@@ -110,8 +110,10 @@ export class LagMonitor {
     const startedMs = this.#scheduler.monotonicMs()
     const last = this.#onRequest
     // Concurrent and frequent callers share one measurement.
-    if (last !== null && (!last.isDone || startedMs - last.startedMs < ON_REQUEST.intervalMs))
-      return void (await last.done)
+    if (last !== null && (!last.isDone || startedMs - last.startedMs < ON_REQUEST.intervalMs)) {
+      await last.done
+      return
+    }
     const ids = this.#listGroups()
     let size = 0
     if (ids.some((id) => (size += this.#measurer.sizeOf(id)) > ON_REQUEST.sizeMax))

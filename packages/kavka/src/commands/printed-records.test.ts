@@ -15,7 +15,10 @@ function pipeTo(linesWanted: number) {
         if (state.lines.length >= linesWanted) state.exitMs = Math.min(state.exitMs, state.nowMs + 10)
         return Promise.resolve(true)
       },
-      commit: () => Promise.resolve(void state.commits++),
+      commit: () => {
+        state.commits++
+        return Promise.resolve()
+      },
       monotonicMs: () => state.nowMs,
       pause: (delayMs) => Promise.resolve(void (state.nowMs += delayMs)),
     },

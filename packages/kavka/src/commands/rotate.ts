@@ -46,14 +46,18 @@ export function addRotateCommands(program: Command): void {
     .argument(...DIRECTORY)
     .option('--finish', 'step 2: make the new secret the only one')
     .description('replace kavka.cluster.secret in two steps, each followed by a rolling restart')
-    .action(async (directory: string, steps: Steps) => void (await print(await rotateSecret(directory, steps))))
+    .action(async (directory: string, steps: Steps) => {
+      await print(await rotateSecret(directory, steps))
+    })
   rotate
     .command('ca')
     .argument(...DIRECTORY)
     .option('--switch', 'step 2: issue the node certificates with the new CA')
     .option('--finish', 'step 3: remove the old CA from the trust store')
     .description('replace the certificate authority (CA) in three steps; no restart is needed')
-    .action(async (directory: string, steps: Steps) => void (await print(await rotateAuthority(directory, steps))))
+    .action(async (directory: string, steps: Steps) => {
+      await print(await rotateAuthority(directory, steps))
+    })
 }
 
 async function rotatePassword(directory: string, options: { readonly brokers?: string }): Promise<string> {

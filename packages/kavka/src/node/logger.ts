@@ -40,7 +40,7 @@ export function createLogger(environment: Environment, output = standardErrorOut
 export function standardErrorOutput(environment: Environment): LogOutput {
   // Accessing `process.stderr` makes a pipe or socket non-blocking. A blocking write to a slow reader would stall the
   // node.
-  void process.stderr
+  Reflect.get(process, 'stderr')
   return new LogOutput(2, systemScheduler, writeSync, formatFor(environment))
 }
 

@@ -45,6 +45,8 @@ export function spawnChild(
     stderr,
     // The callback ignores the error that occurs if the child has just exited.
     send: (message) => void child.send(message, () => {}),
-    signal: (signal) => void ((!IS_WINDOWS || signal === 'SIGKILL') && child.kill(signal)),
+    signal: (signal) => {
+      if (!IS_WINDOWS || signal === 'SIGKILL') child.kill(signal)
+    },
   }
 }

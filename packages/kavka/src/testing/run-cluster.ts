@@ -55,7 +55,9 @@ export async function runCluster(options: ClusterOptions, internal?: InternalOpt
       crashes.push(error instanceof Error ? error : new Error(String(error)))
       for (const member of members.values()) if (where === member.name) void member.kill()
     },
-    watch: () => () => void pulse.beats++,
+    watch: () => () => {
+      pulse.beats++
+    },
     spoilt: () => {},
   }
   const latency = { delayMs: 0 }

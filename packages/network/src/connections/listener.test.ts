@@ -397,7 +397,15 @@ test('HTTP/2 connections are not half-open, as the gRPC server expects', async (
 async function replyThatWaits() {
   const large = Buffer.alloc(32 * 1024 * 1024, 1)
   let sent = 0
-  const listener = await listen({ requestOf: () => answer(() => ({ ...replyOf(large), sent: () => void sent++ })) })
+  const listener = await listen({
+    requestOf: () =>
+      answer(() => ({
+        ...replyOf(large),
+        sent: () => {
+          sent++
+        },
+      })),
+  })
   const client = await KafkaTestClient.connect(listener.port)
   client.socket.pause()
   client.raw(framed(Buffer.from('ask')))

@@ -45,7 +45,9 @@ test(`${CLIENTS} clients fit in bounded memory; active ones get responses and id
     perIpMax: PER_ADDRESS_MAX,
     descriptorsMax: DESCRIPTORS,
     beyondLimit: 'nodes',
-    acceptGrpc: () => void nodes++,
+    acceptGrpc: () => {
+      nodes++
+    },
   })
   await listener.listen()
   const before = memoryBytes()

@@ -161,7 +161,9 @@ async function mountService(
   if (ownPort === null) deps.http.mountService(api)
   let closed: Promise<void> | null = null
   const close = (): Promise<void> => (closed ??= api.close())
-  deps.stops.add(async () => void (await Promise.all([close(), ownPort?.close()])))
+  deps.stops.add(async () => {
+    await Promise.all([close(), ownPort?.close()])
+  })
   return success({ settingsPrefix, ownPort, close })
 }
 

@@ -60,7 +60,8 @@ export async function eventually(check: () => Promise<unknown>): Promise<void> {
     await new Promise<void>((resolve) => void systemScheduler.after(100, resolve))
   ) {
     try {
-      return void (await check())
+      await check()
+      return
     } catch (error) {
       if (systemScheduler.monotonicMs() > deadlineMs) throw error
     }

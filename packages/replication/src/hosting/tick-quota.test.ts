@@ -140,8 +140,9 @@ describe('a rewind of many partitions', () => {
     const lineageRules: LineageRules = {
       ...NO_LINEAGE_RULES,
       mustRewind: ({ topicPartition: { partition } }) => pending.has(partition),
-      prepareLog: ({ topicPartition: { partition } }, { kind }) =>
-        void (kind === 'new-epoch' && pending.delete(partition)),
+      prepareLog: ({ topicPartition: { partition } }, { kind }) => {
+        if (kind === 'new-epoch') pending.delete(partition)
+      },
     }
     const cluster = await TestCluster.open({ brokers: 2, partitions: 5, lineageRules }, { scheduler })
     cluster.publish()

@@ -21,7 +21,11 @@ class SlowLog {
 
   #outcome(request: LogReadRequest, sizeBytes: number): LogReadOutcome {
     this.lent++
-    const memory = { giveBack: () => void this.lent-- }
+    const memory = {
+      giveBack: () => {
+        this.lent--
+      },
+    }
     const nextOffset = sizeBytes === 0 ? request.startOffset : request.endOffsetMax
     return { kind: 'read', records: sizeBytes === 0 ? [] : [Buffer.alloc(sizeBytes)], sizeBytes, nextOffset, memory }
   }

@@ -16,7 +16,11 @@ function world() {
   const read = ({ endOffsetMax }: LogReadRequest): Promise<LogReadOutcome> => {
     state.reads++
     state.lent++
-    const memory = { giveBack: () => void state.lent-- }
+    const memory = {
+      giveBack: () => {
+        state.lent--
+      },
+    }
     const { sizeBytes } = state
     return new Promise((resolve) => {
       scheduler.after(READ_MS, () =>

@@ -295,8 +295,9 @@ test('an oversized message is rejected by its length prefix, before its body arr
     ...identity,
   })
   const code = new Promise((resolve) => {
-    const look = (fields: IncomingHttpHeaders): void =>
-      void (fields['grpc-status'] !== undefined && resolve(Number(fields['grpc-status'])))
+    const look = (fields: IncomingHttpHeaders): void => {
+      if (fields['grpc-status'] !== undefined) resolve(Number(fields['grpc-status']))
+    }
     call
       .on('response', look)
       .on('trailers', look)

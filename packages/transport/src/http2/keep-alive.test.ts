@@ -21,7 +21,14 @@ function watch(): Watched {
       onSilence: () => void events.push(`silence@${scheduler.monotonicMs()}`),
     },
   )
-  return { scheduler, keepAlive, events, hear: () => void bytesRead++ }
+  return {
+    scheduler,
+    keepAlive,
+    events,
+    hear: () => {
+      bytesRead++
+    },
+  }
 }
 
 test('an active peer is not pinged', () => {

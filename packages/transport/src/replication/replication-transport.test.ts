@@ -62,8 +62,12 @@ async function startLeader(
     accepted.push(follower)
     return {
       frame: (frame) => void follower.frames.push(frame),
-      drained: () => void follower.drained++,
-      closed: () => void follower.closed++,
+      drained: () => {
+        follower.drained++
+      },
+      closed: () => {
+        follower.closed++
+      },
     }
   })
   const listener = await listenOnLoopback(

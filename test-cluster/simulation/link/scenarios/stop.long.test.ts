@@ -31,7 +31,9 @@ const causes = {
     await deleteTopics(source.kafka, ['orders'])
     await source.fill('orders', 5)
   },
-  deleted: async (source) => void (await deleteTopics(source.kafka, ['orders'])),
+  deleted: async (source) => {
+    await deleteTopics(source.kafka, ['orders'])
+  },
   expired: async (source) => {
     await source.produce('orders', 4)
     await source.trim('orders', 5)

@@ -13,7 +13,10 @@ export async function advanceRelease(led: LedPartition): Promise<void> {
   const markersOffset = safeOffsetAfter(record, position)
   const groupStartOffset = view.records.startOffset
   const cut = { kind: 'cut', leaderEpoch, logEndOffset: position, timeMs: timestamp, groupStartOffset } as const
-  if (markers.length === 0 && markersOffset === position) return void (await led.update({ ...cut, isComplete: true }))
+  if (markers.length === 0 && markersOffset === position) {
+    await led.update({ ...cut, isComplete: true })
+    return
+  }
   // A reversal must know where the source's records end, so the cut is stored before any other batch.
   const isStored = (cutOffsetOf(record) ?? Infinity) <= position
   if (!isStored && !(await led.update({ ...cut, isComplete: false }))) return

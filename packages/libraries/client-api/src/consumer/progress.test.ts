@@ -116,7 +116,11 @@ test('the log shows a thrown value that is not an Error', async () => {
 test('the default deadline grows, so that a handler that is always slow completes its record', async () => {
   await using broker = await GroupBroker.start(1)
   const consumer = await broker.consumer({ rebalanceTimeout: 100, sessionTimeout: 100 })
-  await consumer.run({ eachMessage: async () => void (await Promise.all([left(broker), sleep(180)])) })
+  await consumer.run({
+    eachMessage: async () => {
+      await Promise.all([left(broker), sleep(180)])
+    },
+  })
   await until(() => broker.committed[0] === 1)
   expect(broker.generation).toBeGreaterThan(1)
 })

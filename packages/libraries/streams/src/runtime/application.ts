@@ -193,7 +193,9 @@ export class Application implements MetricsSource {
       return globalTables.release()
     })
     await globalTables.start()
-    const setState = (state: StreamsState): void => void (ending.aborted || this.#setState(state))
+    const setState = (state: StreamsState): void => {
+      if (!ending.aborted) this.#setState(state)
+    }
     const loop = new ProcessingLoop(environment, directory, { ending, woken: this.#woken, setState })
     this.#current = { loop, admin: environment.admin, globalState: environment.globalState }
     releases.push(

@@ -39,7 +39,9 @@ export const streamTopologies: Definitions = {
   selectKey: (builder) => out(rekeyed(builder)),
   peek(builder) {
     let seen = 0
-    const counted = stream(builder).peek(() => void seen++)
+    const counted = stream(builder).peek(() => {
+      seen++
+    })
     out(counted.mapValues((value) => both(value, seen)))
   },
   split(builder) {

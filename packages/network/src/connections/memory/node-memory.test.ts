@@ -79,6 +79,7 @@ class ManualSocket extends EventEmitter implements ClientSocket {
 }
 
 interface Client {
+  readonly connection: Connection
   readonly socket: ManualSocket
   readonly started: { readonly memory: ReplyMemory; readonly finish: (outcome: RequestOutcome) => void }[]
   /** Sends the first `sentBytes` of a frame. */
@@ -119,8 +120,9 @@ function testNode(limit = LIMIT) {
       refused: ignore,
       closed: ignore,
     }
-    void new Connection(options, { socket, peer, scheduler, pools, events })
+    const connection = new Connection(options, { socket, peer, scheduler, pools, events })
     const client: Client = {
+      connection,
       socket,
       started,
       send: (frameBytes, sentBytes = frameBytes) => {

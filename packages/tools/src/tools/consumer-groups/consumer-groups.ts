@@ -62,7 +62,7 @@ async function act(context: Context): Promise<void> {
 
 function validatePattern(pattern: string, terminal: Terminal): number {
   try {
-    void new RegExp(pattern, 'v')
+    RegExp(pattern, 'v')
     terminal.out(`The regular expression \`${pattern}\` is valid.\n`)
   } catch (error) {
     const reason = (error as Error).message.replace(/^.*: /, '')

@@ -34,7 +34,9 @@ export function useRecordScan(topic: string, query: Query, isLive: boolean): Rec
     async (cursor?: string) => {
       running.current?.abort()
       const { signal } = (running.current = new AbortController())
-      const update = (change: (old: ScanState) => ScanState) => void (signal.aborted || setState(change))
+      const update = (change: (old: ScanState) => ScanState) => {
+        if (!signal.aborted) setState(change)
+      }
       update((old) => ({ ...STARTED, records: cursor === undefined ? [] : old.records }))
       try {
         await readEvents(withQuery(resource, { cursor }), signal, (events) =>
