@@ -59,6 +59,19 @@ export const acceptedDifferences: readonly AcceptedDifference[] = [
     why: 'Records are synced before they are acknowledged.',
   },
   {
+    api: 'DescribeConfigs',
+    field: '*/log.dir/value',
+    kafka: '"/tmp/kafka-logs"',
+    why: 'The default directory survives a reboot.',
+  },
+  {
+    api: 'DescribeConfigs',
+    field: '*/synonyms/default.replication.factor*/value',
+    kafka: '"1"',
+    kavka: '"3"',
+    why: 'A cluster replicates by default.',
+  },
+  {
     api: '*',
     field: '*add.partitions.to.txn.retry.backoff.max.ms*/value',
     kafka: '"100"',
