@@ -1,3 +1,4 @@
+import { noteRecord, OF_CLUSTER } from '../metadata/replication-defaults/topic-notes.ts'
 import { TestCluster, testUuid } from '../testing/test-cluster.ts'
 import { changedThings } from './changed-things.ts'
 
@@ -33,4 +34,15 @@ test('describes changes by name and never includes values', () => {
   ])
   const many = Array.from({ length: 30 }, (_, i) => ({ kind: 'topic', topicId: testUuid(i), name: `t${i}` }) as const)
   expect(changedThings(many, image)).toHaveLength(21)
+})
+
+test('omits the internal state behind the replication defaults', () => {
+  const topicId = testUuid(1)
+  const records = [
+    { kind: 'topic', topicId, name: 'orders' } as const,
+    noteRecord(topicId, 'wanted.replicas', '3'),
+    noteRecord(topicId, 'min.isr.lowered', 'true'),
+    noteRecord(OF_CLUSTER, 'min.isr.source', 'operator'),
+  ]
+  expect(changedThings(records, new TestCluster().image)).toEqual(['topic orders created'])
 })

@@ -2,6 +2,7 @@
 import { entryText } from '../metadata/acls/entry-text.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
+import { isNote } from '../metadata/replication-defaults/topic-notes.ts'
 
 const THINGS_MAX = 20
 
@@ -57,6 +58,8 @@ export function changedThings(records: readonly MetadataRecord[], image: Metadat
   const things: string[] = []
   for (const record of records) {
     if (record.kind === 'partition' && created.has(record.topicId)) continue
+    // Notes are the controller's own state, which no user can read or set.
+    if (record.kind === 'config' && isNote(record)) continue
     const describe = words[record.kind] as ((record: MetadataRecord, image: MetadataImage) => string) | undefined
     if (describe === undefined) continue
     if (things.length === THINGS_MAX) return [...things, '…']

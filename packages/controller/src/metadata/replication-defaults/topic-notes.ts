@@ -39,10 +39,13 @@ export function noteRecord<Name extends keyof Notes>(
   return { kind: 'config', resourceType, resourceName: PREFIX + subject, name, value }
 }
 
+export function isNote(record: ConfigRecord): boolean {
+  return record.resourceType === resourceType && record.resourceName.startsWith(PREFIX)
+}
+
 /** Returns null unless the record is a note with this name. */
 export function subjectOf(record: ConfigRecord, name: keyof Notes): Subject | null {
-  const isNote = record.resourceType === resourceType && record.name === name
-  return isNote ? (record.resourceName.slice(PREFIX.length) as Subject) : null
+  return isNote(record) && record.name === name ? (record.resourceName.slice(PREFIX.length) as Subject) : null
 }
 
 /** Yields the records that remove the notes of deleted topics. */
