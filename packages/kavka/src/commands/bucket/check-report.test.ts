@@ -46,3 +46,32 @@ test('each sentence of a fix has its own line', () => {
     /^ +To give up .* `kavka topic trim a\.B --partition 0 --before 9`\.$/m,
   )
 })
+
+describe('several lost objects', () => {
+  const lost = (partition: number, startOffset: number, more = {}) => {
+    const range = { startOffset, endOffset: startOffset + 10 }
+    return { topic: 'a', partition, key: `k${startOffset}`, problem: 'missing', content: 'records', ...range, ...more }
+  }
+  const trims = (text: string) => text.match(/(?<=kavka topic trim a )[^`]+/g)
+
+  test('get one range and one command for each partition', () => {
+    const text = textOf({ faults: [...Array.from({ length: 30 }, (_, i) => lost(0, i * 10)), lost(1, 50)] })
+    expect(trims(text)).toEqual(['--partition 0 --before 300', '--partition 1 --before 60'])
+    expect(text).toContain(
+      '27 more objects; --json lists the keys.\n  Partition a-0: Consumers cannot read offsets 0 to 299 ',
+    )
+    expect(text).not.toContain('Only the first')
+  })
+
+  test('do not make the offsets between them unreadable', () => {
+    const text = textOf({ faults: [lost(0, 0), lost(0, 40, { problem: 'corrupt', content: 'aborted' })] })
+    expect(text).toContain(
+      'Missing: k0\nCorrupt: k40\n  Partition a-0: Consumers cannot read some of the offsets 0 to 49',
+    )
+    expect(trims(text)).toEqual(['--partition 0 --before 50'])
+  })
+
+  test.each(['producers', 'backup'])('do not extend the trim to an object with the content %s', (content) => {
+    expect(trims(textOf({ faults: [lost(0, 0), lost(0, 10, { content })] }))).toEqual(['--partition 0 --before 10'])
+  })
+})

@@ -3,12 +3,12 @@ import { counted } from '@kavka/operations'
 import type { CheckBucketResponse } from '@kavka/protocol'
 import { section, table } from '../../output/table.ts'
 import { formatSize } from '../../units.ts'
+import { explained, FaultGroup } from './fault-advice.ts'
 
 /** Further findings are only counted. */
 const KEPT_MAX = 10_000
 const SHOWN_MAX = 20
 
-type Fault = CheckBucketResponse['faults'][number]
 type Unknown = CheckBucketResponse['unknown'][number]
 
 const UNKNOWN_KINDS: Readonly<Record<string, string>> = {
@@ -33,6 +33,8 @@ export class CheckReport {
     orphanBytes: 0,
   }
   readonly #faults: ReturnType<typeof explained>[] = []
+  /** Includes the faults that are only counted, so that a printed command covers all of them. */
+  readonly #groups = new Map<string, FaultGroup>()
   readonly #orphans: { readonly key: string; readonly sizeBytes: number }[] = []
   readonly #unknown = new Map<string, Omit<Unknown, 'unknownTags'>>()
   #bucket = ''
@@ -54,7 +56,10 @@ export class CheckReport {
       'hiddenTopics',
     ] as const)
       totals[key] += page[key]
-    for (const fault of page.faults) if (totals.faults++ < KEPT_MAX) this.#faults.push(explained(fault))
+    for (const fault of page.faults) {
+      if (totals.faults++ < KEPT_MAX) this.#faults.push(explained(fault))
+      this.#groups.getOrInsertComputed(FaultGroup.keyOf(fault), () => new FaultGroup(fault)).add(fault)
+    }
     for (const { key, sizeBytes } of page.orphans) {
       if (totals.orphans++ < KEPT_MAX) this.#orphans.push({ key, sizeBytes })
       totals.orphanBytes += sizeBytes
@@ -120,67 +125,20 @@ export class CheckReport {
     const orphanRows = this.#orphans.slice(0, SHOWN_MAX).map(({ key, sizeBytes }) => [key, formatSize(sizeBytes)])
     return [
       `${lines.filter((line) => line !== false).join('\n')}\n`,
-      ...this.#faults.slice(0, SHOWN_MAX).map(faultText),
+      ...this.#groups
+        .values()
+        .take(SHOWN_MAX)
+        .map((group) => group.text()),
       orphans > 0 && section('ORPHANS', table(['KEY', 'SIZE'], orphanRows)),
       unknown.length > 0 &&
         section('UNKNOWN PREFIXES (never deleted)', table(['PREFIX', 'OBJECTS', 'SIZE', 'REASON'], unknownRows)),
       unknown.some(({ kind }) => kind === 'backup') &&
         unknown.some(({ kind }) => kind !== 'backup') &&
         'Another backup may keep its tiered records under the other unknown prefixes. Keep them as long as you keep that backup.\n',
-      Math.max(faults, orphans, unknown.length) > SHOWN_MAX &&
+      Math.max(this.#groups.size, orphans, unknown.length) > SHOWN_MAX &&
         `Only the first ${SHOWN_MAX} findings of each kind are shown. --json lists up to ${KEPT_MAX}.\n`,
     ]
       .filter((part) => part !== false)
       .join('\n')
   }
-}
-
-function explained({ topic, isInTrash, partition, key, problem, content, startOffset, endOffset }: Fault) {
-  const offsets = `offsets ${startOffset} to ${endOffset - 1}`
-  const unreadable = `Consumers cannot read ${offsets} from the bucket`
-  const putBack = 'Put the object back, from an earlier version in the bucket or from a copy.'
-  const trim = `${isInTrash ? 'restore the topic from the trash and ' : ''}run \`kavka topic trim ${topic} --partition ${partition} --before ${endOffset}\``
-  const fromDisk =
-    problem === 'missing'
-      ? 'If the leader still has all these records on its disk, it uploads them again now; repeat this check. Otherwise, put the object back, from an earlier version in the bucket or from a copy.'
-      : `${putBack} If the leader still has all these records on its disk, you can delete the object and repeat this check, and the leader uploads them again.`
-  const isList = content === 'page' || content === 'manifest'
-  const keepLocal = isList
-    ? ' If the earliest local offset is lower, use that offset, and the leader uploads the rest again.'
-    : ''
-  const giveUp = `${fromDisk} To give up all records before offset ${endOffset} instead, ${trim}.${keepLocal} A standby cluster then deletes its copy of them too. If this topic is a linked copy whose source still has all its records, fail it over, delete it, and copy it with a new link instead.`
-  const [effect, fix] = {
-    producers: [
-      `No record is affected. A replica whose log starts at offset ${endOffset} cannot recognize retries of earlier batches.`,
-      `${putBack} It is no longer used once the local log starts after that offset.`,
-    ],
-    backup: [
-      `The newest restore point cannot restore ${offsets}, and later points may use the same object.`,
-      `Run \`kavka backup now${problem === 'missing' ? '' : ' --full'}\`, which uploads again what the disks still have. Earlier points that use the object work again only if you put it back.`,
-    ],
-    aborted: [`${unreadable}, because their aborted transactions are not known.`, giveUp],
-    page: [`${unreadable}, because the list of their objects is lost.`, giveUp],
-    manifest: [
-      `${unreadable}, and uploads stop after the next leader change.`,
-      `Check that every broker uses the same bucket. ${giveUp}`,
-    ],
-  }[content] ?? [`${unreadable}.`, giveUp]
-  const [firstOffset, lastOffset] = [startOffset, endOffset - 1]
-  return {
-    topic,
-    inTrash: isInTrash,
-    partition,
-    key,
-    problem,
-    content,
-    firstOffset,
-    lastOffset,
-    effect: effect!,
-    fix: fix!,
-  }
-}
-
-function faultText({ topic, inTrash, partition, key, problem, effect, fix }: ReturnType<typeof explained>): string {
-  const subject = `${topic}-${partition}${inTrash ? ' (in the trash)' : ''}`
-  return `${problem === 'missing' ? 'Missing' : 'Corrupt'}: ${key}\n  Partition ${subject}: ${effect}\n  Fix: ${fix.replaceAll(/(?<=\.) (?=[A-Z])/g, '\n       ')}\n`
 }
