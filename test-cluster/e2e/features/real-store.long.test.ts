@@ -10,7 +10,7 @@ import { OBJECT_BYTES_MAX } from '@kavka/kernel'
 import { openObjectStore, probeBucket } from '@kavka/object-store'
 import { bucketSettings, onLoopback, sessionCredentials, TEST_KEYS } from '@kavka/object-store/testing'
 import type { SessionCredentials } from '@kavka/object-store/testing'
-import { objectStoreConformance } from '@kavka/testkit'
+import { freePorts, objectStoreConformance } from '@kavka/testkit'
 import { kavkaCommand } from '../../support/process/node-process.ts'
 import { S3Server, TEST_BUCKET, TEST_REGION } from '../../support/bucket/s3-server.ts'
 
@@ -112,19 +112,22 @@ describe('kavka doctor --bucket', () => {
   }
 
   /** The command inherits no variable and has an empty home directory, so it finds only the given credentials. */
-  function doctor(variables: Record<string, string>): Promise<string> {
+  async function doctor(variables: Record<string, string>): Promise<string> {
     const file = join(directory, 'server.properties')
     const properties = Object.entries(server.properties('one')).filter(([key]) => !(key in TEST_KEYS))
     writeFileSync(file, properties.map((pair) => `${pair.join('=')}\n`).join(''))
+    const [unused] = await freePorts(1)
+    const args = [kavkaCommand, 'doctor', '--bucket', file, '--brokers', `127.0.0.1:${unused}`]
     const env = { HOME: directory, AWS_EC2_METADATA_DISABLED: 'true', ...variables }
     return new Promise((resolve) => {
-      execFile(process.execPath, [kavkaCommand, 'doctor', '--bucket', file], { env }, (error, stdout, stderr) =>
+      execFile(process.execPath, args, { env }, (error, stdout, stderr) =>
         resolve(`exit ${error?.code ?? 0}\n${stdout}${stderr}`),
       )
     })
   }
 
-  const HEALTHY = /^exit 0\n(✓ s3:\/\/kavka\/one .*\n){4}\nNo problem was found with the bucket.\n$/
+  const HEALTHY =
+    /^exit 0\n(✓ s3:\/\/kavka\/one .*\n){4}· .*marker was not checked.*\n\nThe bucket is accessible, .*\n$/
 
   test('uses static keys from variables, and reports that there are no credentials', async () => {
     const [id, secret] = Object.values(TEST_KEYS) as [string, string]

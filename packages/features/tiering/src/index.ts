@@ -17,6 +17,7 @@ export {
   LAYOUT_VERSION,
   MANIFEST_FILE,
   manifestName,
+  markerKey,
   newAttempt,
   partitionPrefix,
   tierPrefix,

@@ -1,8 +1,10 @@
 import type { Command } from 'commander'
-import { parseBrokerAddress } from '@kavka/client'
+import { addressText, parseBrokerAddress } from '@kavka/client'
 import type { BrokerAddress, ClientProperties } from '@kavka/client'
 import { bucketSettingsOf, propertiesOfEnvironment } from '@kavka/kernel'
 import type { Finding } from '../doctor/advice.ts'
+import { expectedMarker } from '../doctor/expected-marker.ts'
+import type { ExpectedMarker } from '../doctor/expected-marker.ts'
 import type { Probe } from '../doctor/probe.ts'
 import type { LoadedNodeSettings } from '../node/node-settings.ts'
 import { clientCommand } from '../session/client-options.ts'
@@ -32,6 +34,7 @@ export function addDoctorCommand(program: Command): void {
       'after',
       '\nGiven a node properties file, the check starts at its listeners. If the file, a KAFKA_* variable or --override\n' +
         'sets kavka.bucket.url, the check also writes, reads, lists and deletes an object under probe/ in the bucket.\n' +
+        "If the cluster runs, the bucket must also have the cluster's marker.\n" +
         'The exit code is 1 if a problem is found.',
     )
     .action(async (file: string | undefined, options: DoctorOptions) => {
@@ -45,18 +48,19 @@ export function addDoctorCommand(program: Command): void {
         throw new UsageError(
           'kavka: no bucket is configured: name a node properties file that sets kavka.bucket.url, or add --override kavka.bucket.url=URL',
         )
+      const marker = bucket === null ? null : await markerOf(node!, file, options)
       const findings = [
         ...(options.bucket === true ? [] : await examineListeners(file === undefined ? null : node, options)),
         ...(bucket === null
           ? []
-          : await (await import('../doctor/examine-bucket.ts')).examineBucket(bucket, node!.givenKeys)),
+          : await (await import('../doctor/examine-bucket.ts')).examineBucket(bucket, node!.givenKeys, marker!)),
       ]
       const problems = findings.filter(({ kind }) => kind === 'problem').length
       if (problems > 0) process.exitCode = 1
       const isProbed = findings.some(({ kind, address }) => kind === 'fine' && address === bucket?.location.url)
       const allClear = [
         ...(options.bucket === true ? [] : ['Clients can reach every node from these bootstrap addresses.']),
-        ...(bucket === null ? [] : [isProbed ? 'No problem was found with the bucket.' : 'The bucket was not tested.']),
+        ...(bucket === null ? [] : [bucketVerdict(isProbed, marker!)]),
       ]
       const verdict =
         problems === 0 ? allClear.join(' ') : `${problems} ${problems === 1 ? 'problem' : 'problems'} found.`
@@ -65,6 +69,32 @@ export function addDoctorCommand(program: Command): void {
         options.json === true ? `${JSON.stringify(findings, null, 2)}\n` : `${lines.join('')}\n${verdict}\n`,
       )
     })
+}
+
+function bucketVerdict(isProbed: boolean, { bucketId }: ExpectedMarker): string {
+  if (!isProbed) return 'The bucket was not tested.'
+  return bucketId === null
+    ? "The bucket is accessible, but it was not confirmed to be the cluster's bucket."
+    : 'No problem was found with the bucket.'
+}
+
+/** Asks the brokers that the options name, or else the node itself. A location from `--override` alone has no node. */
+async function markerOf(
+  node: LoadedNodeSettings,
+  file: string | undefined,
+  options: ClientOptions,
+): Promise<ExpectedMarker> {
+  if (options.brokers !== undefined || options.profile !== undefined) return expectedMarker(clientPropertiesOf(options))
+  const hasNode = file !== undefined || propertiesOfEnvironment(process.env).has('kavka.bucket.url')
+  const brokers = hasNode ? clientListenersOf(node).map(addressText).join(',') : ''
+  if (brokers === '') return { bucketId: null, reason: 'no broker is known. Pass --brokers' }
+  return expectedMarker(clientPropertiesOf({ ...options, brokers }))
+}
+
+function clientListenersOf({ layout }: LoadedNodeSettings): BrokerAddress[] {
+  return layout.listeners
+    .filter(({ role }) => role === 'broker')
+    .map(({ advertisedHost, advertisedPort }) => ({ host: advertisedHost, port: advertisedPort }))
 }
 
 /** Without a file, settings are read only for a bucket, because a client's `KAFKA_*` variables can be invalid. */
@@ -78,11 +108,7 @@ async function nodeSettingsOf(file: string | undefined, options: DoctorOptions):
 /** Starts at the advertised client listeners of `node`, or else at the bootstrap addresses. */
 async function examineListeners(node: LoadedNodeSettings | null, options: ClientOptions): Promise<readonly Finding[]> {
   const properties = clientPropertiesOf(options)
-  const addresses =
-    node?.layout.listeners
-      .filter(({ role }) => role === 'broker')
-      .map(({ advertisedHost, advertisedPort }) => ({ host: advertisedHost, port: advertisedPort })) ??
-    addressesOf(String(properties['bootstrap.servers']))
+  const addresses = node === null ? addressesOf(String(properties['bootstrap.servers'])) : clientListenersOf(node)
   const [{ examine }, { probeWith }] = await Promise.all([import('../doctor/examine.ts'), import('../doctor/probe.ts')])
   return examine(addresses, probeOf(properties, probeWith))
 }
