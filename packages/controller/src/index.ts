@@ -133,7 +133,7 @@ export {
 } from './metadata/directories.ts'
 export { partitionsOn } from './metadata/partition-index.ts'
 export { grownReplicas, placeableHostCount } from './metadata/partitions/replica-assignment.ts'
-export { wantedReplicas } from './metadata/replication-defaults/wanted-replicas.ts'
+export { awaitsReplicas, wantedReplicas } from './metadata/replication-defaults/wanted-replicas.ts'
 export { CORDONED_LOG_DIRS, isBrokerCordoned } from './metadata/cordons.ts'
 export { minInsyncReplicas, topicOverrides } from './metadata/effective-configs.ts'
 export { listReassignments } from './metadata/partitions/list-reassignments.ts'

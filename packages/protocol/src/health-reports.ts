@@ -185,6 +185,8 @@ export interface TopicsEvidence {
   readonly singleReplicaTopics: readonly string[]
   /** Replicated topics whose `min.insync.replicas` needs every replica. */
   readonly strictTopics: readonly string[]
+  /** Topics that were created in too small a cluster, and gain replicas as brokers join. Absent before 0.8.0. */
+  readonly growingTopics?: readonly string[]
 }
 
 export interface ClusterEvidence extends TopicsEvidence {

@@ -88,7 +88,7 @@ test('--wait waits for the first listener and for a node that has never started'
       what: 'the command waits for a listener',
     })
     for (const id of [1, 2]) cluster.node(id).launch()
-    await eventually(() => output.includes('controllers down: 3; 2 of 3 brokers running'), {
+    await eventually(() => output.includes('controllers down: ID 3; 2 of 3 brokers running'), {
       what: 'the command waits for node 3',
     }).catch((cause: unknown) => {
       const logs = [1, 2].map((id) => readFileSync(cluster.node(id).logFile, 'utf8').slice(-4_000))

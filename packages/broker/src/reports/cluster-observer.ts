@@ -1,6 +1,7 @@
 /** Gathers the evidence for the cluster's health from this broker's metadata, the controller and the other brokers. */
 import { controllerIn, DESCRIBE_QUORUM_REQUEST } from '@kavka/client'
 import {
+  awaitsReplicas,
   directoryOf,
   hasOnlineDirectory,
   degradationOf,
@@ -9,6 +10,7 @@ import {
   LOST_DIRECTORY,
   minIsrCap,
   modeOf,
+  readOnlyReason,
   rebuiltReplicaOf,
   runningOperation,
   upgradeStatus,
@@ -16,6 +18,7 @@ import {
 import type { MetadataImage, TopicImage } from '@kavka/controller'
 import type { BrokerChannel } from '@kavka/coordinator'
 import { inSlices, sleep } from '@kavka/kernel'
+import type { BrokerConfig } from '@kavka/kernel'
 import { surveyInSteps } from '@kavka/operations'
 import { ApiKey, reportIn, reportRequest } from '@kavka/protocol'
 import type {
@@ -49,6 +52,8 @@ export interface ClusterObserverDependencies extends Pick<
   brokerEpoch(): number
   lostQuorum(): LostQuorum | null
   minIsr(topic: string): number
+  /** Includes the dynamic settings. */
+  currentConfig(): BrokerConfig
   offlineDirectories(): readonly string[]
   fullDirectories(): readonly string[]
   isExhausted(): boolean
@@ -237,6 +242,12 @@ export class ClusterObserver {
   #surveyOf(image: MetadataImage, topics: readonly TopicImage[]): Promise<TopicsEvidence> {
     const steps = surveyInSteps(topics, {
       minIsrOf: (topic) => this.#deps.minIsr(topic),
+      isGrowing: (name) => {
+        const topic = image.topics.byName.get(name)!
+        return (
+          awaitsReplicas(image, this.#deps.currentConfig(), topic) && readOnlyReason(image.links, topic.id) === null
+        )
+      },
       shouldLead: (id) =>
         modeOf(image, id) === null &&
         !isDemoted(image, id as NodeId) &&

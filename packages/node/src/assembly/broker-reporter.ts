@@ -42,6 +42,7 @@ export function createReporter(nodeId: NodeId, broker: BrokerSide, deps: Reporte
     interBrokerListener,
     replicationProblems: () => broker.replicationCheck?.problems ?? [],
     minIsr: (topic) => minInsyncReplicas(image(), { config: deps.dynamicConfig.current }, topic),
+    currentConfig: () => deps.dynamicConfig.current,
     offlineDirectories: () =>
       broker.logs.directories.filter(({ state }) => state === 'offline').map(({ path }) => path),
     fullDirectories: () => broker.logs.directories.filter(({ isFull }) => isFull).map(({ path }) => path),

@@ -20,7 +20,7 @@ import { noteOf, noteRecord, OF_CLUSTER } from './topic-notes.ts'
 type Context = Pick<DecisionContext, 'image' | 'settings'>
 
 const DEFAULT_MIN_ISR = 2
-const REPLICAS_MIN = DEFAULT_MIN_ISR + 1
+export const REPLICAS_MIN = DEFAULT_MIN_ISR + 1
 
 /** The records of a new cluster whose voters are three or more brokers. Other clusters wait for their brokers. */
 export function initialMinIsrRecords({ image, settings }: Context): ConfigRecord[] {

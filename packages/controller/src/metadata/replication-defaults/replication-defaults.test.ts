@@ -2,7 +2,7 @@ import { ApiKey, ConfigResourceType, ErrorCode, placementIntent, placementReques
 import { TestCluster } from '../../testing/test-cluster.ts'
 import { minInsyncReplicas, topicOverrides } from '../effective-configs.ts'
 import { replicationUpkeepRecords, ReplicationUpkeepCheck } from './upkeep.ts'
-import { wantedReplicas } from './wanted-replicas.ts'
+import { awaitsReplicas, wantedReplicas } from './wanted-replicas.ts'
 
 const THREE_VOTERS = { 'controller.quorum.voters': '100@a:9093,101@b:9093,102@c:9093' }
 
@@ -56,6 +56,21 @@ test('only a default factor adapts to a small cluster, and it is remembered unti
   cluster.alterIsr('orders', [1, 2, 3])
   tend()
   expect(wantedOf('orders')).toBeNull()
+})
+
+test('a topic awaits replicas until it has them and the default minimum, unless its factor was named', () => {
+  const awaits = (name: string) => awaitsReplicas(cluster.image, cluster.settings.config, cluster.topic(name))
+  begin([1, 2], THREE_VOTERS)
+  create('orders')
+  create('pair', 2)
+  expect([awaits('orders'), awaits('pair')]).toEqual([true, false])
+  cluster.start(3)
+  reassign('orders', [1, 2, 3])
+  expect(awaits('orders')).toBe(true)
+  cluster.alterIsr('orders', [1, 2, 3])
+  expect([awaits('orders'), minIsrOf('orders')]).toEqual([true, 1])
+  tend()
+  expect([awaits('orders'), minIsrOf('orders')]).toEqual([false, 2])
 })
 
 test('a factor that a user names ends the growth', () => {

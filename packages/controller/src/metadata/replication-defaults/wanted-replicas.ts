@@ -14,6 +14,7 @@ import type { DecisionContext } from '../decision.ts'
 import type { MetadataImage, TopicImage } from '../image.ts'
 import type { ConfigRecord, MetadataRecord } from '../records.ts'
 import { targetReplicas } from '../started-moves.ts'
+import { REPLICAS_MIN } from './default-min-isr.ts'
 import { noteOf, noteRecord, subjectOf } from './topic-notes.ts'
 
 /** The factor up to which the topic gains replicas, or null. `config` includes the dynamic settings. */
@@ -23,6 +24,15 @@ export function wantedReplicas(image: MetadataImage, config: BrokerConfig, { id,
   if (noted !== undefined) return Math.min(Number(noted), override ?? Infinity)
   const configured = internalFactorOf(name, config)
   return configured === null ? null : (override ?? configured)
+}
+
+/** Whether the topic lacks replicas that it is to gain, or has gained them and still has its lower minimum ISR. */
+export function awaitsReplicas(image: MetadataImage, config: BrokerConfig, topic: TopicImage): boolean {
+  const hasFewerThan = (count: number): boolean =>
+    topic.partitions.some(({ replicas, addingReplicas }) => replicas.length - addingReplicas.length < count)
+  const wanted = wantedReplicas(image, config, topic)
+  if (wanted !== null && hasFewerThan(wanted)) return true
+  return noteOf(image, topic.id, 'min.isr.lowered') !== undefined && !hasFewerThan(REPLICAS_MIN)
 }
 
 function internalFactorOf(topic: string, config: BrokerConfig): number | null {

@@ -6,7 +6,12 @@ import { brokersByHost, describeLinks, linkFindings, listed } from '@kavka/opera
 import type { Verdict } from '@kavka/operations'
 
 /** Normal operations, which are printed as notes and are no reason for a warning. */
-export const NOTES: ReadonlySet<Verdict['kind']> = new Set(['reassignment', 'upgrade-pending', 'brokers-overloaded'])
+export const NOTES: ReadonlySet<Verdict['kind']> = new Set([
+  'replicas-pending',
+  'reassignment',
+  'upgrade-pending',
+  'brokers-overloaded',
+])
 
 export async function healthWarnings(
   client: KafkaClient,

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { controllerIdOf } from '@kavka/client'
 import type { ActiveController, KafkaClient } from '@kavka/client'
-import { clusterEvidence, diagnoseCluster } from '@kavka/operations'
+import { clusterEvidence, diagnoseCluster, numbered } from '@kavka/operations'
 import type { Verdict, VerdictKind } from '@kavka/operations'
 import type { BrokerEvidence, ClusterEvidence } from '@kavka/protocol'
 import { section, table } from '../../output/table.ts'
@@ -98,7 +98,9 @@ export function addHealthCommand(cluster: Command): void {
       const { wait = false, timeout = Infinity, minBrokers = 1 } = options
       if (!wait && timeout !== Infinity) throw new UsageError('kavka: --timeout requires --wait')
       if (wait)
-        await untilHealthy(options, timeout, async (client) => healthOf(await evidenceOf(client), minBrokers).problems)
+        await untilHealthy(options, timeout, async (client) =>
+          problemsOf(healthOf(await evidenceOf(client), minBrokers), minBrokers, idsText),
+        )
       await runAndPrint(options, async (client) => {
         const evidence = await evidenceOf(client)
         const health = healthOf(evidence, minBrokers)
@@ -114,7 +116,8 @@ export function addHealthCommand(cluster: Command): void {
         return {
           json: { ...health, controller: controllerIdOf(health.controller), ...logs, warnings },
           text:
-            textOf(health, logs) + warnings.map((warning, i) => `${i === 0 ? '\n' : ''}Warning: ${warning}\n`).join(''),
+            textOf(health, minBrokers, logs) +
+            warnings.map((warning, i) => `${i === 0 ? '\n' : ''}Warning: ${warning}\n`).join(''),
         }
       })
     })
@@ -133,12 +136,7 @@ function healthOf(evidence: ClusterEvidence, minBrokers: number): Health {
   const { controller } = evidence
   const { verdicts, brokersDown, offline, underReplicated, isStale } = diagnoseCluster(evidence)
   const brokers = evidence.brokers.filter(({ isFenced }) => !isFenced).map(({ id }) => id)
-  const nodesOf = (faults: readonly Verdict[]) => faults.flatMap(({ nodes }) => nodes).toSorted((a, b) => a - b)
-  const problems = Object.entries(PROBLEMS).flatMap(([kind, text]) => {
-    const faults = verdicts.filter((one) => one.kind === kind && one.severity !== 'info')
-    return faults.length === 0 ? [] : [text.endsWith(':') ? `${text} ${nodesOf(faults).join(',')}` : text]
-  })
-  if (brokers.length < minBrokers) problems.push(`${brokers.length} of ${minBrokers} brokers running`)
+  const problems = problemsOf({ verdicts, brokers }, minBrokers, (ids) => ids.join(','))
   return {
     healthy: problems.length === 0,
     problems,
@@ -155,19 +153,42 @@ function healthOf(evidence: ClusterEvidence, minBrokers: number): Health {
   }
 }
 
+function problemsOf(
+  { verdicts, brokers }: Pick<Health, 'verdicts' | 'brokers'>,
+  minBrokers: number,
+  formatIds: (ids: readonly number[]) => string,
+): string[] {
+  const problems = Object.entries(PROBLEMS).flatMap(([kind, text]) => {
+    const faults = verdicts.filter((one) => one.kind === kind && one.severity !== 'info')
+    return faults.length === 0 ? [] : [text.endsWith(':') ? `${text} ${formatIds(nodesOf(faults))}` : text]
+  })
+  if (brokers.length < minBrokers) problems.push(`${brokers.length} of ${minBrokers} brokers running`)
+  return problems
+}
+
+function nodesOf(faults: readonly Verdict[]): number[] {
+  return faults.flatMap(({ nodes }) => nodes).toSorted((a, b) => a - b)
+}
+
+/** A bare ID would read as a count. */
+function idsText(ids: readonly number[]): string {
+  return ids.length === 0 ? '' : numbered('ID', ids)
+}
+
 function textOf(
   { healthy, ...parts }: Health,
+  minBrokers: number,
   { uncleanable, blockedDeadLetters, uncleanableUnknownOn: unknown }: LogProblems,
 ): string {
   const ifFresh = (text: string): string => (parts.stale ? 'unknown' : text)
   const summary = table(
     ['HEALTHY', !healthy ? 'no' : parts.controller.kind === 'unauthorized' ? 'yes, as far as your ACLs show' : 'yes'],
     [
-      ...(healthy ? [] : [['problems', parts.problems.join('; ')]]),
+      ...(healthy ? [] : [['problems', problemsOf(parts, minBrokers, idsText).join('; ')]]),
       ['controller', CONTROLLER_WORDS[parts.controller.kind] ?? controllerIdOf(parts.controller)],
-      ['controllers down', parts.controllersDown.join(',') || ifFresh('')],
+      ['controllers down', idsText(parts.controllersDown) || ifFresh('')],
       ['brokers', parts.stale ? `unknown (last known: ${parts.brokers.join(',')})` : parts.brokers.join(',')],
-      ['brokers down', ifFresh(parts.brokersDown.join(','))],
+      ['brokers down', ifFresh(idsText(parts.brokersDown))],
       ['offline partitions', ifFresh(listed(parts.leaderless))],
       ['under-replicated partitions', ifFresh(listed(parts.underReplicated))],
       [

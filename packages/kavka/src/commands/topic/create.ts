@@ -1,7 +1,9 @@
 import { Option } from 'commander'
 import type { Command } from 'commander'
-import { createTopics } from '@kavka/client'
-import { ErrorCode } from '@kavka/protocol'
+import { ClientError, createTopics, describeConfigs } from '@kavka/client'
+import type { KafkaClient } from '@kavka/client'
+import { brokerConfigKeys } from '@kavka/kernel'
+import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
 import { table } from '../../output/table.ts'
 import { appended, clientCommand, pairsOf, wholeNumber } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
@@ -65,13 +67,36 @@ export function addCreateTopicCommand(topic: Command): void {
             replicas: exists ? null : replicationFactor,
           }
         })
+        const replicas = rows.find((row) => row.replicas !== null)?.replicas ?? 0
+        // A single node is usually meant to stay one, so it gets no note.
+        const mayGrow = settings.replicationFactor === undefined && replicas > 1 && options.json !== true
+        const wanted = mayGrow ? await defaultFactor(client) : 0
+        const note = `\nNote: The default replication factor is ${wanted}. Kavka adds the missing replicas when more brokers join.\n`
         return {
           json: rows,
-          text: table(
-            ['TOPIC', 'STATUS', 'PARTITIONS', 'REPLICAS'],
-            rows.map((row) => Object.values(row)),
-          ),
+          text:
+            table(
+              ['TOPIC', 'STATUS', 'PARTITIONS', 'REPLICAS'],
+              rows.map((row) => Object.values(row)),
+            ) + (wanted > replicas ? note : ''),
         }
       }),
     )
+}
+
+/** Returns 0 if the brokers' settings cannot be read, because the topics were created anyway. */
+async function defaultFactor(client: KafkaClient): Promise<number> {
+  const { kavkaDefaultReplicationFactor, defaultReplicationFactor } = brokerConfigKeys
+  const limits = { timeoutMs: 2_000, shouldGiveUp: () => true }
+  try {
+    const [broker] = (await client.refresh([], limits)).brokers
+    if (broker === undefined) return 0
+    const configs = await describeConfigs(client, { type: ConfigResourceType.BROKER, name: `${broker.nodeId}` }, limits)
+    const valueOf = (key: { readonly name: string }) =>
+      Number(configs.find(({ name }) => name === key.name)?.value ?? 0)
+    return valueOf(kavkaDefaultReplicationFactor) || valueOf(defaultReplicationFactor)
+  } catch (error) {
+    if (error instanceof ClientError) return 0
+    throw error
+  }
 }

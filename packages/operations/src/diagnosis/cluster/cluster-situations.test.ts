@@ -43,6 +43,7 @@ interface Situation {
   readonly controller?: ControllerEvidence
   readonly operation?: ClusterEvidence['operation']
   readonly minIsr?: number
+  readonly isGrowing?: boolean
 }
 
 const reporting = (self: Partial<BrokerSelfReport>) => ({ self: { ...SELF, ...self } })
@@ -81,12 +82,20 @@ const backup = (changes: Partial<BackupReport>, task?: string) => {
 }
 const votersDown = (...ids: number[]) => ({ controller: { ...QUORUM, votersDown: ids } })
 
-function diagnose({ brokers = {}, partition, controller = QUORUM, operation = null, minIsr = 2 }: Situation) {
+function diagnose({
+  brokers = {},
+  partition,
+  controller = QUORUM,
+  operation = null,
+  minIsr = 2,
+  isGrowing,
+}: Situation) {
   const ids = new Set([1, 2, 3, ...Object.keys(brokers).map(Number)])
   const usual = { isFenced: false, isStopping: false, mode: null, responds: true, self: SELF }
   return diagnoseCluster({
     ...surveyTopics([{ name: 'orders', partitions: [{ ...PARTITION, ...partition }] }], {
       minIsrOf: () => minIsr,
+      isGrowing: () => isGrowing === true,
       minIsrCapOf: ({ replicas, addingReplicas }) =>
         operation === null ? Infinity : replicas.length - addingReplicas.length,
       shouldLead: (id) => brokers[id]?.mode === undefined,
@@ -110,6 +119,32 @@ test.each<[string, Situation, status: string, verdicts: string[], text: string]>
     'healthy',
     ['reassignment reassignment 3'],
     'A rebalance is adding replicas to 1 partition',
+  ],
+  [
+    'a topic that has not begun to gain its third replica',
+    { partition: { replicas: [1, 2], isr: [1, 2] }, minIsr: 1, isGrowing: true },
+    'healthy',
+    ['replicas-pending reassignment '],
+    '1 topic(s) are still gaining replicas',
+  ],
+  [
+    'a topic whose third host has not joined',
+    { brokers: { 3: { host: 2 } }, partition: { replicas: [1, 2], isr: [1, 2] }, minIsr: 1, isGrowing: true },
+    'healthy',
+    ['replicas-pending reassignment '],
+    'as soon as enough brokers run',
+  ],
+  [
+    'a single host whose topics would gain replicas',
+    {
+      brokers: { 2: { host: 1 }, 3: { host: 1 } },
+      controller: { ...QUORUM, voters: [1] },
+      partition: { replicas: [1], isr: [1] },
+      isGrowing: true,
+    },
+    'healthy',
+    [],
+    '',
   ],
   [
     'a stalled decommission',

@@ -62,12 +62,22 @@ function plannedWork({ brokers, irregular, operation, unpreferredLeaders }: Clus
   ]
 }
 
-function faultTolerance({ brokers, controller, singleReplicaTopics, strictTopics }: ClusterEvidence): Notice[] {
+function faultTolerance(evidence: ClusterEvidence): Notice[] {
+  const { brokers, controller, singleReplicaTopics, strictTopics, growingTopics = [] } = evidence
   const voters = controller.kind === 'active' ? controller.voters : []
   // Only another host can take another replica, so each host counts as one broker.
   const hosts = new Set(brokers.map(({ host }) => host))
   if (new Set([...hosts, ...voters]).size < 2) return []
   return [
+    // This does not depend on the number of brokers, because a new node is a voter before its broker registers.
+    growingTopics.length > 0 && {
+      kind: 'replicas-pending',
+      reason: 'reassignment',
+      cause: `${growingTopics.length} topic(s) are still gaining replicas, and may acknowledge a write that only one broker has: ${listed(growingTopics)}.`,
+      fix: 'Kavka adds the replicas as soon as enough brokers run. Repeat this check until this note is gone.',
+      count: growingTopics.length,
+      topics: [...growingTopics],
+    },
     (voters.length === 1 || voters.length === 2) && {
       kind: 'few-voters',
       reason: 'configuration',

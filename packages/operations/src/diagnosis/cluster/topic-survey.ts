@@ -13,6 +13,8 @@ export interface SurveySource<Partition> {
   minIsrOf(topic: string): number | null
   /** False for a broker that is meant to lead nothing, such as one in maintenance. */
   shouldLead(broker: number): boolean
+  /** Whether the topic gains replicas as brokers join. */
+  isGrowing?(topic: string): boolean
   /** The limit that a placement operation puts on `min.insync.replicas` while it adds replicas. */
   minIsrCapOf?(partition: Partition, topic: string): number
   detailsOf(
@@ -39,6 +41,7 @@ export function* surveyInSteps<Partition extends SurveyedPartition>(
   const irregular: PartitionEvidence[] = []
   const singleReplicaTopics: string[] = []
   const strictTopics: string[] = []
+  const growingTopics: string[] = []
   let [count, unpreferredLeaders] = [0, 0]
   for (const { name: topic, partitions } of topics) {
     const minIsr = source.minIsrOf(topic)
@@ -72,6 +75,7 @@ export function* surveyInSteps<Partition extends SurveyedPartition>(
     count += partitions.length
     if (fewestReplicas === 1) singleReplicaTopics.push(topic)
     else if (minIsr !== null && minIsr >= fewestReplicas) strictTopics.push(topic)
+    if (source.isGrowing?.(topic) === true) growingTopics.push(topic)
     yield
   }
   return {
@@ -82,6 +86,7 @@ export function* surveyInSteps<Partition extends SurveyedPartition>(
     unpreferredLeaders,
     singleReplicaTopics: singleReplicaTopics.toSorted(),
     strictTopics: strictTopics.toSorted(),
+    growingTopics: growingTopics.toSorted(),
   }
 }
 

@@ -39,6 +39,7 @@ export const VERDICT_KINDS = [
   'placement-stalled',
   'reassignment-paused',
   'tombstone-removal-blocked',
+  'replicas-pending',
   'reassignment',
   'maintenance',
   'unpreferred-leaders',
