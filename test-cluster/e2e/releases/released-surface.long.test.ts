@@ -29,6 +29,8 @@ const releases = ['631f5cc', '549924f9', 'ea825fa4', 'c79fe36f', '999d13e7', '75
   return [commit, JSON.parse(text) as Surface] as const
 })
 const [TOPIC, BROKER] = [2, 4]
+/** These metrics have one series for each replica of a replicated partition, so a single node only declares them. */
+const METRICS_OF_CLUSTERS = ['kavka_replica_late_ratio']
 
 /** The help of each command, which the releases share. */
 const helps = new Map<string, string>()
@@ -119,6 +121,7 @@ describe.each(releases)('release %s', (_commit, surface) => {
         .filter((line) => !line.startsWith('#'))
         .map((line) => line.split(/[{ ]/, 1)[0]!),
     )
+    for (const name of METRICS_OF_CLUSTERS) if (page.includes(`# TYPE ${name} `)) names.add(name)
     expect(surface.metrics.filter((name) => !names.has(name))).toEqual([])
   })
 
