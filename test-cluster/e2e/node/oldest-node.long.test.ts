@@ -22,7 +22,7 @@ test(
     // The downloads use `import.meta`, which Jest cannot load.
     const script = `console.log((await import('./test-cluster/scenarios/platforms/platforms.ts')).oldestNode())`
     const node = run(process.execPath, '--input-type=module', '--eval', script)
-    expect(run(node, '--version')).toMatch(/^v22\.15\./)
+    expect(run(node, '--version')).toMatch(/^v26\.0\./)
     const report = run(node, 'node_modules/jest/bin/jest.js', '--runInBand', '--json', ...PATTERNS)
     expect(JSON.parse(report)).toMatchObject({ success: true, numPassedTestSuites: 4, numPendingTests: 0 })
   },

@@ -21,10 +21,15 @@ const ARM64_NODE = '26.15.1'
 /** Each function installs what its platform needs. */
 export const platforms: Readonly<Record<string, () => Runtime>> = {
   native: () => ({ command: [process.execPath] }),
-  'oldest-node': () => ({ command: [join(nodeFromNpm('linux-x64', OLDEST_NODE), 'node')] }),
+  'oldest-node': () => ({ command: [oldestNode()] }),
   musl,
   arm64,
   'full-flush': fullFlush,
+}
+
+/** Returns the executable of the oldest supported Node.js for this Linux host. */
+export function oldestNode(): string {
+  return join(nodeFromNpm(`linux-${process.arch}`, OLDEST_NODE), 'node')
 }
 
 function musl(): Runtime {
