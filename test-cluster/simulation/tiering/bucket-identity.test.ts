@@ -157,14 +157,25 @@ test('only `kavka bucket adopt` entrusts tiered records to a new bucket', () =>
     await expect(cluster.configure(null, { 'kavka.bucket.id': before! })).rejects.toThrow('the brokers maintain it')
   }))
 
-test('without tiered topics, a full backup accepts an emptied bucket', () =>
+test.each([
+  ['a bare mount point', unmount],
+  ['an emptied bucket', empty],
+])('without tiered topics, a full backup does not adopt %s', (_, lose) =>
   withBackedUpCluster({}, async (cluster) => {
     await cluster.fill('orders', 2)
     await cluster.createPoint()
-    empty(cluster)
+    const before = idOf(cluster)
+    await lose(cluster)
+    await cluster.sleep(ROUNDS_MS)
+    await cluster.ask(1, ApiKey.CreateRestorePoint, 0, { minSequence: -1, full: true })
+    await cluster.sleep(ROUNDS_MS)
+    expect([idOf(cluster), cluster.world.mounts.mountPoint(FIRST).keys()]).toEqual([before, []])
+    expect(JSON.stringify((await cluster.status()).problems)).toContain('kavka bucket adopt')
+    await kavka(cluster, 'bucket adopt --yes')
     await cluster.createPoint(true)
     expect(idOf(cluster)).toMatch(/^2-/)
-  }))
+  }),
+)
 
 test('a restored cluster has a marker of its own, and a rehearsal has none', () =>
   withBackedUpCluster({}, async (old) => {

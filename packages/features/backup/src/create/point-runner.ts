@@ -131,9 +131,6 @@ export class PointRunner {
     if (backup === null) return this.#start()
     if (backup.state !== 'active') return problem('The objects of the former backup are still being deleted')
     const stored = new StoredBackup(ownBucket(context), backup.backupId)
-    // `kavka backup now --full` accepts an emptied bucket, unless tiered topics would then trust it with their records.
-    const adopted = this.#isFull && context.image().tiers.byId.size === 0 ? await context.identity.adopt() : DONE
-    if (!adopted.ok) return adopted
     const owner = this.#isFull ? await stored.bucket.probe(stored.ownerKey, 0) : DONE
     if (!owner.ok) return isLost(owner.error) ? this.#start() : owner
     if (this.#confirmedId === backup.backupId) return DONE
