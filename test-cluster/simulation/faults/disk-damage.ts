@@ -24,6 +24,10 @@ const UNREPLICATED_MS = 700
 const POLL_MS = 10
 /** Long enough for a failover and new records. */
 const COPY_AFTER_MS = 5_000
+/** A node does not continue without these files while they are unreadable, unless it can rebuild them. */
+const NEEDS_OPERATOR =
+  /(\/(log-start-offset|replaced-offset|inherited-offset|lost-offsets)-checkpoint|\.(metadata|snapshot|trash))$/
+const OPERATOR_MS = 1_500
 const RECOVERY_POINTS = '/data/recovery-point-offset-checkpoint'
 
 interface Sector {
@@ -200,7 +204,8 @@ export class DiskDamage {
       ? Buffer.from([content[at]! ^ (1 << Math.floor(dice[1]! * 8))])
       : Buffer.alloc(Math.min(SECTOR_BYTES, content.length - at))
     if (dice[0]! > 0.6) {
-      disk.makeUnreadable(path, at)
+      const lift = disk.makeUnreadable(path, at)
+      if (NEEDS_OPERATOR.test(path)) this.#callOperator(id, durationMs, lift, dice[1]! < 0.5 ? path : null)
       // The operator's consent, in case the host also loses power before the node returns.
       if (path.endsWith('.journal')) replaceFileDurably(disk, '/data/skip-unreadable-journal', '')
       this.#cluster.world.probes.hit('unreadable auxiliary file')
@@ -210,6 +215,16 @@ export class DiskDamage {
     this.#cluster.world.probes.hit('auxiliary file corrupted')
     this.#cluster.world.note(`damage at ${at} of ${path} of node ${id}`)
     this.#returns(id, durationMs)
+    if (dice[0]! > 0.6 && NEEDS_OPERATOR.test(path)) this.#quietUntilMs += OPERATOR_MS
+  }
+
+  /** After the node has met the read error, the operator repairs the disk, or empties the file `givenUp`. */
+  #callOperator(id: NodeId, downMs: number, repair: () => void, givenUp: string | null): void {
+    this.#cluster.world.scheduler.after(downMs + OPERATOR_MS, () => {
+      const { disk, node } = this.#cluster.machine(id)
+      if (givenUp !== null && node === null && disk.exists(givenUp)) replaceFileDurably(disk, givenUp, '')
+      repair()
+    })
   }
 
   /**

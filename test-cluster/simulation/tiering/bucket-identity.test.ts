@@ -159,7 +159,7 @@ test('only `kavka bucket adopt` entrusts tiered records to a new bucket', () =>
 
 test.each([
   ['a bare mount point', unmount],
-  ['an emptied bucket', empty],
+  ['an emptied bucket', async (cluster: BackedUpCluster) => empty(cluster)],
 ])('without tiered topics, a full backup does not adopt %s', (_, lose) =>
   withBackedUpCluster({}, async (cluster) => {
     await cluster.fill('orders', 2)

@@ -39,25 +39,57 @@ export function isDiskReadable(fs: FileSystem, path: string): boolean {
     })
 }
 
+export interface FilledContent {
+  readonly content: Buffer
+  /** True if `content` has filler bytes. */
+  readonly isUnreadable: boolean
+}
+
 /** Like `FileSystem.readFile`, with filler bytes in place of unreadable blocks. For files without records. */
-export function readWithFiller(fs: FileSystem, path: string): Buffer {
+export function readSmallFile(fs: FileSystem, path: string): FilledContent {
   try {
-    return fs.readFile(path)
+    return { content: fs.readFile(path), isUnreadable: false }
   } catch (error) {
     if (!isReadError(error)) throw error
   }
   const file = new BadBlockFile(fs.open(path, 'read'), fs)
   try {
     const content = Buffer.alloc(file.sizeBytes())
-    return content.subarray(0, file.readSync(content, 0, content.length, 0))
+    const sizeBytes = file.readSync(content, 0, content.length, 0)
+    return { content: content.subarray(0, sizeBytes), isUnreadable: file.unreadablePosition !== null }
   } finally {
     file.close()
   }
 }
 
 /** Returns null if the file is missing. */
+export function readSmallFileIfExists(fs: FileSystem, path: string): FilledContent | null {
+  return readFileIfExists({ readFile: () => readSmallFile(fs, path) }, path)
+}
+
+/** Makes an unreadable file look corrupt. Only for a file whose loss destroys nothing. */
+export function readWithFiller(fs: FileSystem, path: string): Buffer {
+  return readSmallFile(fs, path).content
+}
+
+/** Returns null if the file is missing. */
 export function readWithFillerIfExists(fs: FileSystem, path: string): Buffer | null {
-  return readFileIfExists({ readFile: () => readWithFiller(fs, path) }, path)
+  return readSmallFileIfExists(fs, path)?.content ?? null
+}
+
+/** For a file that cannot be rebuilt. Throws `unreadableFileError` if a block is unreadable. */
+export function readIrreplaceable(fs: FileSystem, path: string, loss: string): Buffer {
+  const { content, isUnreadable } = readSmallFile(fs, path)
+  if (isUnreadable) throw unreadableFileError(path, loss)
+  return content
+}
+
+/** A disk error, which takes the log directory offline. `loss` says what happens if the operator empties the file. */
+export function unreadableFileError(path: string, loss: string): Error {
+  const message =
+    `EIO: ${path} is unreadable and cannot be rebuilt. Check the disk and restart the node. ` +
+    `To give up the file, first run \`truncate -s 0 ${path}\`; ${loss}`
+  return Object.assign(new Error(message), { code: 'EIO', syscall: 'read', path })
 }
 
 export class BadBlockFile implements File {

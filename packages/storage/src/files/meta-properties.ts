@@ -5,7 +5,7 @@
 import { failure, replaceFileDurably, silentLogger, success } from '@kavka/kernel'
 import type { FileSystem, Logger, Result } from '@kavka/kernel'
 import type { NodeId, Uuid } from '@kavka/protocol'
-import { isReadError, readWithFillerIfExists } from './bad-block-file.ts'
+import { isReadError, readIrreplaceable, readWithFillerIfExists } from './bad-block-file.ts'
 
 export const META_PROPERTIES_FILE = 'meta.properties'
 /** No other file has the directory ID. Kafka and earlier releases ignore this copy. */
@@ -84,9 +84,13 @@ export function compareWithBackup(
   { clusterId, nodeId }: Omit<MetaProperties, 'directoryId'>,
   logger: Logger,
 ): void {
-  const backup = parseMetaProperties(readBackup(fs, directory))
+  const [path, backupPath] = [`${directory}/${META_PROPERTIES_FILE}`, `${directory}/${BACKUP_FILE}`]
+  const backup = parseMetaProperties(
+    !fs.exists(path) && fs.exists(backupPath)
+      ? readIrreplaceable(fs, backupPath, 'the directory then counts as a new disk').toString('utf8')
+      : readBackup(fs, directory),
+  )
   if (!backup.ok || backup.value.clusterId !== clusterId || backup.value.nodeId !== nodeId) return
-  const path = `${directory}/${META_PROPERTIES_FILE}`
   if (!fs.exists(path)) {
     logger.warn({ path }, `Restoring the missing file ${path} from ${BACKUP_FILE}`)
     return replaceFileDurably(fs, path, restoredText(fs, directory, backup.value))

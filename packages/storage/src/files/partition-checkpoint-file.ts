@@ -8,7 +8,7 @@ import {
   hasChecksumEntry,
   parsePartitionValues,
 } from './checkpoint-text.ts'
-import { readWithFiller } from './bad-block-file.ts'
+import { readSmallFile, unreadableFileError } from './bad-block-file.ts'
 import type { ParseValue, PartitionValue } from './checkpoint-text.ts'
 import { ReplacedFile } from './replaced-file.ts'
 
@@ -35,7 +35,7 @@ export class PartitionCheckpointFile<T extends string | number> {
     return this.#file.wasReplaced || this.#fs.exists(this.#file.path)
   }
 
-  /** Whether `read` has found a checksum entry, which Kafka and release 0.3.0 do not write, or no entry at all. */
+  /** Whether `readOrEmpty` has found a checksum entry, which Kafka and release 0.3.0 do not write, or no entry at all. */
   get hadChecksum(): boolean {
     return this.#hadChecksum
   }
@@ -45,11 +45,8 @@ export class PartitionCheckpointFile<T extends string | number> {
     return this.#wasLost
   }
 
-  /** Returns the values by `topic-partition`, or an error message. A missing file gives an empty map. */
-  read(): Result<ReadonlyMap<string, T>, string> {
-    const { path } = this.#file
-    if (!this.#fs.exists(path)) return success(new Map())
-    const text = readWithFiller(this.#fs, path).toString('utf8')
+  #decode(content: Buffer): Result<ReadonlyMap<string, T>, string> {
+    const text = content.toString('utf8')
     this.#hadChecksum = hasChecksumEntry(text) || text === this.#format([])
     return this.#parse(text)
   }
@@ -62,18 +59,24 @@ export class PartitionCheckpointFile<T extends string | number> {
     )
   }
 
-  /** A checkpoint that cannot be corrected is treated as empty, which makes recovery check more data. */
-  readOrEmpty(logger: Logger): Map<string, T> {
-    const read = this.read()
+  /**
+   * A checkpoint that cannot be corrected is treated as empty, which makes recovery check more data. If that is not
+   * harmless, pass the `loss` that it causes. An unreadable file then throws.
+   */
+  readOrEmpty(logger: Logger, loss?: string): Map<string, T> {
     const { path } = this.#file
-    this.#wasLost = this.#fs.exists(path) && this.#fs.sizeBytes(path) === 0
+    if (!this.#fs.exists(path)) return new Map()
+    const { content, isUnreadable } = readSmallFile(this.#fs, path)
+    const read = this.#decode(content)
+    this.#wasLost = content.length === 0
     if (read.ok) return new Map(read.value)
-    const text = this.#repeatsEntries ? correctRepeatedEntries(readWithFiller(this.#fs, this.#file.path)) : null
+    const text = this.#repeatsEntries ? correctRepeatedEntries(content) : null
     const corrected = text === null ? read : this.#parse(text)
     if (corrected.ok) {
       logger.warn({}, `${read.error}. Using the intact half of its entries; check the disk`)
       return new Map(corrected.value)
     }
+    if (isUnreadable && loss !== undefined) throw unreadableFileError(path, loss)
     logger.error({}, read.error)
     this.#wasLost = true
     return new Map()

@@ -4,6 +4,7 @@ import type { Result } from '@kavka/kernel'
 import type { Uuid } from '@kavka/protocol'
 
 export const PARTITION_METADATA_FILE = 'partition.metadata'
+export const TOPIC_ID_LOSS = 'the log can then become a stray log'
 const TOPIC_ID_LENGTH = 22
 
 /** The error message does not include the file name. */
@@ -20,7 +21,7 @@ export function formatPartitionMetadata(topicId: Uuid): string {
 
 /**
  * Returns the topic ID of a file that was written completely but has a corrupt byte, or null for a torn write. The ID
- * itself may be the corrupt part. The filler of an unreadable file gives the zero UUID, which means unknown.
+ * itself may be the corrupt part.
  */
 export function salvageTopicId(content: Buffer): Uuid | null {
   const start = formatPartitionMetadata('' as Uuid).length

@@ -1,10 +1,8 @@
-import type { FileSystem } from '@kavka/kernel'
-
 /**
  * Returns null if the file is missing. This saves a separate existence check, which matters at startup with thousands
  * of partitions.
  */
-export function readFileIfExists(fs: Pick<FileSystem, 'readFile'>, path: string): Buffer | null {
+export function readFileIfExists<Content>(fs: { readFile(path: string): Content }, path: string): Content | null {
   try {
     return fs.readFile(path)
   } catch (error) {

@@ -9,9 +9,10 @@ import { dirname } from 'node:path'
 import { assert, ForwardingFileSystem, isSharingError, replaceFileDurably } from '@kavka/kernel'
 import type { FileSystem } from '@kavka/kernel'
 import { removeAuxiliaryDirectory, removeAuxiliaryFile } from './auxiliary-files.ts'
-import { readWithFiller } from './bad-block-file.ts'
+import { readIrreplaceable } from './bad-block-file.ts'
 
 const MARKER_PREFIX = '.pending-rename-'
+const MARKER_LOSS = 'the files of a partition can then stay split between two directories'
 const REPLACED_SUFFIX = '.replaced'
 
 export class StepwiseRenameFileSystem extends ForwardingFileSystem {
@@ -71,7 +72,9 @@ export class StepwiseRenameFileSystem extends ForwardingFileSystem {
 export function rollBackInterruptedRenames(fs: FileSystem, logDir: string): void {
   for (const name of fs.list(logDir).filter((one) => one.startsWith(MARKER_PREFIX))) {
     const marker = `${logDir}/${name}`
-    const [original, moved] = name.endsWith('.tmp') ? [] : readWithFiller(fs, marker).toString('utf8').split('\n')
+    const [original, moved] = name.endsWith('.tmp')
+      ? []
+      : readIrreplaceable(fs, marker, MARKER_LOSS).toString('utf8').split('\n')
     if (original && moved) rollBack(fs, `${logDir}/${original}`, `${logDir}/${moved}`)
     removeMarker(fs, marker)
   }

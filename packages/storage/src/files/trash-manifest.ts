@@ -7,7 +7,7 @@ import { replaceFileDurably } from '@kavka/kernel'
 import type { FileSystem } from '@kavka/kernel'
 import { uuidFromBytes, uuidToBytes } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
-import { readWithFiller } from './bad-block-file.ts'
+import { readIrreplaceable } from './bad-block-file.ts'
 import { NO_CHECKPOINTS } from './log-checkpoints.ts'
 import { leavingDirectoryName, offsetFileName, parseSegmentFile } from './log-directory-names.ts'
 import { removeAuxiliaryFile } from './auxiliary-files.ts'
@@ -58,9 +58,9 @@ interface Manifest {
   readonly checksum?: number
 }
 
-/** Returns null if the file is corrupt. */
+/** Returns null if the file is corrupt. Throws if it is unreadable. */
 export function readManifest(fs: FileSystem, path: string): readonly TrashedLog[] | null {
-  const text = readWithFiller(fs, path).toString()
+  const text = readIrreplaceable(fs, path, 'deleted records can then reappear if the topic is restored').toString()
   try {
     const { version, logs, checksum } = JSON.parse(text) as Manifest
     return version === 1 && (checksum === undefined ? logs.every(isPlausible) : checksum === checksumOf(logs))

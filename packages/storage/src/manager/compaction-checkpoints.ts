@@ -17,6 +17,13 @@ const FILE_NAMES = {
 
 type Field = keyof typeof FILE_NAMES
 
+const REPLACEMENTS_UNKNOWN = 'a truncation of a compacted log can then lose keys'
+/** Without the other files, compaction only repeats work. */
+const LOSSES: Partial<Record<Field, string>> = {
+  replacedEndOffset: REPLACEMENTS_UNKNOWN,
+  inheritedEndOffset: REPLACEMENTS_UNKNOWN,
+}
+
 interface Checkpoint {
   readonly field: Field
   readonly fileName: string
@@ -35,7 +42,7 @@ export class CompactionCheckpoints {
     this.#logs = logs
     this.all = Object.entries(FILE_NAMES).map(([field, fileName]) => {
       const file = new PartitionCheckpointFile(`${path}/${fileName}`, parseOffset, ports)
-      return { field: field as Field, fileName, file, stored: file.readOrEmpty(ports.logger) }
+      return { field: field as Field, fileName, file, stored: file.readOrEmpty(ports.logger, LOSSES[field as Field]) }
     })
   }
 

@@ -3,7 +3,7 @@ import { failure, replaceFileDurably, success } from '@kavka/kernel'
 import type { FileSystem, Logger, Result } from '@kavka/kernel'
 import { ZERO_UUID } from '@kavka/protocol'
 import type { TopicPartition, Uuid } from '@kavka/protocol'
-import { readWithFillerIfExists } from '../files/bad-block-file.ts'
+import { readSmallFileIfExists, unreadableFileError } from '../files/bad-block-file.ts'
 import { parsePartitionDirectory } from '../files/log-directory-names.ts'
 import { META_PROPERTIES_FILE } from '../files/meta-properties.ts'
 import {
@@ -12,6 +12,7 @@ import {
   parsePartitionMetadata,
   PARTITION_METADATA_FILE,
   salvageTopicId,
+  TOPIC_ID_LOSS,
 } from '../files/partition-metadata.ts'
 import { writeFileAgain } from '../log/recovery/write-again.ts'
 import { removeAuxiliaryFile } from '../files/auxiliary-files.ts'
@@ -53,7 +54,8 @@ export interface TopicIdPorts {
 
 /**
  * Returns the topic ID from `partition.metadata`. If that fails, uses the `recorded` ID from the checkpoint and
- * recreates the file. Returns the zero UUID if the ID is unknown, as after a crash during creation.
+ * recreates the file. Returns the zero UUID if the ID is unknown, as after a crash during creation. Throws
+ * if the file is unreadable, unless a clean shutdown has recorded the ID.
  */
 export function readTopicId(
   path: string,
@@ -62,7 +64,8 @@ export function readTopicId(
   { fs, logger }: TopicIdPorts,
 ): Result<Uuid, string> {
   const file = `${path}/${PARTITION_METADATA_FILE}`
-  const content = readWithFillerIfExists(fs, file) ?? Buffer.alloc(0)
+  const { content, isUnreadable } = readSmallFileIfExists(fs, file) ?? { content: Buffer.alloc(0), isUnreadable: false }
+  if (isUnreadable && (recorded === null || shutdown === 'unclean')) throw unreadableFileError(file, TOPIC_ID_LOSS)
   const text = content.toString('utf8')
   const parsed = text.length === 0 ? failure('it is missing or empty') : parsePartitionMetadata(text)
   if (parsed.ok && (recorded === null || !isCorruptTopicId(parsed.value, recorded))) {

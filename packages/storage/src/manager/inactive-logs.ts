@@ -1,7 +1,7 @@
 /** The directories in a log directory that hold records but are not loaded: stray, set-aside and deleted logs. */
 import type { FileSystem } from '@kavka/kernel'
 import type { Uuid } from '@kavka/protocol'
-import { readWithFillerIfExists } from '../files/bad-block-file.ts'
+import { readSmallFileIfExists, readWithFillerIfExists } from '../files/bad-block-file.ts'
 import { parseLeaderEpochs } from '../files/checkpoint-text.ts'
 import { parsePartitionDirectory } from '../files/log-directory-names.ts'
 import { parsePartitionMetadata, PARTITION_METADATA_FILE } from '../files/partition-metadata.ts'
@@ -12,7 +12,7 @@ export interface InactiveLog {
   readonly kind: 'stray' | 'aside' | 'delete'
   readonly topicId: Uuid
   readonly partition: number
-  /** -1 if it is unknown. */
+  /** -1 if it is unknown. Infinity if the epochs are unreadable, so that the log is never erased as outdated. */
   readonly latestEpoch: number
 }
 
@@ -35,10 +35,13 @@ export function inactiveLogs(
 
 /** Returns null if the directory has no readable topic ID. Throws file system errors. */
 function inactiveLogAt(fs: FileSystem, path: string): Omit<InactiveLog, 'kind'> | null {
-  const textOf = (file: string): string => readWithFillerIfExists(fs, `${path}/${file}`)?.toString() ?? ''
-  const topicId = parsePartitionMetadata(textOf(PARTITION_METADATA_FILE))
+  const topicId = parsePartitionMetadata(
+    readWithFillerIfExists(fs, `${path}/${PARTITION_METADATA_FILE}`)?.toString() ?? '',
+  )
   if (!topicId.ok) return null
-  const epochs = parseLeaderEpochs(textOf(LEADER_EPOCH_FILE))
-  const latestEpoch = (epochs.ok ? epochs.value.at(-1)?.epoch : undefined) ?? -1
+  const file = readSmallFileIfExists(fs, `${path}/${LEADER_EPOCH_FILE}`)
+  const epochs = parseLeaderEpochs(file?.content.toString() ?? '')
+  const latestEpoch =
+    file?.isUnreadable === true ? Infinity : ((epochs.ok ? epochs.value.at(-1)?.epoch : undefined) ?? -1)
   return { path, topicId: topicId.value, partition: Number(/-(\d+)\.[^.]+$/.exec(path)![1]), latestEpoch }
 }

@@ -136,7 +136,7 @@ export class LogDirectoryStore {
     this.compaction = new CompactionCheckpoints(path, this.logs, { fs, logger })
     this.recoveryPoints = this.#recoveryPointFile.readOrEmpty(logger)
     this.highWatermarks = this.#highWatermarkFile.readOrEmpty(logger)
-    this.logStartOffsets = this.#logStartFile.readOrEmpty(logger)
+    this.logStartOffsets = this.#logStartFile.readOrEmpty(logger, 'deleted records can then reappear')
     this.topicIds = this.#topicIdFile.readOrEmpty(logger)
     this.shutdown = hasCleanShutdown(fs, path) ? 'clean' : 'unclean'
     this.#previousBrokerEpoch = readBrokerEpoch(fs, path)
@@ -151,17 +151,17 @@ export class LogDirectoryStore {
       setRebootMarker(fs, path, true)
     const locked = lockWithReserve(path, ports)
     if (!locked.ok) return locked
+    using onFailure = new DisposableStack()
+    onFailure.defer(locked.value)
     const identified = identify(path, options, ports)
-    if (!identified.ok) {
-      locked.value()
-      return identified
-    }
+    if (!identified.ok) return identified
     // A killed process may have replaced checkpoints or removed the clean shutdown marker only in the page cache. Sync,
     // or a power failure could restore the old files.
     if (!hasCleanShutdown(fs, path)) fs.syncDirectory(path)
     rollBackInterruptedRenames(fs, path)
     const directory = new LogDirectory({ path, directoryId: identified.value }, { logger, space })
     const store = new LogDirectoryStore(directory, { unlock: locked.value, wasKilled }, options, ports)
+    onFailure.move()
     return success(store)
   }
 

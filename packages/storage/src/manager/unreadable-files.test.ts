@@ -1,6 +1,7 @@
 import { silentLogger } from '@kavka/kernel'
 import { buildBatch } from '@kavka/protocol'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
+import { formatOffsetRanges } from '../files/checkpoint-text.ts'
 import { LOG_DIR, LogFixture, PARTITION, TOPIC_ID } from '../testing/log-fixture.ts'
 
 const META = `${LOG_DIR}/meta.properties`
@@ -27,16 +28,18 @@ async function written() {
 
 function filesOf({ fs }: LogFixture): string[] {
   return [LOG_DIR, `${LOG_DIR}/golden-0`]
+    .filter((directory) => fs.exists(directory))
     .flatMap((directory) => fs.list(directory).map((name) => `${directory}/${name}`))
     .filter((path) => !fs.isDirectory(path) && fs.sizeBytes(path) > 0)
 }
 
-test.each(['closed', 'killed'])('a log that was %s opens whole whichever auxiliary file is unreadable', async (end) => {
+test.each(['closed', 'killed'])('a log that was %s opens whole whichever derived file is unreadable', async (end) => {
   for (let index = 0, count = 1; index < count; index++) {
     const { fixture, directoryId } = await written()
     if (end === 'closed') await fixture.close()
     else fixture.kill()
-    const paths = filesOf(fixture).filter((path) => !/\.log$|journal|replay/.test(path))
+    const irreplaceable = end === 'closed' ? /log-start/ : /log-start|partition\.metadata/
+    const paths = filesOf(fixture).filter((path) => !/\.log$|journal|replay/.test(path) && !irreplaceable.test(path))
     count = paths.length
     const path = paths[index]!
     fixture.fs.makeUnreadable(path, 0)
@@ -77,22 +80,94 @@ test.each([
   expect(fixture.fs.readFile(path)).toEqual(content)
 })
 
-test('deleted records stay deleted if log-start-offset-checkpoint is unreadable', async () => {
-  const { fixture } = await written()
-  ;(await fixture.log()).advanceLogStartOffset(1 as Offset)
-  await fixture.close()
-  fixture.fs.makeUnreadable(`${LOG_DIR}/log-start-offset-checkpoint`, 0)
-  expect((await fixture.log()).logStartOffset).toBe(1)
+describe('an unreadable file that cannot be rebuilt', () => {
+  const FIRST_SNAPSHOT = 'golden-0/00000000000000000004.snapshot'
+
+  /** The first segment starts at offset 4, and the records at offset 5. */
+  async function trimmed(end: string): Promise<LogFixture> {
+    const { fixture } = await written()
+    ;(await fixture.log()).advanceLogStartOffset(5 as Offset)
+    await fixture.scheduler.advance(400_000)
+    if (end === 'closed') await fixture.close()
+    else fixture.kill()
+    return fixture
+  }
+
+  /** Fails the reads of the `patterns` during one start, which must name `name` and change none of these files. */
+  async function expectRefusal(fixture: LogFixture, name: string, patterns = [name]): Promise<void> {
+    const paths = filesOf(fixture).filter((path) => patterns.some((pattern) => path.includes(pattern)))
+    const contents = paths.map((path) => fixture.fs.peek(path))
+    const lifts = paths.map((path) => fixture.fs.makeUnreadable(path, 0))
+    const message = expect.stringContaining(`\`truncate -s 0 ${LOG_DIR}/${name}\``) as unknown
+    expect(await fixture.tryOpen()).toMatchObject({ error: { kind: 'failed', message } })
+    expect(paths.map((path) => fixture.fs.peek(path))).toEqual(contents)
+    for (const lift of lifts) lift()
+  }
+
+  test.each([
+    ['killed', 'log-start-offset-checkpoint', undefined],
+    ['closed', 'log-start-offset-checkpoint', ['-checkpoint']],
+    ['killed', 'golden-0/partition.metadata', undefined],
+    ['closed', 'golden-0/partition.metadata', ['partition.metadata', 'topic-id-checkpoint']],
+    ['killed', FIRST_SNAPSHOT, ['.snapshot']],
+    ['closed', FIRST_SNAPSHOT, ['.snapshot']],
+  ])('stops the start of a log that was %s: %s', async (end, name, patterns) => {
+    const fixture = await trimmed(end)
+    await expectRefusal(fixture, name, patterns)
+    expect(await fixture.log()).toMatchObject({
+      topicId: TOPIC_ID,
+      logStartOffset: 5,
+      logEndOffset: 9,
+      producerCount: 1,
+    })
+  })
+
+  test.each([
+    ['golden-0/lost-offsets-checkpoint', formatOffsetRanges([{ firstOffset: 6, endOffset: 7 }])],
+    ['replaced-offset-checkpoint', '0\n1\ngolden 0 7\n'],
+    ['inherited-offset-checkpoint', '0\n1\ngolden 0 7\n'],
+    ['.pending-rename-0', 'golden-0\ngolden-0.moving'],
+  ])('stops the start: %s', async (name, text) => {
+    const fixture = await trimmed('closed')
+    fixture.fs.writeFile(`${LOG_DIR}/${name}`, text)
+    await expectRefusal(fixture, name)
+    expect((await fixture.log()).logEndOffset).toBe(9)
+  })
+
+  test('stops the start: the backup of a missing meta.properties', async () => {
+    const { fixture, directoryId } = await written()
+    await fixture.close()
+    fixture.fs.removeFile(META)
+    await expectRefusal(fixture, 'meta.properties.backup')
+    expect((await fixture.open()).directories).toMatchObject([{ directoryId }])
+  })
+
+  test('stops the start: a trash manifest', async () => {
+    const { fixture } = await written()
+    fixture.manager.trash.put(new Set([TOPIC_ID]))
+    await fixture.close()
+    await expectRefusal(
+      fixture,
+      fixture.fs.list(LOG_DIR).find((name) => name.endsWith('.trash'))!,
+    )
+    expect((await fixture.open()).trash.replicasOf(TOPIC_ID)).toMatchObject([PARTITION])
+  })
+
+  test.each(['log-start-offset-checkpoint', 'golden-0/partition.metadata'])('can be given up: %s', async (name) => {
+    const fixture = await trimmed('killed')
+    await expectRefusal(fixture, name)
+    fixture.fs.writeFile(`${LOG_DIR}/${name}`, '')
+    expect(await fixture.log()).toMatchObject({ topicId: TOPIC_ID, logEndOffset: 9 })
+  })
 })
 
-test('an unreadable trash manifest is rebuilt', async () => {
-  const { fixture, lines } = await written()
-  fixture.manager.trash.put(new Set([TOPIC_ID]))
+test('a stray log with unreadable leader epochs does not count as outdated', async () => {
+  const { fixture } = await written()
   await fixture.close()
-  const path = `${LOG_DIR}/${fixture.fs.list(LOG_DIR).find((name) => name.endsWith('.trash'))}`
-  fixture.fs.makeUnreadable(path, 0)
-  expect((await fixture.open()).trash.replicasOf(TOPIC_ID)).toMatchObject([PARTITION])
-  expect(lines.join('\n')).toContain(path)
+  const stray = `${LOG_DIR}/golden-0.${'0'.repeat(32)}-stray`
+  fixture.fs.rename(`${LOG_DIR}/golden-0`, stray)
+  fixture.fs.makeUnreadable(`${stray}/leader-epoch-checkpoint`, 0)
+  expect((await fixture.open()).trash.strayLogs()).toMatchObject([{ topicId: TOPIC_ID, latestEpoch: Infinity }])
 })
 
 test('an unreadable checkpoint does not fail a log directory without records', async () => {

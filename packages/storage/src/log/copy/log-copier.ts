@@ -5,15 +5,16 @@
  */
 import { assert } from '@kavka/kernel'
 import type { File, FileSystem } from '@kavka/kernel'
-import { BadBlockFile, readWithFiller } from '../../files/bad-block-file.ts'
+import { BadBlockFile, readIrreplaceable, readWithFiller } from '../../files/bad-block-file.ts'
 import { formatLeaderEpochs } from '../../files/checkpoint-text.ts'
 import { parseSegmentFile } from '../../files/log-directory-names.ts'
 import type { SegmentFile } from '../../files/log-directory-names.ts'
-import { PARTITION_METADATA_FILE } from '../../files/partition-metadata.ts'
+import { PARTITION_METADATA_FILE, TOPIC_ID_LOSS } from '../../files/partition-metadata.ts'
 import { LEADER_EPOCH_FILE } from '../epochs/leader-epoch-file.ts'
 import { writeFileFrom } from '../index/index-files.ts'
 import type { LogState } from '../log-state.ts'
-import { LOST_OFFSETS_FILE } from '../state/lost-offsets.ts'
+import { SNAPSHOT_LOSS } from '../producers/producer-snapshots.ts'
+import { LOST_OFFSETS_FILE, LOST_OFFSETS_LOSS } from '../state/lost-offsets.ts'
 import { SEGMENT_CHECKPOINT_FILE } from '../state/stored-segments.ts'
 import { syncFile } from '../sync/background-sync.ts'
 
@@ -240,7 +241,10 @@ export class LogCopier {
     const [fs, sourcePath, targetPath] = [this.#fs, this.#sourcePath(name), `${this.path}/${name}`]
     const version = this.#fromSource(() => `${fs.sizeBytes(sourcePath)} ${fs.modifiedMs(sourcePath)}`)
     if (this.#copies.get(name)?.version === version) return null
-    const content = this.#fromSource(() => readWithFiller(fs, sourcePath))
+    const loss = lossWithout(name)
+    const content = this.#fromSource(() =>
+      loss === null ? readWithFiller(fs, sourcePath) : readIrreplaceable(fs, sourcePath, loss),
+    )
     const held = this.#copies.has(name) ? readWithFiller(fs, targetPath) : null
     const position = held !== null && content.subarray(0, held.length).equals(held) ? held.length : 0
     const isSame = held?.length === content.length && position === content.length
@@ -277,6 +281,13 @@ export class LogCopier {
       return throwAsSourceError(error)
     }
   }
+}
+
+/** Returns null for a file that is rebuilt from the records, so that its copy may have filler bytes. */
+function lossWithout(name: string): string | null {
+  if (name === PARTITION_METADATA_FILE) return TOPIC_ID_LOSS
+  if (name === LOST_OFFSETS_FILE) return LOST_OFFSETS_LOSS
+  return name.endsWith('.snapshot') ? SNAPSHOT_LOSS : null
 }
 
 function throwAsSourceError(cause: unknown): never {

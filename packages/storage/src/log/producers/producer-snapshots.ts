@@ -1,13 +1,15 @@
 /** Manages the `.snapshot` files of one log. */
 import { replaceFileDurably } from '@kavka/kernel'
 import type { FileSystem, Logger } from '@kavka/kernel'
-import { readWithFiller } from '../../files/bad-block-file.ts'
+import { readSmallFileIfExists, unreadableFileError } from '../../files/bad-block-file.ts'
 import { offsetFileName, parseSegmentFile } from '../../files/log-directory-names.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.ts'
 import type { SnapshotBatches } from './producer-snapshot.ts'
 import type { ProducerState } from './producer-state.ts'
 import type { ProducerEntry } from './producer-entry.ts'
 import { removeAuxiliaryFile } from '../../files/auxiliary-files.ts'
+
+export const SNAPSHOT_LOSS = 'retries of idempotent producers can then be written twice'
 
 export class ProducerSnapshots {
   #directory: string
@@ -64,38 +66,58 @@ export class ProducerSnapshots {
   }
 
   /**
-   * Loads the newest valid snapshot at or below `offsetMax`, or else an empty state at `offsetMin`. Invalid snapshots
-   * are deleted.
+   * Loads the newest valid snapshot at or below `offsetMax`, or else an empty state at `offsetMin`, where the first
+   * segment starts. Invalid snapshots are deleted. Throws if no replay can rebuild an unreadable one.
    */
   load(state: ProducerState, offsetMin: number, offsetMax: number): void {
     this.removeAbove(offsetMax)
-    for (
-      let offset = this.#offsets.at(-1);
-      offset !== undefined && offset >= offsetMin;
-      offset = this.#offsets.at(-1)
-    ) {
+    const candidates = this.#offsets.filter((offset) => offset >= offsetMin)
+    const { isLoaded, invalid } = this.#loadNewest(state, candidates, offsetMin)
+    if (!isLoaded) state.load([], offsetMin)
+    for (const [offset, problem] of invalid) {
       const path = this.path(offset)
-      const content = readWithFiller(this.#fs, path)
-      const decoded = decodeProducerSnapshot(content)
-      if (decoded.ok) return state.load(decoded.value, offset)
       // `take` does not sync, so a power cut ordinarily leaves an empty file in every busy partition.
-      if (content.length === 0) this.#logger.debug({ path }, `Removing the empty producer snapshot ${path}`)
-      else this.#logger.warn({ path }, `Removing a producer snapshot: ${path} is corrupt: ${decoded.error}`)
-      this.#remove((candidate) => candidate === offset)
+      if (problem === null) this.#logger.debug({ path }, `Removing the empty producer snapshot ${path}`)
+      else this.#logger.warn({ path }, `Removing a producer snapshot: ${path} is ${problem}`)
     }
-    state.load([], offsetMin)
+    this.#remove((offset) => invalid.has(offset))
   }
 
-  /** Loads the newest valid snapshot at or below `offsetMax` into a separate state. Returns false if there is none. */
-  peek(state: ProducerState, offsetMax: number): boolean {
-    for (const offset of this.#offsets.toReversed()) {
-      if (offset > offsetMax || !this.#fs.exists(this.path(offset))) continue
-      const decoded = decodeProducerSnapshot(readWithFiller(this.#fs, this.path(offset)))
-      if (!decoded.ok) continue
-      state.load(decoded.value, offset)
-      return true
+  /**
+   * Loads the newest valid snapshot at or below `offsetMax` into a separate state. Returns false if there is none, and
+   * the caller must replay from `firstOffset`. Throws like `load`.
+   */
+  peek(state: ProducerState, offsetMax: number, firstOffset: number): boolean {
+    const candidates = this.#offsets.filter((offset) => offset <= offsetMax)
+    return this.#loadNewest(state, candidates, firstOffset).isLoaded
+  }
+
+  /** `invalid` has the problem of each skipped snapshot, or null if it is empty or missing. */
+  #loadNewest(
+    state: ProducerState,
+    offsets: readonly number[],
+    firstOffset: number,
+  ): { isLoaded: boolean; invalid: ReadonlyMap<number, string | null> } {
+    const invalid = new Map<number, string | null>()
+    let unreadablePath: string | null = null
+    for (const offset of offsets.toReversed()) {
+      const path = this.path(offset)
+      const file = readSmallFileIfExists(this.#fs, path)
+      if (file === null || file.content.length === 0) {
+        invalid.set(offset, null)
+        continue
+      }
+      const decoded = decodeProducerSnapshot(file.content)
+      if (decoded.ok) {
+        state.load(decoded.value, offset)
+        return { isLoaded: true, invalid }
+      }
+      if (file.isUnreadable) unreadablePath = path
+      invalid.set(offset, file.isUnreadable ? 'unreadable' : `corrupt: ${decoded.error}`)
     }
-    return false
+    // Only a snapshot has the producers of deleted segments.
+    if (unreadablePath !== null && firstOffset > 0) throw unreadableFileError(unreadablePath, SNAPSHOT_LOSS)
+    return { isLoaded: false, invalid }
   }
 
   removeAbove(offset: number): void {

@@ -43,7 +43,7 @@ function rebuildAborted(log: LogState, segment: Segment): readonly AbortedTransa
   log.writer.write()
   const producers = new ProducerState(name)
   const firstOffset = segments.first.baseOffset
-  const isLoaded = segment.baseOffset > firstOffset && snapshots.peek(producers, segment.baseOffset)
+  const isLoaded = segment.baseOffset > firstOffset && snapshots.peek(producers, segment.baseOffset, firstOffset)
   if (!isLoaded) producers.load([], firstOffset)
   const endOffset = segments.all.find((other) => other.baseOffset > segment.baseOffset)?.baseOffset ?? log.logEndOffset
   const found: AbortedTransactionEntry[] = []

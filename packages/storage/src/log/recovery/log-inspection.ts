@@ -77,7 +77,7 @@ class Inspection {
     const bases = segmentsIn(fs, directory).toSorted((one, other) => one - other)
     const pathOf = (baseOffset: number): string => `${directory}/${offsetFileName(baseOffset, '.log')}`
     const snapshots = new ProducerSnapshots(directory, fs.list(directory), this.#ports)
-    snapshots.peek(this.#producers, Math.max(this.#recoveryPoint, bases[0] ?? 0))
+    snapshots.peek(this.#producers, Math.max(this.#recoveryPoint, bases[0] ?? 0), bases[0] ?? 0)
     this.#replayFrom = this.#producers.endOffset
     let first = bases.length
     for (let bytes = 0; first > 0 && (bytes < CHECKED_BYTES_MIN || bases[first]! > this.#replayFrom);)

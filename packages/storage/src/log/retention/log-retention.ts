@@ -113,7 +113,7 @@ function limitsOf({ config, replica, ports }: LogState): RetentionLimits {
  */
 function storeProducersAt({ name, segments, snapshots, ports }: LogState, baseOffset: number): void {
   const producers = new ProducerState(name)
-  if (!snapshots.peek(producers, baseOffset)) producers.load([], segments.first.baseOffset)
+  if (!snapshots.peek(producers, baseOffset, segments.first.baseOffset)) producers.load([], segments.first.baseOffset)
   if (replayProducers(segments, ports.files, producers, baseOffset) === null)
     snapshots.store([...producers.entries], baseOffset)
 }

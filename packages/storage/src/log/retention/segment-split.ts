@@ -105,7 +105,7 @@ export class SegmentSplit {
     const { baseOffset, sizeBytes: end, logPath, indexes } = this.#segment
     const endOffset = segments.all[1]!.baseOffset
     const producers = new ProducerState(name)
-    if (!snapshots.peek(producers, endOffset)) producers.load([], baseOffset)
+    if (!snapshots.peek(producers, endOffset, baseOffset)) producers.load([], baseOffset)
     const fromOffset = producers.endOffset
     const check = batchChecker(baseOffset)
     for (let position = indexes.offsets.positionFor(fromOffset); position < end;) {

@@ -4,11 +4,12 @@
  */
 import { replaceFileDurably } from '@kavka/kernel'
 import type { FileSystem, Logger } from '@kavka/kernel'
-import { readWithFiller } from '../../files/bad-block-file.ts'
+import { readIrreplaceable } from '../../files/bad-block-file.ts'
 import { formatOffsetRanges, parseOffsetRanges } from '../../files/checkpoint-text.ts'
 import type { OffsetRange } from '../../partition-log.ts'
 
 export const LOST_OFFSETS_FILE = 'lost-offsets-checkpoint'
+export const LOST_OFFSETS_LOSS = 'earlier losses of records are then not reported'
 
 /** Changes are durable when a method returns. The methods throw file system errors. */
 export class LostOffsets {
@@ -25,7 +26,7 @@ export class LostOffsets {
     if (!names.includes(LOST_OFFSETS_FILE)) return
     const path = this.#path
     this.#lastLossMs = ports.fs.modifiedMs(path)
-    const parsed = parseOffsetRanges(readWithFiller(ports.fs, path).toString())
+    const parsed = parseOffsetRanges(readIrreplaceable(ports.fs, path, LOST_OFFSETS_LOSS).toString())
     if (parsed.ok) this.#ranges = parsed.value
     else ports.logger.error({ path }, `Ignoring the list of lost offsets in ${path}: ${parsed.error}`)
   }

@@ -57,7 +57,8 @@ export class TieredLog implements LogTiering {
     if (log.unavailable() !== null || !log.writer.write()) return null
     return log.guarded(() => {
       const producers = new ProducerState(log.name)
-      if (!log.snapshots.peek(producers, baseOffset)) producers.load([], log.segments.first.baseOffset)
+      const firstOffset = log.segments.first.baseOffset
+      if (!log.snapshots.peek(producers, baseOffset, firstOffset)) producers.load([], firstOffset)
       if (replayProducers(log.segments, log.ports.files, producers, baseOffset) !== null) return null
       return encodeProducerSnapshot(
         Array.from(producers.entries, (one) => ({ ...one, transactionStartOffset: null })),

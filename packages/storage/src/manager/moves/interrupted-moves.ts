@@ -57,7 +57,9 @@ export function settleInterruptedMoves(
     moved.set(moveIdOf(path), { store, path, topicPartition: { topic, partition }, topicId, target })
   })
   forEachOfKind(stores, 'future', fs, (store, path) => {
-    const checkpoint = readMoveCheckpoint(fs, path) ?? checkpointOf(moved.get(moveIdOf(path)))
+    // Without the source, only this file can show that the copy is complete.
+    const loss = moved.has(moveIdOf(path)) ? undefined : 'this copy of the partition is then deleted'
+    const checkpoint = readMoveCheckpoint(fs, path, loss) ?? checkpointOf(moved.get(moveIdOf(path)))
     if (checkpoint === null) return discard(store, path, 'delete')
     if (moved.has(moveIdOf(path))) return complete(store, path, checkpoint, dependencies)
     if (online(checkpoint.source) !== undefined) return discard(store, path, 'delete')

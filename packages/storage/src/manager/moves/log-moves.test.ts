@@ -205,6 +205,25 @@ test.each([
   expect(await fixture.log()).toMatchObject({ directory: `${B}/golden-0`, logEndOffset: 20, corruption: null })
 })
 
+test('a complete copy with an unreadable move-checkpoint.json is kept if its source is gone', async () => {
+  const fixture = await diedInSwitch()
+  const named = (disk: string): string => `${disk}/${fixture.fs.list(disk).find((one) => one.startsWith('golden'))}`
+  fixture.fs.removeDirectory(named(A))
+  fixture.fs.makeUnreadable(`${named(B)}/move-checkpoint.json`, 0)
+  await fixture.open()
+  expect(directories(fixture)).toEqual([`${B}/golden-0-future`])
+})
+
+test.each(['partition.metadata', '00000000000000000012.snapshot'])(
+  'a move does not copy an unreadable %s',
+  async (name) => {
+    const { fixture, log } = await start()
+    fixture.fs.makeUnreadable(`${A}/golden-0/${name}`, 0)
+    await finish(fixture)
+    expect([log.directory, fixture.fs.exists(`${A}/golden-0/${name}`)]).toEqual([`${A}/golden-0`, true])
+  },
+)
+
 test('a move copies the list of segments, and continues past an unreadable index', async () => {
   const { fixture, log } = await start()
   fixture.fs.makeUnreadable(`${A}/golden-0/00000000000000000012.timeindex`, 0)

@@ -1,7 +1,7 @@
 /** The two files that let a move between log directories survive a crash. Kafka has neither and ignores both. */
 import type { FileSystem } from '@kavka/kernel'
 import type { TopicPartition, Uuid } from '@kavka/protocol'
-import { readWithFillerIfExists } from '../../files/bad-block-file.ts'
+import { readSmallFileIfExists, unreadableFileError } from '../../files/bad-block-file.ts'
 import type { LogCheckpoints } from '../../files/log-checkpoints.ts'
 
 /** In the source directory of the partition, from the request on. */
@@ -32,17 +32,23 @@ export function readMoveTarget(fs: FileSystem, directory: string): MoveTarget | 
   return read<MoveTarget>(fs, `${directory}/${MOVE_TARGET_FILE}`, { ...PARTITION, target: 'string' })
 }
 
-export function readMoveCheckpoint(fs: FileSystem, directory: string): MoveCheckpoint | null {
-  const stored = read<Omit<MoveCheckpoint, 'inheritedEndOffset'>>(fs, `${directory}/${MOVE_CHECKPOINT_FILE}`, {
-    ...PARTITION,
-    source: 'string',
-    recoveryPoint: 'number',
-    highWatermark: 'number',
-    logStartOffset: 'number',
-    cleanedEndOffset: 'number',
-    replacedEndOffset: 'number',
-    cleanedByAllOffset: 'number',
-  })
+/** With a `loss`, an unreadable file throws. */
+export function readMoveCheckpoint(fs: FileSystem, directory: string, loss?: string): MoveCheckpoint | null {
+  const stored = read<Omit<MoveCheckpoint, 'inheritedEndOffset'>>(
+    fs,
+    `${directory}/${MOVE_CHECKPOINT_FILE}`,
+    {
+      ...PARTITION,
+      source: 'string',
+      recoveryPoint: 'number',
+      highWatermark: 'number',
+      logStartOffset: 'number',
+      cleanedEndOffset: 'number',
+      replacedEndOffset: 'number',
+      cleanedByAllOffset: 'number',
+    },
+    loss,
+  )
   return stored?.cleanedEndOffset === UNKNOWN_OFFSET ? { ...stored, cleanedEndOffset: null } : stored
 }
 
@@ -51,11 +57,12 @@ export function formatMoveCheckpoint(checkpoint: MoveCheckpoint): string {
 }
 
 /** Returns null if the file is missing, or if a crash left it incomplete. */
-function read<T>(fs: FileSystem, path: string, shape: Shape<T>): T | null {
-  const text = readWithFillerIfExists(fs, path)?.toString('utf8')
-  if (text === undefined) return null
+function read<T>(fs: FileSystem, path: string, shape: Shape<T>, loss?: string): T | null {
+  const file = readSmallFileIfExists(fs, path)
+  if (file === null) return null
+  if (file.isUnreadable && loss !== undefined) throw unreadableFileError(path, loss)
   try {
-    const parsed = JSON.parse(text) as Record<string, unknown>
+    const parsed = JSON.parse(file.content.toString('utf8')) as Record<string, unknown>
     return Object.entries(shape).every(([key, type]) => typeof parsed[key] === type) ? (parsed as T) : null
   } catch {
     return null
