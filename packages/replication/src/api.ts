@@ -218,9 +218,10 @@ export interface RecordSource {
   readOrWait(request: LogReadRequest): Promise<LogReadOutcome>
 }
 
-/** A pending handover whose successor has every record that this leader has acknowledged or will acknowledge. */
+/** A pending handover for which a follower has every record that this leader has acknowledged or will acknowledge. */
 export interface ReadyHandover {
   readonly topicId: Uuid
   readonly partitionIndex: number
   readonly partitionEpoch: number
+  readonly caughtUp: readonly NodeId[]
 }

@@ -45,7 +45,7 @@ function answered(body: object): ControllerReply {
 function setUp(script: Script, replicaLagMsMax = 30_000) {
   const scheduler = new VirtualScheduler()
   const channel = new FakeController(script)
-  const world: { offset: number; currentAsOfMs?: number } = { offset: 0 }
+  const world: { offset: number; currentAsOfMs?: number; backlog?: number } = { offset: 0 }
   const currency = {
     get asOfMs() {
       return world.currentAsOfMs ?? scheduler.monotonicMs()
@@ -75,6 +75,7 @@ function setUp(script: Script, replicaLagMsMax = 30_000) {
       offlineLogDirs: () => [],
       fullLogDirs: () => [],
       readyHandovers: () => [],
+      handoverBacklog: () => world.backlog ?? -1,
       isNearlyFull: () => false,
       cordonedLogDirs: () => [],
       registered: () => {},
@@ -181,6 +182,19 @@ test('controlled shutdown sends heartbeats until the controller allows it', asyn
   await scheduler.advance(25)
   await turns()
   expect(done).toBe(true)
+})
+
+test('controlled shutdown times out only when its handovers make no progress', async () => {
+  const { scheduler, world, lifecycle } = setUp(unfencesWhenCaughtUp)
+  world.offset = 7
+  await lifecycle.start()
+  const shutdown = lifecycle.controlledShutdown().then(() => scheduler.monotonicMs())
+  for (let second = 0; second < 80; second++) {
+    world.backlog = Math.max(1, 41 - second)
+    await scheduler.advance(1_000)
+    await turns()
+  }
+  expect(Math.floor((await shutdown) / 1_000)).toBe(70)
 })
 
 test('controlled shutdown gives up when the controller is unreachable', async () => {

@@ -57,6 +57,7 @@ export interface BrokerLifecycleDeps extends BrokerLeaseDeps {
   isNearlyFull(): boolean
   fullLogDirs(): readonly Uuid[]
   readyHandovers(): BrokerHeartbeatRequest['readyHandovers']
+  handoverBacklog(): number
   /** Called before the first heartbeat with this epoch. */
   registered(brokerEpoch: BrokerEpoch): void
 }
@@ -81,6 +82,8 @@ export class BrokerLifecycle {
   #leadershipHold: string | null = null
   #vitals: Vitals | null = null
   #isDemoted = false
+  #handoverBacklog = -1
+  #shutdownTimer: TimerHandle | null = null
   #onUnfenced: ((result: Result<void, string>) => void) | null = null
   #onMayShutDown: (() => void) | null = null
 
@@ -187,13 +190,26 @@ export class BrokerLifecycle {
     this.#lastHeardMs = this.#deps.scheduler.monotonicMs()
     this.#scheduleHeartbeat(0)
     return new Promise((resolve) => {
-      const timer = this.#deps.scheduler.after(this.#options.controlledShutdownMsMax, () => this.#onMayShutDown?.())
+      this.#restartShutdownTimer()
       this.#onMayShutDown = () => {
-        timer.cancel()
+        this.#shutdownTimer?.cancel()
         this.#onMayShutDown = null
         resolve()
       }
     })
+  }
+
+  #restartShutdownTimer(): void {
+    const { controlledShutdownMsMax } = this.#options
+    this.#shutdownTimer?.cancel()
+    this.#shutdownTimer = this.#deps.scheduler.after(controlledShutdownMsMax, () => this.#onMayShutDown?.())
+  }
+
+  /** A controlled shutdown does not time out while followers are catching up for its handovers. */
+  #measureHandovers(): void {
+    const backlog = this.#deps.handoverBacklog()
+    if (this.#onMayShutDown !== null && backlog < this.#handoverBacklog) this.#restartShutdownTimer()
+    this.#handoverBacklog = backlog
   }
 
   /** Stops heartbeats and closes the session. */
@@ -252,6 +268,7 @@ export class BrokerLifecycle {
     if (this.#isHeartbeatInFlight || this.#stopped) return
     this.#isHeartbeatInFlight = true
     this.#deps.currency.note()
+    this.#measureHandovers()
     const epoch = this.#brokerEpoch
     const reportedOffset = this.#deps.metadataOffset()
     const sentMs = this.#deps.scheduler.monotonicMs()
@@ -279,6 +296,7 @@ export class BrokerLifecycle {
       isNearlyFull: this.#deps.isNearlyFull(),
       fullLogDirs: this.#deps.fullLogDirs(),
       readyHandovers: this.#deps.readyHandovers(),
+      handoverBacklog: this.#handoverBacklog,
       vitals: this.#vitals,
       leaseOffset: this.#lease.offset,
     }

@@ -41,6 +41,7 @@ export interface BrokerMembershipDeps {
   /** Whether this broker can connect to each other broker. Null if it does not probe. */
   peers(): readonly PeerReport[] | null
   readyHandovers(): BrokerHeartbeatRequest['readyHandovers']
+  handoverBacklog(): number
   /** Called when the broker is unfenced for the first time. */
   joined(): void
   /** Opened after `joined`, once the local metadata also shows the broker as unfenced. */
@@ -111,6 +112,7 @@ export class BrokerMembership implements Membership {
         cordonedLogDirs: () => this.#cordonedLogDirs(),
         peers: () => deps.peers(),
         readyHandovers: () => deps.readyHandovers(),
+        handoverBacklog: () => deps.handoverBacklog(),
         isNearlyFull: () => logs.isNearlyFull,
         fullLogDirs: () => logs.directories.flatMap(({ isFull, directoryId }) => (isFull === true ? directoryId : [])),
         registered: (brokerEpoch) => {

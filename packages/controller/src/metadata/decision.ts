@@ -47,6 +47,8 @@ export interface DecisionContext {
   readonly rules: readonly FeatureRules[]
   /** Whether the broker has sent no heartbeat since this controller became active, and so may be down. */
   readonly isUnconfirmed?: (brokerId: NodeId) => boolean
+  /** See `BrokerSessions.yieldsTo`. */
+  readonly yieldsTo?: (brokerId: NodeId, lastLeader: NodeId) => boolean
   /** If absent, every broker counts as reachable. */
   readonly reachability?: Pick<Reachability, 'holdOn' | 'isHeld'>
   /** Whether the broker's last heartbeat said that all of its disks are nearly full. */

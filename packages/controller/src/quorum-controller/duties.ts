@@ -59,6 +59,7 @@ export function fenceDuty(
   return duty(cause, (context) => {
     const broker = context.image.brokers.get(brokerId)
     if (broker === undefined || broker.epoch !== brokerEpoch || broker.fenced) return decided([], null)
+    sessions.failed(broker)
     const records = fenceBroker(context, broker, cause.reason === 'session-timeout' ? 'times-out' : undefined)
     sessions.fencing(brokerId)
     return { records, atomicity: 'any-prefix', respond: () => sessions.ended(brokerId, brokerEpoch) }
@@ -104,7 +105,10 @@ export function fullDiskElectionDuty(brokerId: NodeId, again: () => void): Opera
 }
 
 export function overdueElectionDuty(again: () => void): Operation {
-  const cause = { reason: 'overdue-election', description: 'an eligible replica is online after a controller failover' }
+  const cause = {
+    reason: 'overdue-election',
+    description: 'an eligible replica is online, and no better one has returned',
+  }
   return duty(cause, (context) => passOf(overdueElections(context), again))
 }
 

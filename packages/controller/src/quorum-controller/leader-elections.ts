@@ -88,7 +88,7 @@ export class LeaderElections {
   }
 
   electOverdue(): void {
-    this.#deps.run(overdueElectionDuty(() => this.electOverdue()))
+    if (this.#hasLeaderless()) this.#deps.run(overdueElectionDuty(() => this.electOverdue()))
   }
 
   recover(): void {

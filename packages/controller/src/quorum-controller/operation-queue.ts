@@ -35,6 +35,7 @@ export interface OperationQueueDependencies {
   readonly codec: RecordCodec
   readonly scheduler: Scheduler
   readonly random: Random
+  readonly yieldsTo: NonNullable<DecisionContext['yieldsTo']>
   readonly isUnconfirmed: NonNullable<DecisionContext['isUnconfirmed']>
   readonly reachability: NonNullable<DecisionContext['reachability']>
   readonly isNearlyFull: NonNullable<DecisionContext['isNearlyFull']>
@@ -168,7 +169,7 @@ export class OperationQueue {
   }
 
   #decideAll(operations: readonly Operation[]): { answers: PendingResponse[]; batches: Batch[] } {
-    const { settings, random, quorum, isUnconfirmed, reachability, isNearlyFull, fullLogDirs } = this.#deps
+    const { settings, random, quorum, isUnconfirmed, yieldsTo, reachability, isNearlyFull, fullLogDirs } = this.#deps
     const nextOffset = quorum.logEndOffset
     const answers: PendingResponse[] = []
     const batches: Batch[] = []
@@ -180,6 +181,7 @@ export class OperationQueue {
         random,
         rules: optionalFeatures,
         isUnconfirmed,
+        yieldsTo,
         reachability,
         isNearlyFull,
         fullLogDirs,

@@ -205,13 +205,15 @@ export class QuorumController implements ControllerService, ReplayObserver {
       committedImage: () => this.#deps.loader.image,
       run: (operation) => this.#run(operation),
     })
-    const queue = new OperationQueue(image, role.epoch, {
+    const queue: OperationQueue = new OperationQueue(image, role.epoch, {
       settings: this.#settings,
       quorum,
       codec,
       scheduler,
       random,
       isUnconfirmed: (brokerId) => this.#isUnconfirmed(brokerId),
+      yieldsTo: (brokerId, lastLeader) =>
+        this.#sessions.yieldsTo(queue.speculativeImage.brokers.get(brokerId), lastLeader, scheduler.monotonicMs()),
       reachability: this.#reachability,
       isNearlyFull: (brokerId) => this.#sessions.isNearlyFull(brokerId),
       fullLogDirs: (brokerId) => this.#sessions.fullLogDirs(brokerId),
@@ -275,6 +277,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
       },
       recover: () => {
         this.#elections.recovery.prune(this.#deps.loader.image)
+        this.#elections.electOverdue()
         this.#elections.recover()
       },
       tendTopics: () => this.#tendTopics(),
@@ -310,7 +313,9 @@ export class QuorumController implements ControllerService, ReplayObserver {
     for (const record of records) {
       if (record.kind === 'broker-change' && record.fenced === true)
         this.#sessions.fenced(record.brokerId, image.offset)
-      if (record.kind === 'broker-change' && record.fenced === false) this.#suspectIfDead(record)
+      if (record.kind !== 'broker-change' || record.fenced !== false) continue
+      this.#sessions.unfenced(record.brokerId, this.#deps.scheduler.monotonicMs())
+      this.#suspectIfDead(record)
     }
     this.#elections.onProposed(records, image)
     if (records.some(({ kind }) => optionalFeatures.some(({ upkeep }) => upkeep?.wakesOn === kind))) this.#tendTopics()

@@ -72,8 +72,8 @@ export class ControllerNode {
     const { image } = this.loader
     if (!this.controller.isActive || image.index.handingOver.size === 0) return this
     for (const { topic, registration } of partitionsIn(image, image.index.handingOver)) {
-      const { leader, partition: partitionIndex, partitionEpoch } = registration
-      const readyHandovers = [{ topicId: topic.id, partitionIndex, partitionEpoch }]
+      const { leader, partition: partitionIndex, partitionEpoch, handover } = registration
+      const readyHandovers = [{ topicId: topic.id, partitionIndex, partitionEpoch, caughtUp: [handover!.successor] }]
       void this.heartbeat(leader!, { ...this.#lastWants.get(leader!), readyHandovers })
     }
     return this.settle()

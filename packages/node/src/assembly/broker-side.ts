@@ -140,6 +140,7 @@ export function createBrokerSide(
     ...membershipDependencies(metadata, logs, deps),
     peers: () => replicationCheck?.reports ?? null,
     readyHandovers: () => replicas.handovers.ready,
+    handoverBacklog: () => replicas.handovers.backlog,
     joined: () => replicas.markStrayLogs(),
   })
   const servingChanges = new Signal()
@@ -197,7 +198,7 @@ function membershipDependencies(
   { loader, channel, quorum, voterLease }: MetadataSide,
   logs: LogManager,
   deps: BrokerSideDependencies,
-): Omit<ConstructorParameters<typeof BrokerMembership>[1], 'peers' | 'readyHandovers' | 'joined'> {
+): Omit<ConstructorParameters<typeof BrokerMembership>[1], 'peers' | 'readyHandovers' | 'handoverBacklog' | 'joined'> {
   const logger = deps.loggers.get('kafka.server.BrokerLifecycleManager')
   return { ...deps, logger, logs, loader, channel, known: () => quorum.known, voterLease }
 }

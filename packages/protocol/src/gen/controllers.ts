@@ -851,6 +851,7 @@ export interface BrokerHeartbeatRequest {
   readonly vitals: BrokerHeartbeatRequestBrokerVitals | null
   readonly leaseOffset: number
   readonly readyHandovers: readonly BrokerHeartbeatRequestReadyHandover[]
+  readonly handoverBacklog: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -911,6 +912,7 @@ export interface BrokerHeartbeatRequestReadyHandover {
   readonly topicId: Uuid
   readonly partitionIndex: number
   readonly partitionEpoch: number
+  readonly caughtUp: readonly number[]
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -935,6 +937,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         vitals: null,
         leaseOffset: -1,
         readyHandovers: [],
+        handoverBacklog: -1,
       }
     }
 
@@ -953,6 +956,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
       let vitals: BrokerHeartbeatRequestBrokerVitals | null = null
       let leaseOffset: number = -1
       let readyHandovers: readonly BrokerHeartbeatRequestReadyHandover[] = []
+      let handoverBacklog: number = -1
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -982,7 +986,10 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
             leaseOffset = r.int64()
             break
           case 10052:
-            readyHandovers = readBrokerHeartbeatRequestReadyHandoverList(r, v, r.compactArrayCount(25))
+            readyHandovers = readBrokerHeartbeatRequestReadyHandoverList(r, v, r.compactArrayCount(26))
+            break
+          case 10053:
+            handoverBacklog = r.int64()
             break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
@@ -1004,6 +1011,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           vitals,
           leaseOffset,
           readyHandovers,
+          handoverBacklog,
           unknownTags,
         }
       }
@@ -1021,6 +1029,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         vitals,
         leaseOffset,
         readyHandovers,
+        handoverBacklog,
       }
     }
 
@@ -1049,6 +1058,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
       const vitals = x.vitals ?? null
       const leaseOffset = x.leaseOffset ?? -1
       const readyHandovers = x.readyHandovers ?? []
+      const handoverBacklog = x.handoverBacklog ?? -1
       if (v <= 0) {
         const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
         let tags = unknown.length
@@ -1058,6 +1068,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         if (vitals !== null) tags++
         if (leaseOffset !== -1) tags++
         if (readyHandovers.length !== 0) tags++
+        if (handoverBacklog !== -1) tags++
         w.unsignedVarint(tags)
         let next = 0
         next = w.unknownTags(unknown, next, 10000)
@@ -1106,6 +1117,12 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           writeBrokerHeartbeatRequestReadyHandoverList(w, readyHandovers, v)
           w.endTag(start)
         }
+        next = w.unknownTags(unknown, next, 10053)
+        if (handoverBacklog !== -1) {
+          const start = w.beginTag(10053)
+          w.int64(handoverBacklog)
+          w.endTag(start)
+        }
         w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
       } else if (v <= 1) {
         const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
@@ -1117,6 +1134,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         if (vitals !== null) tags++
         if (leaseOffset !== -1) tags++
         if (readyHandovers.length !== 0) tags++
+        if (handoverBacklog !== -1) tags++
         w.unsignedVarint(tags)
         let next = 0
         next = w.unknownTags(unknown, next, 0)
@@ -1172,6 +1190,12 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           writeBrokerHeartbeatRequestReadyHandoverList(w, readyHandovers, v)
           w.endTag(start)
         }
+        next = w.unknownTags(unknown, next, 10053)
+        if (handoverBacklog !== -1) {
+          const start = w.beginTag(10053)
+          w.int64(handoverBacklog)
+          w.endTag(start)
+        }
         w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
       } else {
         const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
@@ -1184,6 +1208,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         if (vitals !== null) tags++
         if (leaseOffset !== -1) tags++
         if (readyHandovers.length !== 0) tags++
+        if (handoverBacklog !== -1) tags++
         w.unsignedVarint(tags)
         let next = 0
         next = w.unknownTags(unknown, next, 0)
@@ -1247,6 +1272,12 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           const start = w.beginTag(10052)
           w.unsignedVarint(readyHandovers.length + 1)
           writeBrokerHeartbeatRequestReadyHandoverList(w, readyHandovers, v)
+          w.endTag(start)
+        }
+        next = w.unknownTags(unknown, next, 10053)
+        if (handoverBacklog !== -1) {
+          const start = w.beginTag(10053)
+          w.int64(handoverBacklog)
           w.endTag(start)
         }
         w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
@@ -1561,11 +1592,12 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
       const topicId: Uuid = r.uuid()
       const partitionIndex: number = r.int32()
       const partitionEpoch: number = r.int32()
+      const caughtUp: readonly number[] = r.int32s(r.compactArrayCount(4))
       const unknownTags = r.unknownTags()
       if (unknownTags !== undefined) {
-        return { topicId, partitionIndex, partitionEpoch, unknownTags }
+        return { topicId, partitionIndex, partitionEpoch, caughtUp, unknownTags }
       }
-      return { topicId, partitionIndex, partitionEpoch }
+      return { topicId, partitionIndex, partitionEpoch, caughtUp }
     }
 
     function readBrokerHeartbeatRequestReadyHandoverList(r: Reader, v: number, count: number): BrokerHeartbeatRequestReadyHandover[] {
@@ -1581,6 +1613,9 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
       w.int32(partitionIndex)
       const partitionEpoch = x.partitionEpoch ?? 0
       w.int32(partitionEpoch)
+      const caughtUp = x.caughtUp ?? []
+      w.unsignedVarint(caughtUp.length + 1)
+      w.int32s(caughtUp)
       w.unknownTagsOnly(x.unknownTags)
     }
 

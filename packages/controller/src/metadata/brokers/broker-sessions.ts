@@ -7,6 +7,9 @@ import type { BrokerRegistration, MetadataImage } from '../image.ts'
 import type { IndexedImage } from '../partition-index.ts'
 import { isDemoted } from '../degradation-part.ts'
 
+/** How much later than the other replicas the last leader of a partition may start, and still keep its records. */
+const LAST_LEADER_GRACE_MS = 15_000
+
 interface Session {
   readonly brokerEpoch: BrokerEpoch
   lastContactMs: number
@@ -39,6 +42,9 @@ export class BrokerSessions {
   /** For each broker, the streams of the newest registration that has opened a stream. */
   readonly #streams = new Map<NodeId, Streams>()
   readonly #fencedAt = new Map<NodeId, number>()
+  readonly #unfencedMs = new Map<NodeId, number>()
+  /** The brokers that this controller has seen running and then failing. */
+  readonly #failed = new Set<NodeId>()
   readonly #disks = new Map<NodeId, DiskReport>()
   readonly #sessionTimeoutMs: number
 
@@ -50,6 +56,8 @@ export class BrokerSessions {
   reset(image: MetadataImage, nowMs: number): void {
     this.#sessions.clear()
     this.#fencedAt.clear()
+    this.#unfencedMs.clear()
+    this.#failed.clear()
     this.#disks.clear()
     for (const broker of image.brokers.values()) {
       if (broker.fenced) this.#fencedAt.set(broker.id, image.offset)
@@ -73,6 +81,26 @@ export class BrokerSessions {
   /** The metadata offset that includes the broker's fencing and the resulting elections, or -1 if it was not fenced. */
   fencedAt(brokerId: NodeId): number {
     return this.#fencedAt.get(brokerId) ?? -1
+  }
+
+  /** The broker is about to be fenced without having asked for it. */
+  failed({ id, epoch, inControlledShutdown }: BrokerRegistration): void {
+    if (!inControlledShutdown && this.lastHeartbeatMs(id, epoch) > -Infinity) this.#failed.add(id)
+  }
+
+  unfenced(brokerId: NodeId, nowMs: number): void {
+    this.#failed.delete(brokerId)
+    this.#unfencedMs.set(brokerId, nowMs)
+  }
+
+  /**
+   * Whether a broker that is just returning waits for the last leader of a partition. The metadata cannot tell whether
+   * that leader stopped cleanly, because the last nodes of a cluster stop without a quorum. A broker that has been
+   * running never waits, and none waits for a leader that was seen to fail.
+   */
+  yieldsTo(broker: BrokerRegistration | undefined, lastLeader: NodeId, nowMs: number): boolean {
+    if (broker === undefined || this.#failed.has(lastLeader)) return false
+    return broker.fenced || nowMs - (this.#unfencedMs.get(broker.id) ?? -Infinity) < LAST_LEADER_GRACE_MS
   }
 
   /** Starts a new session for a committed registration and discards the previous session. */

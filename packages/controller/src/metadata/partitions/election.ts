@@ -15,6 +15,12 @@ import { verifierOf } from './reassignment-verifier.ts'
  */
 export type ElectionKind = 'online' | 'preferred'
 
+/**
+ * `ready`: the successor has caught up. `late`: it has not, so the handover ends only if that loses nothing.
+ * `timed-out`: the handover ends in any case.
+ */
+export type HandoverOutcome = 'ready' | 'late' | 'timed-out'
+
 export interface PartitionDecision {
   readonly topicId: Uuid
   readonly partition: PartitionRegistration
@@ -35,8 +41,11 @@ export interface PartitionDecision {
   canVerify(replica: NodeId): boolean
   /** Whether the leader is alive and prepares a handover (`handover.ts`). Otherwise it is replaced at once. */
   readonly canHandOver?: boolean
-  /** Ends the pending handover: the leader has confirmed it, or has not done so in time. */
-  readonly handoverOutcome?: 'ready' | 'timed-out'
+  readonly handoverOutcome?: HandoverOutcome
+  /** The followers that have every record that the leader has acknowledged or will acknowledge. */
+  readonly caughtUp?: readonly number[] | undefined
+  /** Whether `replica` leaves the election from the ELR to the last leader, which may be about to return. */
+  readonly yieldsTo?: ((replica: NodeId, lastLeader: NodeId) => boolean) | undefined
   /** Null if ELR is disabled. */
   readonly elr: { readonly minIsr: number } | null
   /** False while a controller of an older release, which expects only the last leader there, is registered. */
@@ -77,7 +86,7 @@ interface Elected {
 export function decidePartition(asked: PartitionDecision): PartitionChangeRecord | null {
   const decision = withAssignment(asked)
   const isr = decision.isr ?? decision.partition.isr
-  const elected = elect(decision, isr, eligibleBeforeElection(decision, isr))
+  const elected = elect(decision, isr, electableOf(decision, eligibleBeforeElection(decision, isr)))
   assert(elected.leader === null || canServe(decision, elected.leader), 'an inactive replica elected', {
     leader: elected.leader,
   })
@@ -97,6 +106,7 @@ function needsHandover(asked: PartitionDecision, successor: NodeId): boolean {
   const { partition, canHandOver, handoverOutcome, assignment, directories = partition.directories } = asked
   const { leader, handover } = partition
   if (leader === null || leader === successor || canHandOver !== true) return false
+  if (asked.caughtUp?.includes(successor) === true) return false
   if (handoverOutcome === 'timed-out' || (handoverOutcome === 'ready' && handover?.successor === successor))
     return false
   const directory = directories[(assignment ?? partition).replicas.indexOf(leader)]
@@ -188,6 +198,18 @@ function mayLead(
   return isComplete && canServe(decision, replica)
 }
 
+/**
+ * The ELR has every committed record, but only the last leader has those that it acknowledged alone with `acks=1`. A
+ * live leader hands them over instead.
+ */
+function electableOf(decision: PartitionDecision, elr: readonly NodeId[]): readonly NodeId[] {
+  const { partition, directories = partition.directories, canHandOver, yieldsTo } = decision
+  const last = partition.leader ?? partition.lastKnownElr[0]
+  if (last === undefined || canHandOver === true || !elr.includes(last)) return elr
+  if (!decision.isOnline(last, directories[partition.replicas.indexOf(last)]!)) return elr
+  return elr.filter((replica) => replica === last || yieldsTo?.(replica, last) !== true)
+}
+
 function elect(decision: PartitionDecision, isr: readonly NodeId[], elr: readonly NodeId[]): Elected {
   const {
     partition: { replicas, leader, handover },
@@ -203,10 +225,11 @@ function elect(decision: PartitionDecision, isr: readonly NodeId[], elr: readonl
   if (election === 'preferred' && isWanted(preferred)) return { leader: preferred, unclean: false }
   const isFit = (replica: NodeId): boolean => isWanted(replica) && decision.stalled?.includes(replica) !== true
   const successor = handover !== undefined && isFit(handover.successor) ? handover.successor : undefined
-  // A handover that has timed out could lose records, so it is cancelled if the leader can stay.
-  const isHandingOver = successor !== undefined && decision.handoverOutcome !== 'timed-out'
+  // Writes wait for a late handover, so it is cancelled if the leader can stay.
+  const isHandingOver = successor !== undefined && (decision.handoverOutcome ?? 'ready') === 'ready'
   if (leader !== null && isWanted(leader) && !isHandingOver) return { leader, unclean: false }
-  const wanted = successor ?? replicas.find(isFit) ?? replicas.find(isWanted)
+  const caughtUp = replicas.find((replica) => decision.caughtUp?.includes(replica) === true && isFit(replica))
+  const wanted = caughtUp ?? successor ?? replicas.find(isFit) ?? replicas.find(isWanted)
   const leaderFirst = leader === null ? replicas : [leader, ...replicas]
   const clean = wanted ?? leaderFirst.find(isWritable) ?? leaderFirst.find(isReachable)
   return { leader: clean ?? replicas.find(isSafe) ?? null, unclean: false }

@@ -69,7 +69,7 @@ export function awaitingLeadership(image: IndexedImage): ReadonlySet<NodeId> {
 /**
  * Elects leaders for leaderless partitions that have a candidate. Such partitions remain if a controller crashes in the
  * middle of unfencing a broker and the unfencing spans several log entries, or if the candidate's broker was
- * unconfirmed.
+ * unconfirmed or has waited for the last leader.
  */
 export function overdueElections(context: DecisionContext): PartitionChangeRecord[] {
   const { image } = context

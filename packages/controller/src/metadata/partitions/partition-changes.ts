@@ -101,6 +101,7 @@ export class PartitionDecisions {
       isFull: this.#isFull,
       isHeld: this.#isHeld,
       canVerify: this.#canVerify,
+      yieldsTo: this.#context.yieldsTo,
       canHandOver: this.#completesHandovers && leader !== null && preparesHandovers(this.#context.image, leader),
       stalled:
         registration.leader === null ? undefined : degradationOf(this.#context.image, registration.leader)?.peers,
