@@ -20,7 +20,12 @@ function withTopic(properties: Record<string, string>, scenario: (test: TieredCl
 
 async function expectEnd(test: TieredCluster, end: number): Promise<void> {
   await test.heal()
-  await test.sleep(3_000)
+  await test.until(() => {
+    const { leader, isr, replicas } = test.hosts.image.topics.byName.get('t')!.partitions[0]!
+    if (leader === null || isr.length < replicas.length) return false
+    const view = test.cluster.node(leader)?.replicas?.partition({ topic: 't', partition: 0 })
+    return view?.role === 'leader' && view.highWatermark === view.log.logEndOffset
+  })
   expect(await test.offsetAt('t', Position.latest)).toBe(end)
 }
 
@@ -104,6 +109,18 @@ describe('after a leader has acknowledged records alone', () => {
       await expectEnd(test, 11)
     }),
   )
+
+  test('it leads again if the controller restarts while the others wait for it', () =>
+    withTopic({}, async (test) => {
+      await leaveAlone(test)
+      await test.hosts.stop(A, 'clean')
+      test.hosts.start(B)
+      await test.sleep(2_000)
+      await test.hosts.stop(1 as NodeId, 'kill')
+      test.hosts.start(1 as NodeId)
+      await test.sleep(5_000)
+      await expectEnd(test, 11)
+    }))
 
   test('an eligible replica is elected after the grace period if it stays down', () =>
     withTopic({}, async (test) => {

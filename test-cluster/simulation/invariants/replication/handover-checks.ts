@@ -10,6 +10,8 @@ import type { PartitionTruth } from './truth.ts'
 
 /** The shortest timeouts of a handover, on a controller whose clock runs twice as fast. */
 const TIMEOUT_MS_MIN = { demoted: 450, healthy: 2_450 }
+/** The grace period for a last leader that has stopped, on the same clock. */
+const GRACE_MS_MIN = 7_000
 
 interface Ack {
   readonly base: number
@@ -22,6 +24,9 @@ interface Tenure {
   readonly fromEpoch: number
   /** Acknowledged by this leader, or by those that handed over to it. */
   acks: Ack[]
+  readonly sinceMs: number
+  /** Only without a leader: the previous tenure, if it ended in a controlled shutdown. */
+  readonly stopped?: Tenure | undefined
   handoverSinceMs: number | null
   /** If the tenure ended with a handover: the successor's log end offset. Later acknowledgments must be below it. */
   ended?: { readonly successorEnd: number; readonly hasTimedOut: boolean }
@@ -62,13 +67,31 @@ export class HandoverChecks {
       return
     }
     const acks = last !== undefined && epochs === 1 ? this.#handOver(image, truth, last, now) : []
-    tenures.push({ leader: now.leader, fromEpoch: now.leaderEpoch, acks, handoverSinceMs: null })
+    const { leader, leaderEpoch: fromEpoch } = now
+    const stopped = leader === null && epochs === 1 && this.#isStopping(image, last, now) ? last : undefined
+    tenures.push({ leader, fromEpoch, acks, sinceMs: this.#world.nowMs, stopped, handoverSinceMs: null })
+  }
+
+  #isStopping(image: MetadataImage, tenure: Tenure | undefined, now: PartitionRegistration): boolean {
+    const id = tenure?.leader ?? null
+    return id !== null && this.#isIntact(image, id, now) && image.brokers.get(id)!.inControlledShutdown
+  }
+
+  /** The tenure of a stopped leader that is still eligible, and that the other replicas had to wait for. */
+  #awaited(image: MetadataImage, { stopped, sinceMs }: Tenure, now: PartitionRegistration): Tenure | null {
+    if (stopped === undefined || this.#world.nowMs - sinceMs >= GRACE_MS_MIN) return null
+    const broker = image.brokers.get(stopped.leader!)
+    if (broker === undefined || !now.elr.includes(stopped.leader!)) return null
+    return hasOnlineDirectory(broker, directoryOf(now, stopped.leader!)) ? stopped : null
   }
 
   /** Returns the acknowledged records that the successor is now responsible for. */
-  #handOver(image: MetadataImage, truth: PartitionTruth, tenure: Tenure, now: PartitionRegistration): Ack[] {
+  #handOver(image: MetadataImage, truth: PartitionTruth, last: Tenure, now: PartitionRegistration): Ack[] {
+    const awaited = this.#awaited(image, last, now)
+    const tenure = awaited ?? last
     const { leader } = tenure
-    if (leader === null || now.leader === null || !this.#isIntact(image, leader, now)) return []
+    if (leader === null || now.leader === null) return []
+    if (awaited === null && !this.#isIntact(image, leader, now)) return []
     const log = this.#isIntact(image, now.leader, now) ? this.#logOf(now.leader, truth) : null
     if (log === null) return []
     const waitedMs = this.#world.nowMs - (tenure.handoverSinceMs ?? Infinity)

@@ -5,6 +5,7 @@
 import type { BrokerEpoch, NodeId, Uuid } from '@kavka/protocol'
 import type { BrokerRegistration, MetadataImage } from '../image.ts'
 import type { IndexedImage } from '../partition-index.ts'
+import { partitionsIn } from '../partition-index.ts'
 import { isDemoted } from '../degradation-part.ts'
 
 /** How much later than the other replicas the last leader of a partition may start, and still keep its records. */
@@ -53,7 +54,7 @@ export class BrokerSessions {
   }
 
   /** Restarts all session timeouts when this controller becomes active. */
-  reset(image: MetadataImage, nowMs: number): void {
+  reset(image: IndexedImage, nowMs: number): void {
     this.#sessions.clear()
     this.#fencedAt.clear()
     this.#unfencedMs.clear()
@@ -63,6 +64,9 @@ export class BrokerSessions {
       if (broker.fenced) this.#fencedAt.set(broker.id, image.offset)
       else this.#open(broker.id, broker.epoch, nowMs)
     }
+    // An eligible replica of a leaderless partition may have been waiting for the last leader (`yieldsTo`).
+    for (const { registration } of partitionsIn(image, image.index.leaderless))
+      for (const id of registration.elr) this.#unfencedMs.set(id, nowMs)
   }
 
   /**

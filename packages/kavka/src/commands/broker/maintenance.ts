@@ -50,7 +50,7 @@ function stateText(id: number, isOn: boolean, leaders: number): string {
   const led =
     leaders === 0
       ? 'It leads no partition.'
-      : `It still leads ${leaders} partition(s) that have no other in-sync replica.`
+      : `It still leads ${leaders} partition(s) for which no other in-sync replica has caught up.`
   return `Broker ${id} is in maintenance. ${led}\n`
 }
 
