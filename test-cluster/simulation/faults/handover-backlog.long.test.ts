@@ -51,6 +51,11 @@ describe.each(Object.entries(MOVES))('%s', (_, move) => {
       test.cluster.network.unblock(A, B)
       await expectEnd(test, 11)
     }))
+})
+
+// A slow disk syncs the whole backlog at once, so a stopping leader would see no progress here.
+describe.each(['maintenance', 'a reassignment'] as const)('%s', (name) => {
+  const move = MOVES[name]
 
   test('waits for followers that are catching up', () =>
     withTopic(NO_DEMOTION, async (test) => {
