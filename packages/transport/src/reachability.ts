@@ -13,6 +13,9 @@ import { pauseTolerantTimeout } from './pause-tolerant-timeout.ts'
  */
 export const HANDSHAKE_MS_MAX = 1_000
 
+/** Gives a host's first address most of `HANDSHAKE_MS_MAX`, and leaves the rest for the next address. */
+export const NODE_ADDRESS_ATTEMPTS = { autoSelectFamilyAttemptTimeout: 800 } as const
+
 export interface ReachabilityCheck {
   /**
    * Resolves when the host accepts the connection. Rejects if it refuses, after `HANDSHAKE_MS_MAX`, or when canceled.
@@ -26,7 +29,7 @@ export function checkReachability(
   { host, port }: NodeAddress,
   { scheduler }: { readonly scheduler: Scheduler },
 ): ReachabilityCheck {
-  const socket = connect({ host, port })
+  const socket = connect({ host, port, ...NODE_ADDRESS_ATTEMPTS })
   const answered = new Promise<void>((resolve, reject) => {
     let timer: TimerHandle | null = null
     function startTimer(): void {

@@ -1,6 +1,7 @@
 /** Opens a socket to a broker, with or without TLS. */
 import { connect } from 'node:net'
 import type { Socket } from 'node:net'
+import { ADDRESS_ATTEMPTS } from '@kavka/kernel'
 import type { Scheduler } from '@kavka/kernel'
 import { AuthenticationError, NotConnectedError } from '../errors.ts'
 import type { BrokerAddress } from './broker-address.ts'
@@ -29,7 +30,7 @@ export interface SocketOptions {
 /** Starts a connection attempt. */
 export type Dial = (address: BrokerAddress) => ConnectionSocket
 
-const dialTcp: Dial = ({ host, port }) => connect({ host, port, noDelay: true, keepAlive: true })
+const dialTcp: Dial = ({ host, port }) => connect({ host, port, noDelay: true, keepAlive: true, ...ADDRESS_ATTEMPTS })
 
 export function openSocket(
   address: BrokerAddress,

@@ -3,6 +3,7 @@ import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { text as textOf } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
+import { ADDRESS_ATTEMPTS } from '@kavka/kernel'
 import type { SchemaType } from '@kavka/schemas'
 import { certificateProblem } from '@kavka/security'
 import { asUsageError } from '../session/failures.ts'
@@ -151,7 +152,14 @@ export class RegistryClient {
       ...(body === undefined ? {} : { 'content-type': CONTENT_TYPE }),
       ...(credentials === undefined ? {} : { authorization: credentials }),
     }
-    const options = { ...tls, method, headers, path: url.pathname.replace(/\/$/, '') + target, timeout: TIMEOUT_MS }
+    const options = {
+      ...ADDRESS_ATTEMPTS,
+      ...tls,
+      method,
+      headers,
+      path: url.pathname.replace(/\/$/, '') + target,
+      timeout: TIMEOUT_MS,
+    }
     try {
       const response = await new Promise<IncomingMessage>((resolve, reject) => {
         const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, options, resolve)

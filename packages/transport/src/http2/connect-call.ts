@@ -11,7 +11,7 @@ import { STREAM_PING_INTERVAL_MS } from '@kavka/replication'
 import { ConnectionWatch } from '../connection-watch.ts'
 import { targetOf } from '../grpc-client.ts'
 import type { DialDeps } from '../grpc-client.ts'
-import { HANDSHAKE_MS_MAX } from '../reachability.ts'
+import { HANDSHAKE_MS_MAX, NODE_ADDRESS_ATTEMPTS } from '../reachability.ts'
 import type { NodeAddress } from '../node-address.ts'
 import { pauseTolerantTimeout } from '../pause-tolerant-timeout.ts'
 import { withoutAddressAsName } from '../unnamed-server.ts'
@@ -62,6 +62,7 @@ function connectPlainly(
     host,
     port,
     noDelay: true,
+    ...NODE_ADDRESS_ATTEMPTS,
     onread: {
       buffer: () => call.room(),
       callback: (bytes) => {
@@ -81,7 +82,7 @@ function connectSecurely(
   { host, port }: NodeAddress,
   { scheduler, attached, credentials, dialed }: SecureConnectDeps,
 ): () => void {
-  const plain = connect({ host, port, noDelay: true })
+  const plain = connect({ host, port, noDelay: true, ...NODE_ADDRESS_ATTEMPTS })
   const target = { scheme: 'dns', path: targetOf({ host, port }).slice('dns:'.length) }
   const connector = withoutAddressAsName(credentials._createSecureConnector(target, {}))
   async function secure(): Promise<void> {

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises'
 import type { Agent, ClientRequest, IncomingHttpHeaders, IncomingMessage, request } from 'node:http'
 import type { LookupFunction } from 'node:net'
-import { OBJECT_BYTES_MAX } from '@kavka/kernel'
+import { ADDRESS_ATTEMPTS, OBJECT_BYTES_MAX } from '@kavka/kernel'
 import type { Random, Scheduler, TimerHandle } from '@kavka/kernel'
 import { closedFailure, codeOf, StoreFailure } from '../backend.ts'
 
@@ -100,7 +100,13 @@ export class S3Connections {
     const { Agent, request } = isTls ? await import('node:https') : await import('node:http')
     const { lookup } = this.#dependencies
     const trust = isTls && this.#caFile !== null ? { ca: await readCertificates(this.#caFile) } : {}
-    const options = { keepAlive: true, timeout: IDLE_MS, ...trust, ...(lookup === undefined ? {} : { lookup }) }
+    const options = {
+      keepAlive: true,
+      timeout: IDLE_MS,
+      ...ADDRESS_ATTEMPTS,
+      ...trust,
+      ...(lookup === undefined ? {} : { lookup }),
+    }
     return (this.#pool ??= { agent: new Agent(options), request })
   }
 }

@@ -2,6 +2,7 @@
 import { connect } from 'node:tls'
 import type { TLSSocket } from 'node:tls'
 import { addressText } from '@kavka/client'
+import { ADDRESS_ATTEMPTS } from '@kavka/kernel'
 import type { ClusterMember } from '../../cluster/cluster-directory.ts'
 import { UsageError } from '../../usage-error.ts'
 
@@ -39,7 +40,7 @@ export async function requireOfRunningNodes(
 async function checkNode(member: ClusterMember, { trusted, check }: Requirement): Promise<boolean> {
   // The check itself decides what an untrusted certificate means.
   const options = { ca: trusted, rejectUnauthorized: false, checkServerIdentity: () => undefined }
-  const socket = connect({ ...addressOf(member), ...options })
+  const socket = connect({ ...addressOf(member), ...ADDRESS_ATTEMPTS, ...options })
   socket.setTimeout(TIMEOUT_MS, () => socket.destroy(new Error('timeout')))
   try {
     await new Promise((resolve, reject) => socket.once('secureConnect', resolve).on('error', reject))

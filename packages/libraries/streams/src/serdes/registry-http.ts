@@ -3,6 +3,7 @@ import { request as httpsRequest } from 'node:https'
 import { text as textOf } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
 
+import { ADDRESS_ATTEMPTS } from '@kavka/kernel'
 import { StreamsError } from '../types/errors.ts'
 import type { SchemaRegistryOptions } from '../types/registry.ts'
 
@@ -73,6 +74,7 @@ export class RegistryHttp {
       path,
       signal,
       timeout: REQUEST_TIMEOUT_MS,
+      ...ADDRESS_ATTEMPTS,
     }
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, options, resolve)
