@@ -1,7 +1,7 @@
 /** Secures connections to other nodes: TLS if the listener uses it, followed by the node authentication handshake. */
 import type { SecureContext } from 'node:tls'
 import { ChannelCredentials, credentials } from '@grpc/grpc-js'
-import type { GreetingSocket } from '@kavka/security'
+import type { GreetingSocket, HostNameCheck } from '@kavka/security'
 import type { CredentialsOf } from './grpc-client.ts'
 import type { NodeAddress } from './node-address.ts'
 import { withoutAddressAsName } from './unnamed-server.ts'
@@ -9,7 +9,7 @@ import { withoutAddressAsName } from './unnamed-server.ts'
 /** The security settings of one connection. */
 export interface NodeSecurity {
   /** Null for plaintext. */
-  readonly tls: { readonly context: SecureContext; readonly checksNames: boolean } | null
+  readonly tls: { readonly context: SecureContext; readonly checkServerIdentity: HostNameCheck } | null
   /** Null if nodes do not authenticate with a secret. */
   readonly greet: ((socket: GreetingSocket) => Promise<void>) | null
   /** Called when TLS or authentication fails. */
@@ -19,9 +19,10 @@ export interface NodeSecurity {
 export function credentialsBy(securityTo: (address: NodeAddress) => NodeSecurity): CredentialsOf {
   return (address) => {
     const { tls, greet, failed } = securityTo(address)
-    const names = tls?.checksNames === false ? { checkServerIdentity: () => undefined } : {}
     const base =
-      tls === null ? credentials.createInsecure() : ChannelCredentials.createFromSecureContext(tls.context, names)
+      tls === null
+        ? credentials.createInsecure()
+        : ChannelCredentials.createFromSecureContext(tls.context, { checkServerIdentity: tls.checkServerIdentity })
     return tls === null && greet === null ? base : securing(base, greet, failed)
   }
 }

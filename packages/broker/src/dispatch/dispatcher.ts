@@ -21,7 +21,7 @@ import type {
   RequestHead,
   StartupReport,
 } from '@kavka/protocol'
-import { isClientSoftwareWord, Session, TOO_MANY_ATTEMPTS } from '@kavka/network'
+import { isClientSoftwareWord, Session } from '@kavka/network'
 import type {
   Lane,
   Login,
@@ -185,7 +185,7 @@ class DispatchedRequest implements PipelinedRequest {
   /** Handles a raw SASL token, which has no Kafka header. The response is a raw token too. */
   async #authenticate(login: Login): Promise<RequestOutcome> {
     const answer = await login.authenticate(this.#frame)
-    if (answer === null) return close(TOO_MANY_ATTEMPTS)
+    if (answer === null) return close(login.retryReason)
     const { errorCode, authBytes } = answer
     if (errorCode !== ErrorCode.NONE) return close('SASL authentication failed')
     const length = Buffer.alloc(4)

@@ -115,6 +115,8 @@ export class Authentication {
       const message = `Too many pending authentication attempts from ${address}`
       throw tooManyRequests('TOO_MANY_ATTEMPTS', message, THROTTLED_RETRY_MS)
     }
+    if (result.error === 'unavailable')
+      throw new HttpError(503, 'UNAVAILABLE', "Failed to load the identity provider's keys; see the node's log")
     throw unauthenticated(`Authentication failed: invalid ${'token' in credentials ? 'token' : 'username or password'}`)
   }
 

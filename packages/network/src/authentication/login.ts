@@ -76,6 +76,7 @@ export class Login {
   readonly #events: LoginEvents
   #phase: Phase = { kind: 'anonymous' }
   #known: Known | null = null
+  #retryReason = TOO_MANY_ATTEMPTS
 
   constructor(options: LoginOptions, { scheduler, throttle, events }: LoginDeps) {
     this.#options = options
@@ -137,9 +138,14 @@ export class Login {
     return ErrorCode.NONE
   }
 
+  /** Why `authenticate` returned null. */
+  get retryReason(): string {
+    return this.#retryReason
+  }
+
   /**
-   * Handles the next SASL message. Returns null if too many attempts are pending, in which case the client must
-   * reconnect.
+   * Handles the next SASL message. Returns null if too many attempts are pending or the credentials cannot be verified
+   * now, in which case the client must reconnect.
    */
   async authenticate(message: Buffer): Promise<LoginAnswer | null> {
     const phase = this.#phase
@@ -155,7 +161,8 @@ export class Login {
       name === null
         ? await look()
         : await this.#throttle.guess(name, { look, isRight: (found) => this.#isSameUser(found) })
-    if (step === null) return null
+    if (step?.kind === 'unavailable') this.#retryReason = step.reason
+    if (step === null || step.kind === 'unavailable') return null
     if (step.kind === 'challenge')
       return { errorCode: ErrorCode.NONE, errorMessage: null, authBytes: step.reply, sessionLifetimeMs: 0 }
     if (this.#isSameUser(step)) return this.#accept(phase.mechanism, step)

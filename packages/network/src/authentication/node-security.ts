@@ -37,6 +37,7 @@ export class NodeSecurity {
     this.#seen = this.#state()
     if (this.#listeners.size === 0) return
     this.#warnOfExpiry()
+    this.#refreshIssuerKeys()
     this.#timer = every(deps.scheduler, LOOK_EVERY_MS, () => this.look())
   }
 
@@ -66,6 +67,7 @@ export class NodeSecurity {
   /** Reloads keys, certificates and passwords if settings or files have changed. */
   look(): void {
     this.#warnOfExpiry()
+    this.#refreshIssuerKeys()
     const state = this.#state()
     if (state === this.#seen) return
     this.#seen = state
@@ -79,6 +81,11 @@ export class NodeSecurity {
 
   stop(): void {
     this.#timer?.cancel()
+  }
+
+  /** The keys are loaded before a client needs them, because the issuer may be down by then. */
+  #refreshIssuerKeys(): void {
+    for (const endpoint of this.#guarded.values()) endpoint.issuerKeys?.refresh()
   }
 
   async #renew(): Promise<void> {

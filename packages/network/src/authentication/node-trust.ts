@@ -12,6 +12,8 @@ import {
   expiryMsOf,
   greet,
   GreetingError,
+  type HostNameCheck,
+  hostNameCheckOf,
   loadTlsMaterial,
   NodeGreeter,
   nodeIdOf,
@@ -48,7 +50,7 @@ interface DialedTls {
   /** Whether that certificate names a node, as those of `kavka secure` do. */
   readonly namesNode: boolean
   readonly context: SecureContext
-  readonly checksNames: boolean
+  readonly checkServerIdentity: HostNameCheck
   readonly client: ClientTls
 }
 
@@ -256,13 +258,12 @@ async function readTls(
     if (!options.ok) return failure(`listener ${listener}: ${options.error}`)
     const identity = material.ok ? material.value.identity : null
     const expiresMs = identity === null ? null : expiryMsOf(identity.chain)
-    const checksNames = config.sslEndpointIdentificationAlgorithm !== ''
     const namesNode = identity !== null && nodeIdOf(new X509Certificate(identity.chain[0]!)) !== null
     dialed.set(listener, {
       expiresMs,
       namesNode,
       context: createSecureContext(options.value),
-      checksNames,
+      checkServerIdentity: hostNameCheckOf(config),
       client: new ClientTls(config),
     })
   }

@@ -19,6 +19,7 @@ import { mechanismsOf } from './mechanisms/mechanisms-of.ts'
 import type { StoredCredentials, TokenLogins } from './mechanisms/scram.ts'
 import { parsePrincipalRules } from './principal-rules.ts'
 import type { PrincipalRules } from './principal-rules.ts'
+import type { PublicKeys } from './tokens/public-keys.ts'
 
 /** The listener name under which the metrics and health port is configured. */
 export const HTTP_ENDPOINT = 'kavka.http'
@@ -91,6 +92,11 @@ export class SecuredEndpoint implements EndpointSecurity {
     return this.#credentials.mechanisms
   }
 
+  /** The keys of the token issuer, if the listener enables OAUTHBEARER. */
+  get issuerKeys(): PublicKeys | undefined {
+    return this.mechanisms?.get('OAUTHBEARER')?.keys
+  }
+
   userOf(certificate: X509Certificate): Principal | null {
     const { rules, hasLegacyNames } = this.#credentials
     return nodeIdOf(certificate) === null ? this.#principals.of(certificate, { rules, hasLegacyNames }) : null
@@ -108,7 +114,7 @@ export class SecuredEndpoint implements EndpointSecurity {
 
   /** Reloads settings and files without closing connections. On failure, changes nothing and returns the reason. */
   async renew(): Promise<string | null> {
-    const credentials = await readCredentials(this.layout, this.#deps)
+    const credentials = await readCredentials(this.layout, this.#deps, this.issuerKeys)
     if (!credentials.ok) return credentials.error
     if (credentials.value.tls !== null) this.tls?.renew(credentials.value.tls)
     this.#credentials = credentials.value
@@ -144,6 +150,7 @@ export class SecuredEndpoint implements EndpointSecurity {
 async function readCredentials(
   layout: EndpointLayout,
   deps: SecuredEndpointDeps,
+  previousKeys?: PublicKeys,
 ): Promise<Result<Credentials, string>> {
   const { name, securityProtocol } = layout
   const settings = { listener: name, configOf: (mechanism: string | null) => deps.configOf(name, mechanism) }
@@ -155,7 +162,7 @@ async function readCredentials(
   const tls = securityProtocol.endsWith('SSL') ? await readTls(layout, config, deps) : success(null)
   if (!tls.ok) return tls
   const mechanisms = securityProtocol.startsWith('SASL')
-    ? await mechanismsOf(settings, { ...deps, clock: deps.scheduler })
+    ? await mechanismsOf(settings, { ...deps, clock: deps.scheduler, previousKeys })
     : success(null)
   if (!mechanisms.ok) return mechanisms
   return success({

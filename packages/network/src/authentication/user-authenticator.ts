@@ -17,8 +17,11 @@ export interface AuthenticatedUser {
   isValid(): boolean
 }
 
-/** `throttled`: too many attempts are pending, and the credentials were not checked. */
-export type UserAuthentication = Result<AuthenticatedUser, 'rejected' | 'throttled'>
+/**
+ * The credentials were not checked if too many attempts are pending (`throttled`), or if the keys of the token issuer
+ * cannot be loaded (`unavailable`).
+ */
+export type UserAuthentication = Result<AuthenticatedUser, 'rejected' | 'throttled' | 'unavailable'>
 
 export interface UserAuthenticatorDeps extends AuthThrottleDeps {
   readonly logger: Logger
@@ -72,6 +75,7 @@ export class UserAuthenticator {
   async byToken(token: string, address: string): Promise<UserAuthentication> {
     const verdict = await this.#checkToken?.(token)
     if (verdict === undefined) return this.#reject(address, 'the listener does not enable OAUTHBEARER')
+    if (verdict.kind === 'unavailable') return failure('unavailable')
     if (verdict.kind === 'invalid') return this.#reject(address, `invalid token: ${verdict.reason}`)
     return this.#accept({
       principal: { type: 'User', name: verdict.user },

@@ -2,8 +2,8 @@
 import { lookup } from 'node:dns/promises'
 import { connect, createServer } from 'node:net'
 import type { Server } from 'node:net'
-import { assert } from '@kavka/kernel'
-import { fetchText } from './fetch-text.ts'
+import { ADDRESS_ATTEMPTS, assert } from '@kavka/kernel'
+import { fetchText } from '@kavka/security'
 import { descriptorsMax } from './descriptor-limit.ts'
 import { gathering } from './gathering.ts'
 import type { BindAddress, Net, PortServer } from './net.ts'
@@ -31,7 +31,7 @@ export const machineNet: Net = {
     if (onAccept !== undefined) bound.on('connection', onAccept)
     return portServerOf(bound, () => connections.cut())
   },
-  connect: ({ host, port }) => gathering(connect({ host, port, noDelay: true })),
+  connect: ({ host, port }) => gathering(connect({ host, port, noDelay: true, ...ADDRESS_ATTEMPTS })),
   terminateTls,
   fetchText,
   lookUp: (host) => lookup(host, { all: true }),

@@ -1,7 +1,6 @@
 /** SaslAuthenticate 0–2: handles one message of the SASL exchange. A failure closes the connection. */
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { SaslAuthenticateRequest, SaslAuthenticateResponse } from '@kavka/protocol'
-import { TOO_MANY_ATTEMPTS } from '@kavka/network'
 import type { ApiHandler } from '../handler.ts'
 
 const SASL_NOT_ENABLED = {
@@ -15,7 +14,7 @@ export const saslAuthenticateHandler: ApiHandler<SaslAuthenticateRequest, SaslAu
   handle: async ({ authBytes }, { login = null, apiVersion }) => {
     if (login === null) return { kind: 'response', body: SASL_NOT_ENABLED }
     const result = await login.authenticate(authBytes)
-    if (result === null) return { kind: 'close', reason: TOO_MANY_ATTEMPTS }
+    if (result === null) return { kind: 'close', reason: login.retryReason }
     const { sessionLifetimeMs, ...answer } = result
     return {
       kind: 'response',

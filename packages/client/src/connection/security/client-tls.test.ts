@@ -1,10 +1,13 @@
 /** Server certificates that only appear to match the host name, and rejected client certificates. */
-import { createServer as createTcpServer } from 'node:net'
+import { once } from 'node:events'
+import { connect, createServer as createTcpServer } from 'node:net'
 import { createServer } from 'node:tls'
 import type { AddressInfo } from 'node:net'
 import { OddAuthority, strictCertificates } from '@kavka/testkit'
 import { KafkaClient } from '../../cluster/kafka-client.ts'
+import { loadClientConfig } from '../../config/load-config.ts'
 import { AuthenticationError } from '../../errors.ts'
+import { ClientTls } from './client-tls.ts'
 
 const odd = new OddAuthority()
 
@@ -27,6 +30,30 @@ test.each([
   server.close()
   expect(outcome).toBeInstanceOf(AuthenticationError)
   expect((outcome as Error).message).toContain('its certificate is for')
+})
+
+test.each([
+  ['broker-0.kafka', { dnsNames: ['*.kafka'] }, true],
+  ['Broker-0.kafka.', { dnsNames: ['other', '*.KAFKA'] }, true],
+  ['broker-0.kafka', { commonName: '*.kafka' }, true],
+  ['broker-0.kafka', { commonName: '*.kafka', dnsNames: ['other'] }, false],
+  ['broker-0.kafka', { dnsNames: ['x, DNS:*.kafka, DNS:y'] }, false],
+  ['broker-0.other', { dnsNames: ['*.kafka'] }, false],
+  ['a.broker-0.kafka', { dnsNames: ['*.kafka'] }, false],
+  ['kafka', { dnsNames: ['*.kafka'] }, false],
+])('under a trust store, %s matches %j: %s', async (host, names, isAccepted) => {
+  const { key, certificate: cert } = odd.issue({ commonName: 'broker', ...names })
+  await using server = createServer({ key, cert }, (socket) => socket.on('error', () => socket.destroy()).resume())
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const properties = { 'bootstrap.servers': 'unused:1', 'ssl.truststore.certificates': odd.certificate }
+  const plain = connect((server.address() as AddressInfo).port, '127.0.0.1')
+  const socket = await new ClientTls(loadClientConfig(properties)).begin(plain, host)
+  const outcome = await once(socket, 'secureConnect').then(
+    () => 'accepted',
+    ({ code }: NodeJS.ErrnoException) => code,
+  )
+  socket.destroy()
+  expect(outcome).toBe(isAccepted ? 'accepted' : 'ERR_TLS_CERT_ALTNAME_INVALID')
 })
 
 test.each([

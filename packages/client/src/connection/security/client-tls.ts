@@ -4,7 +4,13 @@ import { isIP } from 'node:net'
 import type { Socket } from 'node:net'
 import { connect, createSecureContext } from 'node:tls'
 import type { SecureContext, SecureContextOptions, TLSSocket } from 'node:tls'
-import { certificateProblem, contextOptionsOf, loadTlsMaterial, validityProblemOf } from '@kavka/security'
+import {
+  certificateProblem,
+  contextOptionsOf,
+  hostNameCheckOf,
+  loadTlsMaterial,
+  validityProblemOf,
+} from '@kavka/security'
 import type { TlsSettings } from '@kavka/security'
 import { ClientConfigError } from '../../errors.ts'
 import type { ConnectionSocket } from '../connection-socket.ts'
@@ -50,12 +56,10 @@ export class ClientTls {
     // Files are read only once, as in Kafka's clients.
     this.#context ??= this.#load()
     const context = await this.#context
-    const names =
-      this.#settings.sslEndpointIdentificationAlgorithm === '' ? { checkServerIdentity: () => undefined } : {}
     return connect({
       ...context,
       secureContext: (this.#secureContext ??= createSecureContext(context)),
-      ...names,
+      checkServerIdentity: hostNameCheckOf(this.#settings),
       socket: socket as Socket,
       host,
       ...(isIP(host) === 0 ? { servername: host } : {}),

@@ -1,3 +1,4 @@
+import type { PublicKeys } from '../tokens/public-keys.ts'
 import type { CheckToken } from '../tokens/token-check.ts'
 
 /** A SASL mechanism (RFC 4422). */
@@ -10,6 +11,8 @@ export interface Mechanism {
   readonly passwords?: PasswordStore
   /** Checks bearer tokens for HTTP requests, which have no SASL exchange. */
   readonly checkToken?: CheckToken
+  /** The issuer's keys, which the node refreshes in the background. */
+  readonly keys?: PublicKeys
 }
 
 export interface PasswordStore {
@@ -49,3 +52,5 @@ export type ExchangeStep =
     }
   /** `reason` is only logged. The client receives `clientMessage`, or else the mechanism's `refusal`. */
   | { readonly kind: 'refused'; readonly reason: string; readonly clientMessage?: string }
+  /** The credentials cannot be verified now. Clients retry after a closed connection, but not after a refusal. */
+  | { readonly kind: 'unavailable'; readonly reason: string }

@@ -1,11 +1,11 @@
 /** Builds a listener's SASL mechanisms from its `sasl.*` settings. */
 import { failure, listenerKeyName, success } from '@kavka/kernel'
 import type { BrokerConfig, Result } from '@kavka/kernel'
-import { parseLoginModules, SCRAM_MECHANISMS } from '@kavka/security'
+import { issuerTlsOf, parseLoginModules, SCRAM_MECHANISMS } from '@kavka/security'
 import type { LoginModule, ScramMechanism } from '@kavka/security'
 import type { Mechanism } from './mechanism.ts'
-import { issuerTlsOf } from '../tokens/issuer-tls.ts'
 import { tokenCheckOf, unverifiedClaimProblem } from '../tokens/token-check.ts'
+import { PublicKeys } from '../tokens/public-keys.ts'
 import type { PublicKeysDeps } from '../tokens/public-keys.ts'
 import { oauthBearerMechanism } from './oauth-bearer.ts'
 import { plainMechanism } from './plain.ts'
@@ -16,6 +16,7 @@ export interface MechanismDeps extends PublicKeysDeps {
   readonly stored: StoredCredentials
   readonly tokens: TokenLogins
   readonly saltKey: Buffer
+  readonly previousKeys?: PublicKeys | undefined
 }
 
 /** A listener's settings. Mechanism-specific settings take precedence. */
@@ -112,7 +113,9 @@ async function oauthBearerOf(settings: ListenerSettings, deps: MechanismDeps): P
     return failure(`${key} sets unsecuredValidatorRequiredScope, which Kavka does not enforce: remove it`)
   const tls = url.startsWith('https:') ? await issuerTlsOf(loginOptions, deps.fs) : success(null)
   if (!tls.ok) return failure(`${key}: ${tls.error}`)
-  return success(oauthBearerMechanism(tokenCheckOf({ url, loginOptions }, config, deps)))
+  const refreshMs = config.saslOauthbearerJwksEndpointRefreshMs
+  const keys = new PublicKeys({ url, loginOptions, refreshMs, previous: deps.previousKeys }, deps)
+  return success({ ...oauthBearerMechanism(tokenCheckOf(keys, config, deps.clock)), keys })
 }
 
 /** `user_NAME="PASSWORD"` */

@@ -24,6 +24,7 @@ class TokenExchange implements Exchange {
     const shown = tokenIn(message.toString('utf8'))
     if (shown === null) return { kind: 'refused', reason: 'the SASL message contains no bearer token' }
     const verdict = await this.#check(shown.token)
+    if (verdict.kind === 'unavailable') return verdict
     const reason =
       verdict.kind === 'invalid'
         ? verdict.reason

@@ -1,10 +1,10 @@
 /** Caches the public keys (JWKS) that verify tokens, loaded from a file or from the issuer. */
 import { fileURLToPath } from 'node:url'
 import { decodeText } from '@kavka/kernel'
-import type { Clock, FileSystem } from '@kavka/kernel'
-import type { JSONWebKeySet } from 'jose'
+import type { Clock, FileSystem, Logger } from '@kavka/kernel'
+import { issuerFailureText, issuerTlsOf } from '@kavka/security'
+import type { JSONWebKeySet, JWK } from 'jose'
 import type { Net } from '../../sockets/net.ts'
-import { issuerTlsOf } from './issuer-tls.ts'
 
 export interface PublicKeysOptions {
   /** `sasl.oauthbearer.jwks.endpoint.url` */
@@ -13,58 +13,84 @@ export interface PublicKeysOptions {
   readonly loginOptions: ReadonlyMap<string, string>
   /** `sasl.oauthbearer.jwks.endpoint.refresh.ms` */
   readonly refreshMs: number
+  /** The listener's keys before a reload of its settings. They stay in use if the URL is the same. */
+  readonly previous?: PublicKeys | undefined
 }
 
 export interface PublicKeysDeps {
   readonly clock: Clock
+  readonly logger: Logger
   readonly fs: Pick<FileSystem, 'readFile'>
   readonly net: Pick<Net, 'fetchText'>
 }
 
 /** Rate-limits downloads that are triggered by tokens with unknown keys. */
 const REFETCH_MS_MIN = 10_000
+/** Rate-limits downloads after a failure. */
+const RETRY_MS_MIN = 1_000
 
 export class PublicKeys {
-  readonly #options: PublicKeysOptions
+  readonly #options: Omit<PublicKeysOptions, 'previous'>
   readonly #deps: PublicKeysDeps
-  #current: Promise<JSONWebKeySet> | null = null
-  #askedMs = -Infinity
+  /** The keys of the last successful download, or null before the first. A failed download never removes them. */
+  #set: JSONWebKeySet | null
+  #problem: string | null = null
+  /** The download in flight. It never rejects. */
+  #download: Promise<void> | null = null
+  #downloadedMs = -Infinity
 
-  constructor(options: PublicKeysOptions, deps: PublicKeysDeps) {
+  constructor({ previous, ...options }: PublicKeysOptions, deps: PublicKeysDeps) {
     this.#options = options
     this.#deps = deps
+    this.#set = previous !== undefined && previous.#options.url === options.url ? previous.#set : null
   }
 
-  /** Rejects if the keys cannot be loaded. The next call retries. */
-  current(): Promise<JSONWebKeySet> {
-    if (this.#current !== null && this.#ageMs < this.#options.refreshMs) return this.#current
-    return this.#ask()
+  /** Why the last download failed, or null if it succeeded. */
+  get problem(): string | null {
+    return this.#problem
   }
 
-  /** Reloads the keys for a token with an unknown key. Returns null if they were loaded recently. */
-  newer(): Promise<JSONWebKeySet> | null {
-    return this.#ageMs < REFETCH_MS_MIN ? null : this.#ask()
+  /** Starts a download in the background if one is due. */
+  refresh(): void {
+    void this.#downloadAfter(this.#options.refreshMs)
   }
 
-  get #ageMs(): number {
-    return this.#deps.clock.monotonicMs() - this.#askedMs
+  /** Waits for the issuer only if there are no keys. Returns null if they cannot be loaded. */
+  async current(): Promise<JSONWebKeySet | null> {
+    this.refresh()
+    if (this.#set === null) await this.#download
+    return this.#set
   }
 
-  #ask(): Promise<JSONWebKeySet> {
-    const former = this.#current
-    this.#askedMs = this.#deps.clock.monotonicMs()
-    const asked = this.#read()
-      .then(keySetOf)
-      .catch((error: NodeJS.ErrnoException) => {
-        throw new Error(`Failed to load the JWKS from ${this.#options.url}: ${causeOf(error)}`)
+  /** Reloads the keys for a token that none of them verifies, unless they were loaded recently. */
+  async newest(): Promise<JSONWebKeySet | null> {
+    await this.#downloadAfter(REFETCH_MS_MIN)
+    return this.#set
+  }
+
+  #downloadAfter(ageMs: number): Promise<void> | null {
+    const { clock } = this.#deps
+    if (clock.monotonicMs() - this.#downloadedMs >= (this.#problem === null ? ageMs : RETRY_MS_MIN))
+      this.#download ??= this.#load().finally(() => {
+        this.#download = null
+        this.#downloadedMs = clock.monotonicMs()
       })
-    // Keep the previous keys if the issuer is temporarily unavailable.
-    const kept = former === null ? asked : asked.catch(() => former)
-    this.#current = kept
-    kept.catch(() => {
-      if (this.#current === kept) this.#current = null
-    })
-    return kept
+    return this.#download
+  }
+
+  async #load(): Promise<void> {
+    const { url } = this.#options
+    const { logger } = this.#deps
+    try {
+      this.#set = keySetOf(await this.#read())
+      if (this.#problem !== null) logger.info(`Loaded the JWKS from ${url}`)
+      this.#problem = null
+    } catch (error) {
+      const problem = `Failed to load the JWKS from ${url}: ${issuerFailureText(error as NodeJS.ErrnoException)}`
+      const effect = this.#set === null ? 'OAUTHBEARER clients cannot connect yet' : 'The previous keys stay in use'
+      if (problem !== this.#problem) logger.warn(`${problem}. ${effect}; retrying`)
+      this.#problem = problem
+    }
   }
 
   async #read(): Promise<string> {
@@ -80,14 +106,14 @@ export class PublicKeys {
   }
 }
 
-function causeOf({ code, message }: NodeJS.ErrnoException): string {
-  // A failed connection to a host with several addresses has a code but no message.
-  if (code === undefined || !/SELF_SIGNED|^UNABLE_TO/.test(code)) return message || String(code)
-  return `${message}; set ssl.truststore.location as an option of OAuthBearerLoginModule in sasl.jaas.config`
+/** RFC 7517, section 5: entries that are not understood are ignored. */
+function keySetOf(text: string): JSONWebKeySet {
+  const { keys } = JSON.parse(text) as { readonly keys?: unknown }
+  if (!Array.isArray(keys)) throw new Error('the document has no "keys" array')
+  return { keys: keys.filter((key: JWK | null) => typeof key?.kty === 'string').map(forVerification) }
 }
 
-function keySetOf(text: string): JSONWebKeySet {
-  const parsed = JSON.parse(text) as Partial<JSONWebKeySet>
-  if (!Array.isArray(parsed.keys)) throw new Error('the document has no "keys" array')
-  return { keys: parsed.keys }
+/** Web Crypto refuses to import a public key that also lists `sign`. */
+function forVerification(key: JWK): JWK {
+  return Array.isArray(key.key_ops) && key.key_ops.includes('verify') ? { ...key, key_ops: ['verify'] } : key
 }

@@ -2,13 +2,14 @@
 import { createServer } from 'node:http'
 import { createServer as createHttpsServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
-import { loadBrokerConfig, nodeFileSystem, systemScheduler } from '@kavka/kernel'
+import { loadBrokerConfig, nodeFileSystem, silentLogger, systemScheduler } from '@kavka/kernel'
 import { testCaCertificate, testCertificates } from '@kavka/testkit'
 import { exportJWK, generateKeyPair, SignJWT } from 'jose'
 import type { CryptoKey, JWTPayload } from 'jose'
 import { machineNet } from '../../sockets/machine-net.ts'
 import { oauthBearerMechanism } from '../mechanisms/oauth-bearer.ts'
 import type { ExchangeStep } from '../mechanisms/mechanism.ts'
+import { PublicKeys } from './public-keys.ts'
 import { tokenCheckOf } from './token-check.ts'
 
 const keys: object[] = []
@@ -52,13 +53,9 @@ function mechanism(
     new Map(Object.entries({ 'process.roles': 'broker', 'node.id': '1', ...settings, ...more })),
   )
   if (!loaded.ok) throw new Error('settings')
-  return oauthBearerMechanism(
-    tokenCheckOf({ url: from, loginOptions }, loaded.value.config, {
-      clock: systemScheduler,
-      fs: nodeFileSystem,
-      net: machineNet,
-    }),
-  )
+  const deps = { clock: systemScheduler, logger: silentLogger, fs: nodeFileSystem, net: machineNet }
+  const publicKeys = new PublicKeys({ url: from, loginOptions, refreshMs: 3_600_000 }, deps)
+  return oauthBearerMechanism(tokenCheckOf(publicKeys, loaded.value.config, systemScheduler))
 }
 
 async function show(token: string, from = mechanism(), header = 'n,,'): Promise<ExchangeStep> {
@@ -142,7 +139,7 @@ test('an endless JWKS or a redirect loop authenticates nobody', async () => {
   const at = `http://127.0.0.1:${(odd.address() as AddressInfo).port}`
   const before = asked
   for (const path of ['/elsewhere', '/endless'])
-    expect(await show(await signed(good), mechanism(`${at}${path}`))).toMatchObject({ kind: 'refused' })
+    expect(await show(await signed(good), mechanism(`${at}${path}`))).toMatchObject({ kind: 'unavailable' })
   expect(asked).toBe(before)
   expect(sent).toBeLessThan(1_000)
   odd.closeAllConnections()
@@ -189,4 +186,27 @@ test('unknown keys do not trigger repeated downloads', async () => {
   const before = asked
   for (let attempt = 0; attempt < 5; attempt++) await show(await signed(good, { kid: 'other' }), from)
   expect(asked - before).toBe(1)
+})
+
+test.each<[string, (right: object, wrong: object) => unknown[], string | undefined]>([
+  ['two keys, and a token without a key ID', (right, wrong) => [{ ...wrong, kid: 'two' }, right], undefined],
+  ['the same key twice', (right) => [right, right], 'one'],
+  ['two keys with one key ID', (right, wrong) => [wrong, right], 'one'],
+  ['a key for signing and verifying', (right) => [{ ...right, key_ops: ['sign', 'verify'] }], 'one'],
+  ['entries that are no keys', (right) => [null, { kty: 'unknown' }, { ...right, x: 'AA' }, right], 'one'],
+])('a key set with %s accepts only valid tokens', async (_, setOf, kid) => {
+  const right = keys[0]!
+  const wrong = { ...right, ...(await exportJWK((await generateKeyPair('ES256')).publicKey)) }
+  const sign = (claims: JWTPayload, key = own): Promise<string> =>
+    new SignJWT(claims).setProtectedHeader({ alg: 'ES256', ...(kid && { kid }) }).sign(key)
+  keys.splice(0, 1, ...(setOf(right, wrong) as object[]))
+  const from = mechanism()
+  const tokens = await Promise.all([sign(good), sign(good, foreign), sign({ ...good, aud: 'mail' })])
+  const steps = await Promise.all(tokens.map((token) => show(token, from)))
+  keys.splice(0, Infinity, right)
+  expect(steps).toMatchObject([
+    { kind: 'accepted' },
+    { kind: 'refused', reason: 'invalid token: signature verification failed' },
+    { kind: 'refused', reason: expect.stringContaining('"aud"') as string },
+  ])
 })

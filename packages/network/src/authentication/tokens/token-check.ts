@@ -1,12 +1,13 @@
 /** Validates a JWT: its signature, issuer, audience and expiry. */
 import type { BrokerConfig, Clock } from '@kavka/kernel'
-import type { JSONWebKeySet, JWTPayload } from 'jose'
-import { PublicKeys } from './public-keys.ts'
-import type { PublicKeysDeps, PublicKeysOptions } from './public-keys.ts'
+import type { JSONWebKeySet, JWTPayload, JWTVerifyOptions } from 'jose'
+import type { PublicKeys } from './public-keys.ts'
 
 export type TokenVerdict =
   | { readonly kind: 'valid'; readonly user: string; readonly expiresMs: number }
   | { readonly kind: 'invalid'; readonly reason: string }
+  /** The issuer's keys cannot be loaded, so the token may be valid. */
+  | { readonly kind: 'unavailable'; readonly reason: string }
 
 export type CheckToken = (token: string) => Promise<TokenVerdict>
 
@@ -42,12 +43,7 @@ export function unverifiedClaimProblem(config: BrokerConfig): string | null {
   return 'OAUTHBEARER needs sasl.oauthbearer.expected.audience or sasl.oauthbearer.expected.issuer: otherwise tokens issued for other services would be accepted'
 }
 
-export function tokenCheckOf(
-  endpoint: Omit<PublicKeysOptions, 'refreshMs'>,
-  config: BrokerConfig,
-  deps: PublicKeysDeps,
-): CheckToken {
-  const keys = new PublicKeys({ ...endpoint, refreshMs: config.saslOauthbearerJwksEndpointRefreshMs }, deps)
+export function tokenCheckOf(keys: PublicKeys, config: BrokerConfig, clock: Clock): CheckToken {
   const expected: Expected = {
     issuer: config.saslOauthbearerExpectedIssuer,
     audience: config.saslOauthbearerExpectedAudience,
@@ -55,37 +51,57 @@ export function tokenCheckOf(
     clockSkewSeconds: config.saslOauthbearerClockSkewSeconds,
     nameClaim: config.saslOauthbearerSubClaimName,
   }
-  return (token) => check(token, keys, expected, deps.clock)
+  return (token) => check(token, keys, expected, clock)
 }
 
 async function check(token: string, keys: PublicKeys, expected: Expected, clock: Clock): Promise<TokenVerdict> {
+  // Loaded lazily, because most nodes never receive a token.
+  const { errors } = await import('jose')
+  const set = await keys.current()
+  if (set === null) return { kind: 'unavailable', reason: keys.problem! }
   try {
-    return verdictOf(await payloadOf(token, keys, expected, clock), expected)
+    const payload = await payloadOf(token, set, optionsOf(expected, clock)).catch(async (error: unknown) => {
+      const mayHaveRotated =
+        error instanceof errors.JWKSNoMatchingKey || error instanceof errors.JWSSignatureVerificationFailed
+      const newest = mayHaveRotated ? await keys.newest() : null
+      if (newest === null || newest === set) throw error
+      return payloadOf(token, newest, optionsOf(expected, clock))
+    })
+    return verdictOf(payload, expected)
   } catch (error) {
-    return { kind: 'invalid', reason: (error as Error).message }
+    return error instanceof errors.JWKSNoMatchingKey && keys.problem !== null
+      ? { kind: 'unavailable', reason: keys.problem }
+      : { kind: 'invalid', reason: (error as Error).message }
   }
 }
 
-async function payloadOf(token: string, keys: PublicKeys, expected: Expected, clock: Clock): Promise<JWTPayload> {
-  // Loaded lazily, because most nodes never receive a token.
-  const { createLocalJWKSet, errors, jwtVerify } = await import('jose')
-  const verify = async (set: JSONWebKeySet): Promise<JWTPayload> => {
-    const { payload } = await jwtVerify(token, createLocalJWKSet(set), {
-      algorithms: ALGORITHMS,
-      clockTolerance: expected.clockSkewSeconds,
-      currentDate: new Date(clock.wallMs()),
-      requiredClaims: ['exp', expected.nameClaim],
-      ...(expected.issuer === null ? {} : { issuer: expected.issuer }),
-      ...(expected.audience.length === 0 ? {} : { audience: [...expected.audience] }),
-    })
-    return payload
+function optionsOf(expected: Expected, clock: Clock): JWTVerifyOptions {
+  return {
+    algorithms: ALGORITHMS,
+    clockTolerance: expected.clockSkewSeconds,
+    currentDate: new Date(clock.wallMs()),
+    requiredClaims: ['exp', expected.nameClaim],
+    ...(expected.issuer === null ? {} : { issuer: expected.issuer }),
+    ...(expected.audience.length === 0 ? {} : { audience: [...expected.audience] }),
   }
+}
+
+/** Tries each key that matches the token's header, because a key ID is optional and need not be unique (RFC 7517). */
+async function payloadOf(token: string, set: JSONWebKeySet, options: JWTVerifyOptions): Promise<JWTPayload> {
+  const { createLocalJWKSet, errors, jwtVerify } = await import('jose')
   try {
-    return await verify(await keys.current())
+    return (await jwtVerify(token, createLocalJWKSet(set), options)).payload
   } catch (error) {
-    const newer = error instanceof errors.JWKSNoMatchingKey ? keys.newer() : null
-    if (newer === null) throw error
-    return verify(await newer)
+    if (!(error instanceof errors.JWKSMultipleMatchingKeys)) throw error
+    for await (const key of error) {
+      try {
+        return (await jwtVerify(token, key, options)).payload
+      } catch (failure) {
+        // A TypeError means that the key is unusable, for example too short.
+        if (!(failure instanceof errors.JWSSignatureVerificationFailed || failure instanceof TypeError)) throw failure
+      }
+    }
+    throw new errors.JWSSignatureVerificationFailed()
   }
 }
 

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { connect as connectTls, createSecureContext } from 'node:tls'
+import { checkServerIdentity, connect as connectTls, createSecureContext } from 'node:tls'
 import { KafkaClient, Producer } from '@kavka/client'
 import { VoterDirectory } from '@kavka/controller'
 import { silentLogger, systemScheduler } from '@kavka/kernel'
@@ -109,7 +109,7 @@ test('without a secret, nodes are identified by their certificates', async () =>
   const port = pair.nodes.get(1)!.controllerPort
   const showing = (which: keyof typeof testCertificates): Partial<NodeSecurity> => {
     const { key: own, certificate: cert } = testCertificates[which]
-    return { tls: { context: createSecureContext({ ca: testCaCertificate, key: own, cert }), checksNames: true } }
+    return { tls: { context: createSecureContext({ ca: testCaCertificate, key: own, cert }), checkServerIdentity } }
   }
   expect(await asNode(2, showing('node2'), port)).toBe('accepted')
   // The cases are a certificate of another node, a client certificate, a certificate from another CA, an expired
@@ -146,7 +146,7 @@ async function asNode(
       probe: new TcpLivenessProbe({}, { scheduler: systemScheduler }),
       credentialsOf: credentialsBy(() => {
         if (++attempts === 3) tell('rejected')
-        return { tls: { context: trusting, checksNames: true }, greet: null, failed: () => {}, ...security }
+        return { tls: { context: trusting, checkServerIdentity }, greet: null, failed: () => {}, ...security }
       }),
     },
     { receive: () => {}, peerReachable: () => tell('accepted'), peerUnreachable: () => {} },

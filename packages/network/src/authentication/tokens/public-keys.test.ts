@@ -1,0 +1,111 @@
+/** Tests a listener with OAUTHBEARER while its identity provider is down or unresponsive. */
+import { loadBrokerConfig, silentLogger } from '@kavka/kernel'
+import { MemoryFileSystem, VirtualScheduler } from '@kavka/testkit'
+import { exportJWK, generateKeyPair, SignJWT } from 'jose'
+import { FailedAttempts } from '../brute-force/failed-attempts-core.ts'
+import { NodeSecurity } from '../node-security.ts'
+
+const HOUR_MS = 3_600_000
+const URL_KEY = 'sasl.oauthbearer.jwks.endpoint.url'
+
+async function issued(kid: string) {
+  const { publicKey, privateKey } = await generateKeyPair('ES256')
+  const token = await new SignJWT({ sub: 'ada', aud: 'kavka', exp: 2 ** 33 })
+    .setProtectedHeader({ alg: 'ES256', kid })
+    .sign(privateKey)
+  return { token, key: { ...(await exportJWK(publicKey)), kid } }
+}
+
+async function started(state: 'up' | 'down' | 'silent') {
+  const { token, key } = await issued('one')
+  const provider = { state, keys: [key] }
+  const scheduler = new VirtualScheduler()
+  const warnings: string[] = []
+  const configWith = (settings: Readonly<Record<string, string>>) => {
+    const usual = {
+      'sasl.enabled.mechanisms': 'OAUTHBEARER',
+      'sasl.oauthbearer.expected.audience': 'kavka',
+      [URL_KEY]: 'http://issuer.test/keys',
+    }
+    const loaded = loadBrokerConfig(new Map(Object.entries({ ...usual, ...settings })))
+    if (!loaded.ok) throw new Error(JSON.stringify(loaded.error))
+    return loaded.value.config
+  }
+  let config = configWith({})
+  const fetchText = async (): Promise<string> => {
+    if (provider.state === 'down') throw new Error('connection refused')
+    return provider.state === 'up' ? JSON.stringify({ keys: provider.keys }) : new Promise(() => {})
+  }
+  const opened = await NodeSecurity.open([{ name: 'CLIENTS', securityProtocol: 'SASL_PLAINTEXT' }], {
+    scheduler,
+    logger: { ...silentLogger, warn: (text: unknown) => void warnings.push(String(text)) },
+    net: { fetchText },
+    fs: new MemoryFileSystem({}, { scheduler }),
+    configOf: () => config,
+    stored: () => null,
+    tokens: () => null,
+    guesses: new FailedAttempts(),
+    saltKey: Buffer.alloc(1),
+    trust: { dialed: new Map(), renew: () => Promise.resolve(null) },
+  })
+  if (!opened.ok) throw new Error(opened.error)
+  const security = opened.value
+  await scheduler.advance(1)
+  return {
+    provider,
+    scheduler,
+    warnings,
+    reload: (settings: Readonly<Record<string, string>>): Promise<void> => {
+      config = configWith(settings)
+      security.look()
+      return security.settled
+    },
+    logIn: async (shown = token): Promise<string> => {
+      const events = { accepted: () => {}, refused: () => {}, over: () => {} }
+      const login = security.of('CLIENTS').admit(null, '10.0.0.1', events)!.login!
+      login.handshake('OAUTHBEARER', 1)
+      const answer = await login.authenticate(Buffer.from(`n,,\x01auth=Bearer ${shown}\x01\x01`))
+      if (answer === null) return `closed: ${login.retryReason}`
+      return answer.authBytes.length === 0 ? 'accepted' : 'rejected'
+    },
+  }
+}
+
+test.each(['down', 'silent'] as const)('a valid token is accepted while the provider is %s', async (state) => {
+  const { provider, scheduler, logIn, reload } = await started('up')
+  provider.state = state
+  expect(await logIn()).toBe('accepted')
+  await scheduler.advance(2 * HOUR_MS)
+  expect(await logIn()).toBe('accepted')
+  await reload({ 'sasl.oauthbearer.clock.skew.seconds': '31' })
+  expect(await logIn()).toBe('accepted')
+})
+
+test('a node that starts during an outage lets clients retry, warns once, and loads the keys later', async () => {
+  const { provider, scheduler, warnings, logIn } = await started('down')
+  await scheduler.advance(60_000)
+  expect(await logIn()).toBe('closed: Failed to load the JWKS from http://issuer.test/keys: connection refused')
+  expect(warnings).toHaveLength(1)
+  provider.state = 'up'
+  await scheduler.advance(5_000)
+  provider.state = 'down'
+  expect(await logIn()).toBe('accepted')
+})
+
+test('a token with a new key is retried during an outage, and a removed key stops working', async () => {
+  const { provider, scheduler, logIn } = await started('up')
+  const next = await issued('two')
+  Object.assign(provider, { state: 'down', keys: [next.key] })
+  await scheduler.advance(10_000)
+  expect(await logIn(next.token)).toMatch(/^closed/)
+  provider.state = 'up'
+  await scheduler.advance(1_000)
+  expect([await logIn(next.token), await logIn()]).toEqual(['accepted', 'rejected'])
+})
+
+test("another provider's keys do not survive a change of the URL", async () => {
+  const { provider, logIn, reload } = await started('up')
+  provider.state = 'down'
+  await reload({ [URL_KEY]: 'http://other.test/keys' })
+  expect(await logIn()).toMatch(/^closed/)
+})
