@@ -28,6 +28,11 @@ export type { ClientConfig } from './config/client-keys.ts'
 export { loadClientConfig } from './config/load-config.ts'
 export type { ClientProperties } from './config/load-config.ts'
 export { readPropertiesFile } from './config/read-properties-file.ts'
+export { checkedCredentials } from './credentials/checked-credentials.ts'
+export { hasCredentials, withoutCredentials } from './credentials/credential-keys.ts'
+export { loginOptionsOf, withoutStoreFiles } from './config/login-options.ts'
+export { mergedProperties } from './credentials/merged-properties.ts'
+export { checkPrivateHostName } from '@kavka/security'
 export { misspellingWarnings } from './settings-check/unknown-settings.ts'
 export {
   AuthenticationError,

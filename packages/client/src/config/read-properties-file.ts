@@ -1,4 +1,5 @@
 import { describeConfigError, parseProperties, readTextFile, withProvidedValues } from '@kavka/kernel'
+import { secretsWithBackslashes } from './librdkafka-properties.ts'
 import { ClientConfigError } from '../errors.ts'
 import type { ClientProperties } from './load-config.ts'
 
@@ -11,7 +12,9 @@ export function readPropertiesFile(path: string): ClientProperties {
 
 function propertiesIn(path: string): ReadonlyMap<string, string> {
   try {
-    return parseProperties(readTextFile(path))
+    const text = readTextFile(path)
+    const parsed = parseProperties(text)
+    return new Map([...parsed, ...secretsWithBackslashes(text, parsed)])
   } catch (error) {
     throw new ClientConfigError(`${path} cannot be read: ${(error as Error).message}`, { cause: error })
   }

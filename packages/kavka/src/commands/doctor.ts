@@ -107,8 +107,11 @@ async function nodeSettingsOf(file: string | undefined, options: DoctorOptions):
 
 /** Starts at the advertised client listeners of `node`, or else at the bootstrap addresses. */
 async function examineListeners(node: LoadedNodeSettings | null, options: ClientOptions): Promise<readonly Finding[]> {
-  const properties = clientPropertiesOf(options)
-  const addresses = node === null ? addressesOf(String(properties['bootstrap.servers'])) : clientListenersOf(node)
+  const advertised = node && clientListenersOf(node)
+  // The current profile's credentials must not go to a node of another cluster.
+  const brokers = advertised?.map(addressText).join(',')
+  const properties = clientPropertiesOf(brokers ? { ...options, brokers } : options)
+  const addresses = advertised ?? addressesOf(String(properties['bootstrap.servers']))
   const [{ examine }, { probeWith }] = await Promise.all([import('../doctor/examine.ts'), import('../doctor/probe.ts')])
   return examine(addresses, probeOf(properties, probeWith))
 }

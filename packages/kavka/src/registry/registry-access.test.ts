@@ -1,3 +1,8 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { profilesFile, writeProfiles } from '../session/profiles.ts'
+import type { RegistryOptions } from '../session/registry-options.ts'
 import { endpointsOf, registryEndpoints } from './registry-access.ts'
 
 const NO_PROFILES = { XDG_CONFIG_HOME: '/nonexistent' }
@@ -27,4 +32,45 @@ test("the local registry is not the default for another cluster's brokers", () =
 
 test('an invalid URL is reported without its password', async () => {
   await expect(endpointsOf('user:secret@registry.test', {})).rejects.toThrow("URL 'registry.test'")
+})
+
+test.each([
+  [{ 'bearer.auth.client.secret': 's' }, 'bearer.auth.client.secret is not supported'],
+  [{ 'basic.auth.user.info': 'c:d', 'bearer.auth.token': 't' }, 'are both set'],
+])('credentials that would be ignored are an error: %j', async (properties, error) => {
+  await expect(endpointsOf('http://registry.test', properties)).rejects.toThrow(error)
+})
+
+describe('with a current profile', () => {
+  const environment = { XDG_CONFIG_HOME: mkdtempSync(join(tmpdir(), 'kavka-registry-')) }
+  const ALICE = ['sasl.username=alice', 'sasl.password=hers']
+  const OWN = { 'schema.registry.url': 'https://registry.test', 'basic.auth.user.info': 'c:d' }
+  beforeAll(() => void jest.spyOn(process.stderr, 'write').mockImplementation(() => true))
+  afterAll(() => {
+    jest.restoreAllMocks()
+    rmSync(environment.XDG_CONFIG_HOME, { recursive: true })
+  })
+
+  test.each<[string, Record<string, string>, RegistryOptions, string | null]>([
+    ['its registry gets its credentials', OWN, {}, 'c:d'],
+    ["a broker's host gets its credentials", {}, { registry: 'https://live.test:8092' }, 'a:b'],
+    ['another registry gets no password', OWN, { registry: 'https://other.test' }, null],
+    ['another registry gets no SASL credentials', {}, { registry: 'https://other.test' }, null],
+    ['a property names another registry', OWN, { property: ['schema.registry.url=https://other.test'] }, null],
+    ['--profile selects them', OWN, { profile: 'live', registry: 'https://other.test' }, 'c:d'],
+    ['given credentials replace them', OWN, { property: ALICE }, 'alice:hers'],
+    [
+      'also those in the URL',
+      { 'schema.registry.url': 'https://c:d@registry.test' },
+      { property: ALICE },
+      'alice:hers',
+    ],
+    ['a given token replaces them', OWN, { property: ['bearer.auth.token=t'] }, 't'],
+  ])('%s', async (_, more, options, expected) => {
+    const live = { brokers: 'live.test:9092', properties: { ...SCRAM, ...more } }
+    writeProfiles({ version: 1, current: 'live', profiles: { live } }, profilesFile(environment))
+    const [endpoint] = await registryEndpoints(options, environment)
+    const [scheme, value = null] = (await endpoint!.authorization?.())?.split(' ') ?? []
+    expect(scheme === 'Basic' ? atob(value!) : value).toBe(expected)
+  })
 })

@@ -2,13 +2,24 @@
 import { readFileSync } from 'node:fs'
 import type { RequestOptions } from 'node:https'
 import { unescape } from 'node:querystring'
-import { type ClientConfig, type ClientProperties, loadClientConfig, tokenSourceOf } from '@kavka/client'
+import {
+  checkedCredentials,
+  hasCredentials,
+  loadClientConfig,
+  loginOptionsOf,
+  mergedProperties,
+  parseBrokerAddress,
+  tokenSourceOf,
+  withoutCredentials,
+} from '@kavka/client'
+import type { ClientConfig, ClientProperties } from '@kavka/client'
 import { isLoopbackHost } from '@kavka/kernel'
-import { contextOptionsOf, loadTlsMaterial, parseLoginModules } from '@kavka/security'
-import { clientPropertiesOf } from '../session/client-properties.ts'
+import { contextOptionsOf, hostNameCheckOf, loadTlsMaterial } from '@kavka/security'
 import { DEFAULT_BROKERS } from '../session/default-brokers.ts'
 import { asUsageError } from '../session/failures.ts'
+import { comparableHost, type Environment, propertySourcesOf } from '../session/property-sources.ts'
 import { DEFAULT_REGISTRY, type RegistryOptions } from '../session/registry-options.ts'
+import { warnOnce } from '../session/warn-once.ts'
 import { UsageError } from '../usage-error.ts'
 
 export interface RegistryEndpoint {
@@ -20,22 +31,50 @@ export interface RegistryEndpoint {
 }
 
 const PREFIX = 'schema.registry.'
+const URL_KEY = `${PREFIX}url`
+/** Confluent's settings for an OAuth client of the registry alone. */
+const UNSUPPORTED_KEY = /^bearer\.auth\.(client\.(id|secret)|custom\.provider\.class)$/
 
 /** Precedence: `--registry`, the environment, `schema.registry.url`. The default applies only to the local cluster. */
 export function registryEndpoints(
   options: RegistryOptions,
-  environment: Readonly<Record<string, string | undefined>> = process.env,
+  environment: Environment = process.env,
 ): Promise<RegistryEndpoint[]> {
-  const properties = clientPropertiesOf(options, environment)
+  const { brokers, profile, given } = propertySourcesOf(options, environment)
+  const own = mergedProperties(...given)
   const variable = options.profile === undefined ? environment['KAVKA_SCHEMA_REGISTRY_URL'] : undefined
-  const brokers = properties['bootstrap.servers']
-  const urls = options.registry || variable || properties[`${PREFIX}url`]
-  if (urls === undefined && brokers !== DEFAULT_BROKERS) {
+  let inherited = profile?.properties ?? {}
+  const selected = options.registry || variable || mergedProperties(inherited, ...given)[URL_KEY]
+  if (selected === undefined && brokers !== DEFAULT_BROKERS) {
     throw new UsageError(
-      `kavka: the schema registry of ${brokers} is not known: pass --registry URL, or set ${PREFIX}url in the profile or the client properties`,
+      `kavka: the schema registry of ${brokers} is not known: pass --registry URL, or set ${URL_KEY} in the profile or the client properties`,
     )
   }
-  return endpointsOf(String(urls ?? DEFAULT_REGISTRY), properties)
+  const urls = String(selected ?? DEFAULT_REGISTRY)
+  if (!options.registry && URL_KEY in own && hasCredentials(own) && !isRegistryOf(urls, own, brokers))
+    throw new UsageError(
+      `kavka: KAVKA_SCHEMA_REGISTRY_URL differs from ${URL_KEY} of the client properties: select the registry with --registry`,
+    )
+  if (profile !== null && options.profile === undefined && !isRegistryOf(urls, inherited, brokers)) {
+    if (hasCredentials(inherited) && !hasCredentials(own) && !urls.includes('@'))
+      warnOnce(
+        `The credentials of profile ${profile.name} are not sent to ${urls}, which is not its schema registry. To send them, add --profile ${profile.name} and --registry.`,
+      )
+    inherited = withoutCredentials(inherited)
+  }
+  return endpointsOf(urls, mergedProperties(inherited, ...given))
+}
+
+/** A cluster's registry is at its `schema.registry.url`, or else on the hosts of its brokers. */
+function isRegistryOf(urls: string, properties: ClientProperties, brokers: string): boolean {
+  const parsed = (text: string): URL[] => text.split(',').map((one) => parseUrl(one.trim()))
+  const configured = properties[URL_KEY]
+  if (configured === undefined) {
+    const hosts = brokers.split(',').map((text) => comparableHost(parseBrokerAddress(text)?.host ?? text))
+    return parsed(urls).every(({ hostname }) => hosts.includes(comparableHost(hostname)))
+  }
+  const originOf = ({ protocol, hostname, port }: URL): string => [protocol, comparableHost(hostname), port].join()
+  return new Set(parsed(urls).map(originOf)).isSubsetOf(new Set(parsed(String(configured)).map(originOf)))
 }
 
 /** `urls` are separated by commas. `schema.registry.X` takes precedence over `X`. */
@@ -43,8 +82,9 @@ export async function endpointsOf(urls: string, given: ClientProperties): Promis
   const own = Object.entries(given).flatMap(([key, value]) =>
     key.startsWith(PREFIX) ? [[key.slice(PREFIX.length), value]] : [],
   )
-  const properties: ClientProperties = { 'bootstrap.servers': DEFAULT_BROKERS, ...given, ...Object.fromEntries(own) }
   try {
+    const merged = mergedProperties({ 'bootstrap.servers': DEFAULT_BROKERS }, given, Object.fromEntries(own))
+    const properties = checkedCredentials(merged, true)
     const config = loadClientConfig(properties)
     return await Promise.all(
       urls.split(',').map(async (text) => {
@@ -73,27 +113,29 @@ function authorizationOf(
 ): RegistryEndpoint['authorization'] {
   const basic = (userInfo: string) => () => Promise.resolve(`Basic ${Buffer.from(userInfo).toString('base64')}`)
   const [userInfo, token] = [properties['basic.auth.user.info'], properties['bearer.auth.token']]
+  const unsupported = Object.keys(properties).find((name) => UNSUPPORTED_KEY.test(name))
+  if (unsupported !== undefined)
+    throw new UsageError(`kavka: ${unsupported} is not supported: use bearer.auth.token, or SASL with OAUTHBEARER`)
+  if (userInfo !== undefined && token !== undefined)
+    throw new UsageError('kavka: basic.auth.user.info and bearer.auth.token are both set: remove one of them')
   if (url.username !== '') return basic(`${unescape(url.username)}:${unescape(url.password)}`)
   if (userInfo !== undefined) return basic(String(userInfo))
   if (token !== undefined) return () => Promise.resolve(`Bearer ${token}`)
   // SCRAM never sends the password, so it must not cross a network in plaintext unless the user asks for that.
   const isPrivate = url.protocol === 'https:' || isLoopbackHost(url.hostname.replace(/^\[|\]$/g, ''))
   const inherits = isPrivate || properties['basic.auth.credentials.source'] === 'SASL_INHERIT'
-  if (!inherits || !config.securityProtocol.startsWith('SASL')) return null
+  if (!inherits || !config.securityProtocol.startsWith('SASL') || !hasCredentials(properties, 'brokers')) return null
   if (config.saslMechanism.toUpperCase() === 'OAUTHBEARER') {
     const nextToken = tokenSourceOf(config)
     return async () => `Bearer ${await nextToken()}`
   }
-  const modules = parseLoginModules(config.saslJaasConfig ?? '')
-  if (!modules.ok) throw new UsageError(`kavka: invalid sasl.jaas.config: ${modules.error}`)
-  const options = modules.value[0]?.options
-  return basic(`${options?.get('username') ?? ''}:${options?.get('password') ?? ''}`)
+  const options = loginOptionsOf(config.saslJaasConfig)
+  return options.has('username') ? basic(`${options.get('username')}:${options.get('password') ?? ''}`) : null
 }
 
 async function tlsOf(config: ClientConfig): Promise<RequestOptions> {
   const material = await loadTlsMaterial(config, { readFile: readFileSync, nameOf: (key) => key })
   const options = material.ok ? contextOptionsOf(material.value, config) : material
   if (!options.ok) throw new UsageError(`kavka: ${options.error}`)
-  const checksName = config.sslEndpointIdentificationAlgorithm !== ''
-  return checksName ? options.value : { ...options.value, checkServerIdentity: () => undefined }
+  return { ...options.value, checkServerIdentity: hostNameCheckOf(config) }
 }

@@ -1,10 +1,11 @@
 import { ErrorCode } from '@kavka/protocol'
 import type { ApiName, Encodable } from '@kavka/protocol'
 import { ScramError } from '@kavka/security'
-import { AuthenticationError, BrokerError } from '../../errors.ts'
+import { AuthenticationError, BrokerError, NotConnectedError } from '../../errors.ts'
 import type { RequestOf, ResponseOf } from '../api.ts'
 import type { BrokerAddress } from '../broker-address.ts'
 import type { LoginMethod } from './login-methods.ts'
+import { TokenUnavailableError } from './token-source.ts'
 
 /** Sends a request on the connection that is being authenticated. */
 export type Ask = <Name extends ApiName>(
@@ -20,7 +21,9 @@ export type Ask = <Name extends ApiName>(
 export async function logIn(method: LoginMethod, address: BrokerAddress, ask: Ask): Promise<number> {
   const exchange = method.begin()
   // The token endpoint can fail. After the handshake, that would leave the broker waiting for SaslAuthenticate.
-  let message = await exchange.first()
+  let message = await Promise.try(() => exchange.first()).catch((error: unknown) => {
+    throw error instanceof TokenUnavailableError ? new NotConnectedError(address, error.message, error) : error
+  })
   const { errorCode, mechanisms } = await ask('SaslHandshake', { mechanism: method.mechanism })
   if (errorCode === ErrorCode.UNSUPPORTED_SASL_MECHANISM) {
     throw new AuthenticationError(

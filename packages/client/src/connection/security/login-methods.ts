@@ -1,8 +1,9 @@
 /** A SASL mechanism with its credentials, from `sasl.mechanism` and `sasl.jaas.config`. */
 import { randomBytes } from 'node:crypto'
-import { parseLoginModules, SCRAM_MECHANISMS, ScramClient } from '@kavka/security'
+import { SCRAM_MECHANISMS, ScramClient } from '@kavka/security'
 import type { ScramMechanism, ScramUser } from '@kavka/security'
 import type { ClientConfig } from '../../config/client-keys.ts'
+import { loginOptionsOf } from '../../config/login-options.ts'
 import { ClientConfigError } from '../../errors.ts'
 import { tokenSourceOf } from './token-source.ts'
 
@@ -19,6 +20,7 @@ export interface ClientExchange {
 }
 
 const NONCE_BYTES = 24
+const EXTENSION_PREFIX = 'extension_'
 const KNOWN = ['PLAIN', ...SCRAM_MECHANISMS, 'OAUTHBEARER']
 
 /** Throws ClientConfigError. */
@@ -29,7 +31,8 @@ export function loginMethodOf(config: ClientConfig): LoginMethod {
     throw new ClientConfigError(`sasl.mechanism=${saslMechanism} is not supported: use one of ${KNOWN.join(', ')}`)
   if (mechanism === 'OAUTHBEARER') {
     const token = tokenSourceOf(config)
-    return bearer(async () => ({ value: await token() }))
+    const extensions = extensionsOf(saslJaasConfig)
+    return bearer(async () => ({ value: await token(), extensions }))
   }
   const user = userOf(saslJaasConfig)
   return mechanism === 'PLAIN' ? plain(user) : scram(mechanism as ScramMechanism, user)
@@ -79,14 +82,27 @@ export function scram(mechanism: ScramMechanism, user: ScramUser, name: string =
   }
 }
 
+/** The `extension_NAME` options (KIP-342), in the syntax of RFC 7628, section 3.1. */
+function extensionsOf(jaas: string | null): Record<string, string> {
+  const extensions: Record<string, string> = {}
+  for (const [option, value] of loginOptionsOf(jaas)) {
+    if (!option.startsWith(EXTENSION_PREFIX)) continue
+    const name = option.slice(EXTENSION_PREFIX.length)
+    if (!/^[A-Za-z]+$/.test(name) || name === 'auth' || !/^[ -~\t\r\n]+$/.test(value))
+      throw new ClientConfigError(
+        `invalid ${option} in sasl.jaas.config: an extension needs a name of letters other than "auth", and a value of printable ASCII`,
+      )
+    extensions[name] = value
+  }
+  return extensions
+}
+
 function userOf(jaas: string | null): ScramUser {
   if (jaas === null)
     throw new ClientConfigError(
       'sasl.jaas.config is not set: use org.apache.kafka.common.security.scram.ScramLoginModule required username="…" password="…";',
     )
-  const modules = parseLoginModules(jaas)
-  if (!modules.ok) throw new ClientConfigError(`invalid sasl.jaas.config: ${modules.error}`)
-  const { options } = modules.value[0]!
+  const options = loginOptionsOf(jaas)
   const [name, password] = [options.get('username'), options.get('password')]
   if (name === undefined || password === undefined)
     throw new ClientConfigError('sasl.jaas.config needs username="…" and password="…"')

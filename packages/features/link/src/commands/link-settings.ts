@@ -1,5 +1,5 @@
 /** Validates the settings in a request, and applies them to a link. Pure. */
-import { clientKeys } from '@kavka/client'
+import { clientKeys, withoutStoreFiles } from '@kavka/client'
 import { isFollowedSetting } from '@kavka/controller'
 import { rowsOf, validateTopicConfig } from '@kavka/kernel'
 import type { AlterLinkRequest, LinkRecord } from '@kavka/protocol'
@@ -93,7 +93,8 @@ function storedProperties(properties: NonNullable<AlterLinkRequest['properties']
   return known.map(({ name, value }) => {
     const text = value.toString()
     // A user must not make the brokers read their own files, or present their own certificates.
-    if (name.endsWith('.location') || (name.endsWith('.url') && !/^https?:\/\//.test(text)))
+    const namesStore = name.endsWith('.location') || (name === 'sasl.jaas.config' && withoutStoreFiles(text) !== text)
+    if (namesStore || (name.endsWith('.url') && !/^https?:\/\//.test(text)))
       throw invalid(
         `A link cannot use ${name} with a file. \`kavka link\` sends the content of key and trust stores, and an OAuth token endpoint must use HTTP or HTTPS`,
       )

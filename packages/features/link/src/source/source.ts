@@ -6,6 +6,7 @@ import {
   DeadlineError,
   KafkaClient,
   RequestTimeoutError,
+  withoutStoreFiles,
 } from '@kavka/client'
 import type { BrokerView } from '@kavka/client'
 import { ClientRole, SOURCE_CLIENT_ID_PREFIX } from '@kavka/protocol'
@@ -47,11 +48,14 @@ export class Source {
     this.#ports = ports
     this.#link = link
     const properties = decryptedProperties(ports, link)
+    const jaas = properties?.['sasl.jaas.config']
     this.client = new KafkaClient(
       {
         'default.api.timeout.ms': 15_000,
         'socket.connection.setup.timeout.ms': 5_000,
         ...properties,
+        // A node of release 0.7.0 stores these options unchecked, and they must not name this broker's files.
+        ...(jaas && { 'sasl.jaas.config': withoutStoreFiles(jaas) }),
         'bootstrap.servers': bootstrapServersOf(ports, link),
         // A source that runs release 0.4.0 recognizes a link only by this ID.
         'client.id': SOURCE_CLIENT_ID_PREFIX + link.name,

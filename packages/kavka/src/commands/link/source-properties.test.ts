@@ -2,6 +2,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { loginOptionsOf } from '@kavka/client'
 import { sourcePropertiesOf } from './source-properties.ts'
 
 const STORES = join(__dirname, '../../../../security/src/stores/testdata')
@@ -107,4 +108,27 @@ test("takes librdkafka's names, in which a backslash escapes nothing", async () 
     ['enable.ssl.certificate.verification=false', 'always verifies'],
   ])
     await expect(sourcePropertiesOf(saved(...lines, line!))).rejects.toThrow(error)
+})
+
+test("sends the token endpoint's trust store as PEM, and keeps the extensions", async () => {
+  const store = `ssl.truststore.location="${STORES}/trust.jks" ssl.truststore.password="trustpass"`
+  const { properties } = await sourcePropertiesOf(
+    saved(
+      'bootstrap.servers=old-1',
+      'security.protocol=SASL_PLAINTEXT',
+      'sasl.mechanism=OAUTHBEARER',
+      `sasl.jaas.config=OAuthBearerLoginModule required extension_pool="3" ${store};`,
+    ),
+  )
+  const { 'ssl.truststore.certificates': pem, ...others } = Object.fromEntries(
+    loginOptionsOf(properties['sasl.jaas.config']),
+  )
+  expect(new X509Certificate(pem!).subject).toContain('CN=kafka1')
+  expect(others).toEqual({ extension_pool: '3' })
+})
+
+test('rejects credentials that the link would not use', async () => {
+  await expect(sourcePropertiesOf(saved('bootstrap.servers=old-1', 'sasl.username=a'))).rejects.toThrow(
+    '--source-config: sasl.username is not used with security.protocol=PLAINTEXT',
+  )
 })

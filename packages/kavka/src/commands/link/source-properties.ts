@@ -1,12 +1,12 @@
 /** Builds the client properties with which the brokers connect to a link's source. */
 import { readFileSync } from 'node:fs'
-import { clientKeys, loadClientConfig, readPropertiesFile } from '@kavka/client'
-import type { ClientConfig } from '@kavka/client'
+import { checkedCredentials, clientKeys, loadClientConfig, loginOptionsOf, readPropertiesFile } from '@kavka/client'
 import { rowsOf } from '@kavka/kernel'
-import { loadTlsMaterial } from '@kavka/security'
+import { formatLoginModule, issuerSettingsOf, loadTlsMaterial } from '@kavka/security'
+import type { TlsSettings } from '@kavka/security'
 import { withDefaultPort } from '../../session/default-brokers.ts'
+import { asUsageError } from '../../session/failures.ts'
 import { UsageError } from '../../usage-error.ts'
-import { withJavaNames } from './librdkafka-properties.ts'
 
 export interface SourceOptions {
   readonly from?: string
@@ -20,6 +20,7 @@ export interface SourceProperties {
 }
 
 const STORE_KEY = /^ssl\.(keystore|truststore|key)\./
+const OAUTH_MODULE = 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule'
 const REPORTED_KEY = /^((ssl|sasl)\.[a-z.]+|client\.id)$/
 
 /** Keeps only the connection settings, because an application's file can hold other secrets. */
@@ -51,6 +52,7 @@ export async function sourcePropertiesOf(
       ...Object.fromEntries(kept),
       ...(file['security.protocol'] && { 'security.protocol': config.securityProtocol }),
       ...(usesTls ? await inlineStores(config) : {}),
+      ...(usesSasl ? await inlineIssuerStores(config.saslJaasConfig) : {}),
     },
     ignored: Object.keys(file).filter((name) => REPORTED_KEY.test(name) && !isUsed(name)),
   }
@@ -58,12 +60,28 @@ export async function sourcePropertiesOf(
 
 /** Java's clients ignore the blanks around every value, including a password. */
 function readSourceConfig(path: string): Readonly<Record<string, string>> {
-  const entries = Object.entries(readPropertiesFile(path)).map(([name, value]) => [name, String(value).trim()] as const)
-  return withJavaNames(path, Object.fromEntries(entries))
+  const file = readPropertiesFile(path)
+  try {
+    const entries = Object.entries(checkedCredentials(file))
+    return Object.fromEntries(entries.map(([name, value]) => [name, String(value).trim()]))
+  } catch (error) {
+    throw asUsageError(error, '--source-config')
+  }
+}
+
+/** The login module's options can name stores for the token endpoint. */
+async function inlineIssuerStores(jaas: string | null): Promise<Record<string, string>> {
+  const options = loginOptionsOf(jaas)
+  if (!options.keys().some((name) => STORE_KEY.test(name))) return {}
+  const settings = issuerSettingsOf(options)
+  if (!settings.ok) throw new UsageError(`kavka: --source-config: sasl.jaas.config: ${settings.error}`)
+  const kept = [...options].filter(([name]) => !STORE_KEY.test(name))
+  const inlined = new Map([...kept, ...Object.entries(await inlineStores(settings.value))])
+  return { 'sasl.jaas.config': formatLoginModule({ name: OAUTH_MODULE, options: inlined }) }
 }
 
 /** Brokers read no files for a link, so the stores are sent as PEM. */
-async function inlineStores(config: ClientConfig): Promise<Record<string, string>> {
+async function inlineStores(config: TlsSettings): Promise<Record<string, string>> {
   const material = await loadTlsMaterial(config, { readFile: (path) => readFileSync(path), nameOf: (key) => key })
   if (!material.ok) throw new UsageError(`kavka: --source-config: ${material.error}`)
   const { identity, trusted, revocations } = material.value

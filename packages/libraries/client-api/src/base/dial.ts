@@ -2,17 +2,21 @@
 import { connect, isIP } from 'node:net'
 import { connect as connectSecurely } from 'node:tls'
 import type { ConnectionOptions } from 'node:tls'
+import { checkPrivateHostName } from '@kavka/client'
 import type { ConnectionSocket, Dial } from '@kavka/client'
+import { ADDRESS_ATTEMPTS } from '@kavka/kernel'
 import type { ISocketFactory, KafkaConfig } from '../types/kafka.ts'
 import { flagOf, invalid } from './arguments.ts'
 
 const KEEP_ALIVE_MS = 60_000
 
 const defaultFactory: ISocketFactory = ({ host, port, ssl, onConnect }) => {
-  const socket =
-    ssl === null
-      ? connect({ host, port }, onConnect)
-      : connectSecurely({ host, port, ...(isIP(host) === 0 ? { servername: host } : {}), ...ssl }, onConnect)
+  const target = { host, port, ...ADDRESS_ATTEMPTS }
+  const names = {
+    ...(isIP(host) === 0 && { servername: host }),
+    ...(ssl?.ca && { checkServerIdentity: checkPrivateHostName }),
+  }
+  const socket = ssl === null ? connect(target, onConnect) : connectSecurely({ ...target, ...names, ...ssl }, onConnect)
   // Before the socket is connected, a system without the keep-alive option would fail the whole connection.
   return socket.setNoDelay(true).once('connect', () => socket.setKeepAlive(true, KEEP_ALIVE_MS))
 }
