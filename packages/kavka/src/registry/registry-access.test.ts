@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { profilesFile, writeProfiles } from '../session/profiles.ts'
@@ -49,6 +49,17 @@ describe('with a current profile', () => {
   afterAll(() => {
     jest.restoreAllMocks()
     rmSync(environment.XDG_CONFIG_HOME, { recursive: true })
+  })
+
+  test("a file's credentials go to the registry of --registry, but not to that of the environment", async () => {
+    const commandConfig = join(environment.XDG_CONFIG_HOME, 'client.properties')
+    const lines = Object.entries({ ...SCRAM, 'bootstrap.servers': 'shop.test' }).map((pair) => pair.join('='))
+    writeFileSync(commandConfig, lines.join('\n'))
+    const other = { ...environment, KAVKA_SCHEMA_REGISTRY_URL: 'https://other.test' }
+    expect(() => registryEndpoints({ commandConfig }, other)).toThrow('select the registry with --registry')
+    const options = { commandConfig, registry: 'https://registry.test' }
+    const [endpoint] = await registryEndpoints(options, { ...other, KAVKA_BROKERS: 'other.test' })
+    expect(await endpoint!.authorization?.()).toBe(`Basic ${btoa('a:b')}`)
   })
 
   test.each<[string, Record<string, string>, RegistryOptions, string | null]>([

@@ -40,7 +40,12 @@ export function registryEndpoints(
   options: RegistryOptions,
   environment: Environment = process.env,
 ): Promise<RegistryEndpoint[]> {
-  const { brokers, profile, given } = propertySourcesOf(options, environment)
+  // With both options, the command line alone selects the registry and its credentials.
+  const isSelected = options.registry && options.commandConfig !== undefined
+  const { brokers, profile, given } = propertySourcesOf(
+    options,
+    isSelected ? { ...environment, KAVKA_BROKERS: undefined } : environment,
+  )
   const own = mergedProperties(...given)
   const variable = options.profile === undefined ? environment['KAVKA_SCHEMA_REGISTRY_URL'] : undefined
   let inherited = profile?.properties ?? {}
@@ -51,9 +56,9 @@ export function registryEndpoints(
     )
   }
   const urls = String(selected ?? DEFAULT_REGISTRY)
-  if (!options.registry && URL_KEY in own && hasCredentials(own) && !isRegistryOf(urls, own, brokers))
+  if (!options.registry && variable && isForAnotherRegistry(own, urls, brokers))
     throw new UsageError(
-      `kavka: KAVKA_SCHEMA_REGISTRY_URL differs from ${URL_KEY} of the client properties: select the registry with --registry`,
+      'kavka: KAVKA_SCHEMA_REGISTRY_URL does not name the registry of the given client properties: select the registry with --registry',
     )
   if (profile !== null && options.profile === undefined && !isRegistryOf(urls, inherited, brokers)) {
     if (hasCredentials(inherited) && !hasCredentials(own) && !urls.includes('@'))
@@ -63,6 +68,12 @@ export function registryEndpoints(
     inherited = withoutCredentials(inherited)
   }
   return endpointsOf(urls, mergedProperties(inherited, ...given))
+}
+
+/** Whether `urls` would receive credentials that name their own registry or cluster. */
+function isForAnotherRegistry(own: ClientProperties, urls: string, brokers: string): boolean {
+  const isInherited = 'bootstrap.servers' in own && !hasCredentials(own, 'registry') && urls.includes('https:')
+  return hasCredentials(own) && (URL_KEY in own || isInherited) && !isRegistryOf(urls, own, brokers)
 }
 
 /** A cluster's registry is at its `schema.registry.url`, or else on the hosts of its brokers. */
