@@ -1,5 +1,6 @@
 /** Short descriptions of the changes that a request's records make. Values are omitted because some are secrets. */
 import { entryText } from '../metadata/acls/entry-text.ts'
+import { isCopyOwner } from '../metadata/configs/dead-letter-copies.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
 import { isNote } from '../metadata/replication-defaults/topic-notes.ts'
@@ -30,6 +31,8 @@ const words: Words = {
   partition: ({ topicId, partition }, image) => `partition ${nameOf(topicId, image)}-${partition} created`,
   'partition-change': ({ topicId, partition }, image) => `partition ${nameOf(topicId, image)}-${partition}`,
   config: ({ resourceType, resourceName, name, value }) => {
+    if (isCopyOwner({ resourceType, resourceName }))
+      return `${name} of ${resourceName} ${value === null ? 'removed' : 'set'}`
     return `${name} of ${resourceNames[resourceType]} ${resourceName === '' ? '(default)' : resourceName} ${value === null ? 'removed' : 'set'}`
   },
   'feature-level': ({ name, level }) => `${name} ${level}`,

@@ -1,6 +1,7 @@
 /** The input and output types of decisions, the pure functions that handle controller requests. */
 import type { BrokerConfig, Random } from '@kavka/kernel'
 import type { NodeId, UserScramCredentialRecord, Uuid } from '@kavka/protocol'
+import type { Requester } from './acls/standard-authorizer.ts'
 import type { TopicImage } from './image.ts'
 import type { Reachability } from './reachability.ts'
 import type { IndexedImage } from './partition-index.ts'
@@ -45,6 +46,8 @@ export interface DecisionContext {
   readonly settings: ControllerSettings
   readonly random: Random
   readonly rules: readonly FeatureRules[]
+  /** The client that passed the API's access rule. Absent in a node's own request, and if authorization is disabled. */
+  readonly requester?: Requester
   /** Whether the broker has sent no heartbeat since this controller became active, and so may be down. */
   readonly isUnconfirmed?: (brokerId: NodeId) => boolean
   /** See `BrokerSessions.yieldsTo`. */

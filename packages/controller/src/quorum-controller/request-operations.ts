@@ -278,11 +278,11 @@ function api<Request, Response>(
     const { body, apiVersion } = request
     const { authorizer } = services
     if (authorizer === null || isOfNode(request)) return decide(context, body as Request, apiVersion, services)
-    const admission = access(body as Request, auditedPermissions(authorizer, context, request, services), context.image)
+    const permissions = auditedPermissions(authorizer, context, request, services)
+    const admission = access(body as Request, permissions, context.image)
     if (admission.kind === 'refused') return decided([], refusalOfAll(request, admission.errorCode))
-    return completed(decide(context, admission.request, apiVersion, services), (response) =>
-      admission.complete(response),
-    )
+    const decision = decide({ ...context, requester: permissions.requester }, admission.request, apiVersion, services)
+    return completed(decision, (response) => admission.complete(response))
   }
 }
 

@@ -821,6 +821,7 @@ export type {
   TrashedTopicRecord,
   TrashedTopicRecordTrashedConfig,
   TrashedTopicRecordTrashedPartition,
+  TrashedTopicRecordTrashedReadRule,
   UnfenceBrokerRecord,
   UnregisterBrokerRecord,
   UserScramCredentialRecord,

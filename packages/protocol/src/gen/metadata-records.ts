@@ -5820,6 +5820,7 @@ export interface TrashedTopicRecord {
   readonly expiresAtMs: number
   readonly configs: readonly TrashedTopicRecordTrashedConfig[]
   readonly partitions: readonly TrashedTopicRecordTrashedPartition[]
+  readonly readRules: readonly TrashedTopicRecordTrashedReadRule[]
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -5839,6 +5840,13 @@ export interface TrashedTopicRecordTrashedPartition {
   readonly unknownTags?: readonly UnknownTag[]
 }
 
+export interface TrashedTopicRecordTrashedReadRule {
+  readonly principal: string
+  readonly host: string
+  readonly isDenied: boolean
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
 export const trashedTopicRecordCodec: MessageCodec<TrashedTopicRecord> = defineCodec({
   name: 'TrashedTopicRecord',
   apiKey: 1020,
@@ -5853,6 +5861,7 @@ export const trashedTopicRecordCodec: MessageCodec<TrashedTopicRecord> = defineC
         expiresAtMs: 0,
         configs: [],
         partitions: [],
+        readRules: [],
       }
     }
 
@@ -5863,11 +5872,24 @@ export const trashedTopicRecordCodec: MessageCodec<TrashedTopicRecord> = defineC
       const expiresAtMs: number = r.int64()
       const configs: readonly TrashedTopicRecordTrashedConfig[] = readTrashedTopicRecordTrashedConfigList(r, v, r.compactArrayCount(3))
       const partitions: readonly TrashedTopicRecordTrashedPartition[] = readTrashedTopicRecordTrashedPartitionList(r, v, r.compactArrayCount(13))
-      const unknownTags = r.unknownTags()
-      if (unknownTags !== undefined) {
-        return { topicId, name, deletedAtMs, expiresAtMs, configs, partitions, unknownTags }
+      let readRules: readonly TrashedTopicRecordTrashedReadRule[] = []
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            readRules = readTrashedTopicRecordTrashedReadRuleList(r, v, r.compactArrayCount(4))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
       }
-      return { topicId, name, deletedAtMs, expiresAtMs, configs, partitions }
+      if (unknownTags !== undefined) {
+        return { topicId, name, deletedAtMs, expiresAtMs, configs, partitions, readRules, unknownTags }
+      }
+      return { topicId, name, deletedAtMs, expiresAtMs, configs, partitions, readRules }
     }
 
     function writeTrashedTopicRecord(w: Writer, x: Encodable<TrashedTopicRecord>, v: number): void {
@@ -5885,7 +5907,20 @@ export const trashedTopicRecordCodec: MessageCodec<TrashedTopicRecord> = defineC
       const partitions = x.partitions ?? []
       w.unsignedVarint(partitions.length + 1)
       writeTrashedTopicRecordTrashedPartitionList(w, partitions, v)
-      w.unknownTagsOnly(x.unknownTags)
+      const readRules = x.readRules ?? []
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (readRules.length !== 0) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (readRules.length !== 0) {
+        const start = w.beginTag(0)
+        w.unsignedVarint(readRules.length + 1)
+        writeTrashedTopicRecordTrashedReadRuleList(w, readRules, v)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     function readTrashedTopicRecordTrashedConfig(r: Reader, _v: number): TrashedTopicRecordTrashedConfig {
@@ -5966,6 +6001,37 @@ export const trashedTopicRecordCodec: MessageCodec<TrashedTopicRecord> = defineC
 
     function writeTrashedTopicRecordTrashedPartitionList(w: Writer, list: readonly Encodable<TrashedTopicRecordTrashedPartition>[], v: number): void {
       for (const item of list) writeTrashedTopicRecordTrashedPartition(w, item, v)
+    }
+
+    function readTrashedTopicRecordTrashedReadRule(r: Reader, _v: number): TrashedTopicRecordTrashedReadRule {
+      const principal: string = r.compactString()
+      const host: string = r.compactString()
+      const isDenied: boolean = r.bool()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { principal, host, isDenied, unknownTags }
+      }
+      return { principal, host, isDenied }
+    }
+
+    function readTrashedTopicRecordTrashedReadRuleList(r: Reader, v: number, count: number): TrashedTopicRecordTrashedReadRule[] {
+      const list: TrashedTopicRecordTrashedReadRule[] = []
+      for (let i = 0; i < count; i++) list.push(readTrashedTopicRecordTrashedReadRule(r, v))
+      return list
+    }
+
+    function writeTrashedTopicRecordTrashedReadRule(w: Writer, x: Encodable<TrashedTopicRecordTrashedReadRule>, _v: number): void {
+      const principal = x.principal ?? ''
+      w.compactString(principal)
+      const host = x.host ?? ''
+      w.compactString(host)
+      const isDenied = x.isDenied ?? false
+      w.bool(isDenied)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeTrashedTopicRecordTrashedReadRuleList(w: Writer, list: readonly Encodable<TrashedTopicRecordTrashedReadRule>[], v: number): void {
+      for (const item of list) writeTrashedTopicRecordTrashedReadRule(w, item, v)
     }
 
     return { read: readTrashedTopicRecord, write: writeTrashedTopicRecord, defaults: defaultTrashedTopicRecord }

@@ -8,10 +8,13 @@ import { StandardAuthorizer } from '../acls/standard-authorizer.ts'
 import type { Requester } from '../acls/standard-authorizer.ts'
 
 export interface Permissions {
+  readonly requester: Requester
   may(operation: AclOperation, resource: AclResource): boolean
   /** Whether the operation is allowed on at least one resource of the type. */
   mayWithAny(operation: AclOperation, type: AclResourceType): boolean
 }
+
+export type AccessConfig = Pick<BrokerConfig, 'authorizerClassName' | 'superUsers' | 'allowEveryoneIfNoAclFound'>
 
 /** The principal type of the requests that a node sends on its own behalf. No client can authenticate as this type. */
 export const NODE_PRINCIPAL = 'Node:'
@@ -34,7 +37,7 @@ export function nodeIdOf({ principal }: { readonly principal: string }): NodeId 
 }
 
 /** Returns null if no authorizer is configured. All operations are then allowed. */
-export function authorizerOf(config: BrokerConfig): StandardAuthorizer | null {
+export function authorizerOf(config: AccessConfig): StandardAuthorizer | null {
   if (config.authorizerClassName === '') return null
   return new StandardAuthorizer({
     superUsers: new Set(config.superUsers),
@@ -50,6 +53,7 @@ export function permissionsOf(
   denied: (operation: AclOperation, resource: AclResource) => void = () => {},
 ): Permissions {
   return {
+    requester,
     may(operation, resource) {
       const isAllowed = authorizer.allows(acls, requester, operation, resource)
       if (!isAllowed) denied(operation, resource)

@@ -128,7 +128,7 @@ export function hasDenyFor({ byId }: Acls, principal: string): boolean {
   return [...byId.values()].some((entry) => entry.principal === principal && entry.permissionType === PERMISSION_DENY)
 }
 
-function* patternsFor({ byPattern, prefixLengths }: Acls, { type, name }: AclResource): Generator<PatternAcls> {
+export function* patternsFor({ byPattern, prefixLengths }: Acls, { type, name }: AclResource): Generator<PatternAcls> {
   const typeCode = aclResourceTypes[type]
   const own = byPattern.get(patternKey(typeCode, PATTERN_LITERAL, name))
   if (own !== undefined) yield own

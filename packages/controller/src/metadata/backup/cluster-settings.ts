@@ -3,6 +3,7 @@ import { brokerConfigKeys } from '@kavka/kernel'
 import { ConfigResourceType } from '@kavka/protocol'
 import type { StartRestoreRequest, StartRestoreRequestSetting } from '@kavka/protocol'
 import { hasEntry } from '../acls/same-entry.ts'
+import { isCopyOwner } from '../configs/dead-letter-copies.ts'
 import { clusterOverrides, MIN_INSYNC_REPLICAS } from '../effective-configs.ts'
 import { storedForm } from '../features/legacy-records.ts'
 import { imageParts } from '../image-parts.ts'
@@ -67,6 +68,7 @@ export function restoredSettings(image: MetadataImage, { records, settings }: St
 }
 
 function isPortable({ resourceType, resourceName, name }: StartRestoreRequestSetting): boolean {
+  if (isCopyOwner({ resourceType, resourceName })) return true
   if (resourceType === ConfigResourceType.BROKER) return resourceName === '' && !OF_DEPLOYMENT.test(name)
   return resourceType === ConfigResourceType.GROUP || resourceType === ConfigResourceType.CLIENT_METRICS
 }

@@ -32,6 +32,7 @@ import { clusterOverrides, MIN_INSYNC_REPLICAS } from '../effective-configs.ts'
 import { storedForm } from '../features/legacy-records.ts'
 import { checkReservationSetting, withReservationSetting } from '../schema-ids/reservation.ts'
 import { operatorMinIsrRecords } from '../replication-defaults/default-min-isr.ts'
+import { copyOwnerRecords } from './dead-letter-copies.ts'
 import { elrAfterMinIsrChange } from './min-isr-change.ts'
 
 type AlteredOverrides = Result<Overrides, ApiError>
@@ -115,9 +116,11 @@ function alterResource(
   if (error !== null) return failed(error)
   const isOfCluster = resource.value.type === ConfigResourceType.BROKER && resource.value.name === ''
   const namesMinIsr = isOfCluster && wire.configs.some(({ name }) => name === MIN_INSYNC_REPLICAS)
+  const isOfGroup = resource.value.type === ConfigResourceType.GROUP
   const records = [
     ...(namesMinIsr ? operatorMinIsrRecords(context) : []),
     ...differences(resource.value, before, after.value),
+    ...(isOfGroup ? copyOwnerRecords(context, resource.value.name, wire.configs, after.value) : []),
   ]
   return { records, error: apiError(ErrorCode.NONE) }
 }

@@ -16,8 +16,8 @@ export interface GroupConfigChange {
 }
 
 const DELETE = 1
-const TOPIC_NAME = 'errors.deadletterqueue.topic.name'
-const COPY_ENABLE = 'errors.deadletterqueue.copy.record.enable'
+export const TOPIC_NAME = 'errors.deadletterqueue.topic.name'
+export const COPY_ENABLE = 'errors.deadletterqueue.copy.record.enable'
 
 /** Returns the reason for the denial, or null if the changes are allowed. */
 export function deadLetterDenial(

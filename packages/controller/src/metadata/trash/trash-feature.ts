@@ -15,7 +15,7 @@ export const trashFeature: ControllerFeature = {
   nodeApis: { [ApiKey.UpdateTrash]: decideUpdateTrash },
   clientApis: {
     [ApiKey.ListTrash]: (context, body, caller) => decideListTrash(context, body, trashPermissions(caller)),
-    [ApiKey.RestoreTopic]: (context, body, caller) => decideRestoreTopic(context, body, trashPermissions(caller)),
+    [ApiKey.RestoreTopic]: decideRestoreTopic,
     [ApiKey.PurgeTopic]: (context, body, caller) => decidePurgeTopic(context, body, trashPermissions(caller)),
   },
   bootstrapRecords: [newClusterTrashRecord],

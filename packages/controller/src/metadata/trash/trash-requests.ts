@@ -4,6 +4,7 @@
  * ACLs apply to the topic's name at the time of its deletion. Listing needs Describe, and purging needs Delete.
  * Restoring needs Delete, and Create on the target name. Another name can have more readers, so restoring under another
  * name needs what copying the topic would need: Read and DescribeConfigs on the old name, and Write on the new name.
+ * The name can have a new owner, so `mayMoveRecords` also compares the target's readers with those at the deletion.
  */
 import { ErrorCode } from '@kavka/protocol'
 import type {
@@ -18,6 +19,7 @@ import type {
 } from '@kavka/protocol'
 import { topicOf } from '../access/api-access.ts'
 import type { Permissions } from '../access/permissions.ts'
+import { mayMoveRecords, readRulesOf } from '../access/record-moves.ts'
 import { CLUSTER_RESOURCE } from '../acls/operations.ts'
 import type { AclOperation } from '../acls/operations.ts'
 import { apiError, decided, decidedInParts } from '../decision.ts'
@@ -91,9 +93,9 @@ export function decidePurgeTopic(context: DecisionContext, request: PurgeTopicRe
 export function decideRestoreTopic(
   context: DecisionContext,
   request: RestoreTopicRequest,
-  may: May,
+  permissions: Permissions | null,
 ): Decision<unknown> {
-  return decisionOf(restore(context, request, may))
+  return decisionOf(restore(context, request, permissions))
 }
 
 function decisionOf(outcome: MetadataRecord[] | object): Decision<unknown> {
@@ -135,9 +137,10 @@ function purge(
 function restore(
   context: DecisionContext,
   { topicId, name, allowDataLoss }: RestoreTopicRequest,
-  may: May,
+  permissions: Permissions | null,
 ): MetadataRecord[] | Encodable<RestoreTopicResponse> {
-  const { image } = context
+  const { image, settings } = context
+  const may = trashPermissions(permissions)
   if (!may('Create', name)) return denied('Restoring a topic needs the Create permission on the target name.')
   // A client repeats the request after the restore has completed, to learn the new ID.
   const restored = image.topics.byId.get(currentTopicId(image, topicId))
@@ -149,6 +152,11 @@ function restore(
   if (name !== former && !(may('Read', former) && may('DescribeConfigs', former) && may('Write', name)))
     return denied(
       'Restoring a topic under another name needs the Read and DescribeConfigs permissions on its former name, and the Write permission on the new name.',
+    )
+  const readers = [...readRulesOf(image.acls, name, settings.config)]
+  if (permissions !== null && !mayMoveRecords(entry.topic.readRules, readers, permissions))
+    return denied(
+      `Restoring the topic could show its records to principals that could not read ${former} when it was deleted. The restore needs a principal that had the Read permission then, or the Alter permission on the cluster.`,
     )
   if (isCoordinatorTopic(name))
     return apiError(ErrorCode.INVALID_TOPIC_EXCEPTION, `A topic cannot be restored as the internal topic ${name}.`)

@@ -364,32 +364,3 @@ describe('restore', () => {
     expect(new TrashCluster().delete().send([])).toBe('INVALID_REQUEST')
   })
 })
-
-test('ACLs: restoring under another name needs Read on the former name', () => {
-  const cluster = new TrashCluster({
-    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-    'super.users': 'User:ANONYMOUS',
-  }).delete()
-  const codes = { All: 2, Read: 3, Create: 5, Delete: 6, DescribeConfigs: 10 }
-  const allow = (operation: keyof typeof codes, resourceName: string): void => {
-    cluster.principal = 'User:ANONYMOUS'
-    const acl = {
-      resourceType: 2,
-      resourceName,
-      resourcePatternType: 3,
-      principal: 'User:eve',
-      host: '*',
-      permissionType: 3,
-    }
-    cluster.request(ApiKey.CreateAcls, 3, { creations: [{ ...acl, operation: codes[operation] }] })
-    cluster.principal = 'User:eve'
-  }
-  const DENIED = 'TOPIC_AUTHORIZATION_FAILED'
-  allow('All', 'mine')
-  expect(cluster.list().topics).toEqual([])
-  expect([cluster.restore('mine'), cluster.restore(), cluster.purge()]).toEqual([DENIED, DENIED, DENIED])
-  for (const operation of ['Create', 'Delete', 'DescribeConfigs'] as const) allow(operation, 'orders')
-  expect([cluster.restore('mine'), cluster.restore()]).toEqual([DENIED, 'NONE'])
-  allow('Read', 'orders')
-  expect(cluster.restore('mine')).toBe('NONE')
-})

@@ -1,17 +1,18 @@
 /** Resolves and validates a group's dead-letter queue (DLQ) topic (KIP-1191). */
 import type { BrokerConfig } from '@kavka/kernel'
 import { resourceKey } from '@kavka/controller'
-import type { MetadataImage, TopicImage } from '@kavka/controller'
+import type { AccessConfig, MetadataImage, TopicImage } from '@kavka/controller'
 import { ConfigResourceType } from '@kavka/protocol'
 import { groupSetting } from '../../../runtime/group-setting.ts'
 
-export type DeadLetterDefaults = Pick<
-  BrokerConfig,
-  | 'errorsDeadletterqueueTopicNamePrefix'
-  | 'errorsDeadletterqueueAutoCreateTopicsEnable'
-  | 'logCleanupPolicy'
-  | 'socketRequestMaxBytes'
->
+export type DeadLetterDefaults = AccessConfig &
+  Pick<
+    BrokerConfig,
+    | 'errorsDeadletterqueueTopicNamePrefix'
+    | 'errorsDeadletterqueueAutoCreateTopicsEnable'
+    | 'logCleanupPolicy'
+    | 'socketRequestMaxBytes'
+  >
 
 export type DeadLetterTopic =
   | { readonly kind: 'topic'; readonly topic: TopicImage }

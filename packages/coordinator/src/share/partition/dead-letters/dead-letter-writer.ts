@@ -1,6 +1,7 @@
 /** Writes dead-letter records to the leader of the DLQ topic, and retries until they are stored. */
 import { exponentialBackoffMs, sleep } from '@kavka/kernel'
 import type { Logger, Scheduler } from '@kavka/kernel'
+import { mayCopyDeadLetters } from '@kavka/controller'
 import type { MetadataImage, TopicImage } from '@kavka/controller'
 import { buildBatch, ErrorCode, errorName, errorRow, offset } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
@@ -42,6 +43,8 @@ const RETRY_MS_MIN = 50
 const RETRY_MS_MAX = 1_000
 /** The space reserved for the fields of the Produce request that surround the batch. */
 const REQUEST_OVERHEAD_BYTES = 1_024
+const NOT_AUTHORIZED = errorName(ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+const DENIAL_WARNING_INTERVAL_MS = 60_000
 const TOO_LARGE: ReadonlySet<number> = new Set([ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.RECORD_LIST_TOO_LARGE])
 /** Errors that a single record of a batch can cause. */
 const RECORD_ERRORS: ReadonlySet<number> = new Set([...TOO_LARGE, ErrorCode.INVALID_RECORD, ErrorCode.CORRUPT_MESSAGE])
@@ -49,6 +52,8 @@ const RECORD_ERRORS: ReadonlySet<number> = new Set([...TOO_LARGE, ErrorCode.INVA
 export class DeadLetterWriter implements DeadLetters {
   readonly #deps: DeadLetterWriterDependencies
   #isStopped = false
+  /** The time of the last warning about denied copies, by group. */
+  readonly #deniedAtMs = new Map<string, number>()
   readonly blocked: BlockedDeadLetters
   /** Dead-letter records stored since the start. */
   written = 0
@@ -171,7 +176,9 @@ export class DeadLetterWriter implements DeadLetters {
         await createTopic(target.name)
       } else {
         const compacts = isCompacted(deadLetterTopic, image(), defaults())
-        const records = dlqRecords.map((dlqRecord) => deadLetterRecord(dlqRecord, origin, compacts, calendar.wallMs()))
+        const records = this.#authorized(dlqRecords, origin, deadLetterTopic).map((dlqRecord) =>
+          deadLetterRecord(dlqRecord, origin, compacts, calendar.wallMs()),
+        )
         const errorCode = await this.#send(target.topic, buildBatch(records, { compression }), origin)
         if (errorCode === ErrorCode.NONE) {
           this.written += dlqRecords.length
@@ -187,6 +194,29 @@ export class DeadLetterWriter implements DeadLetters {
       await sleep(scheduler, backoffMs)
     }
     return null
+  }
+
+  /** Replaces denied copies with references. The DLQ topic and the ACLs can change between two attempts. */
+  #authorized(
+    dlqRecords: readonly DeadLetter[],
+    origin: DeadLetterOrigin,
+    deadLetterTopic: string,
+  ): readonly DeadLetter[] {
+    const { image, defaults, scheduler, logger } = this.#deps
+    const { groupId, topic: sourceTopic } = origin
+    if (dlqRecords.every(({ copy }) => copy === null)) return dlqRecords
+    if (mayCopyDeadLetters(image(), defaults(), { groupId, sourceTopic, deadLetterTopic })) return dlqRecords
+    const nowMs = scheduler.monotonicMs()
+    for (const [id, atMs] of this.#deniedAtMs)
+      if (nowMs - atMs >= DENIAL_WARNING_INTERVAL_MS) this.#deniedAtMs.delete(id)
+    if (!this.#deniedAtMs.has(groupId)) {
+      this.#deniedAtMs.set(groupId, nowMs)
+      logger.warn(
+        { ...origin, deadLetterTopic },
+        `Writing references instead of copies to DLQ topic ${deadLetterTopic}, because its readers may lack Read on topic ${sourceTopic}. To allow copies, set errors.deadletterqueue.copy.record.enable=true on group ${groupId} as a principal with Read on ${sourceTopic}`,
+      )
+    }
+    return dlqRecords.map((one) => (one.copy === null ? one : { ...one, copy: null, omitted: NOT_AUTHORIZED }))
   }
 
   #failed(origin: DeadLetterOrigin, deadLetterTopic: string, reason: string, level: 'warn' | 'error'): void {
