@@ -95,7 +95,13 @@ export type { Admission } from './metadata/access/api-access.ts'
 export { isKnownFilter } from './metadata/acls/acl-filter.ts'
 export { hasEntry } from './metadata/acls/same-entry.ts'
 export { describeAcls } from './metadata/acls/describe-acls.ts'
-export { aclOperations, aclResourceTypes, CLUSTER_RESOURCE, noAuthorizer } from './metadata/acls/operations.ts'
+export {
+  aclOperations,
+  aclResourceTypes,
+  CLUSTER_RESOURCE,
+  noAuthorizer,
+  storesAcls,
+} from './metadata/acls/operations.ts'
 export type { AclOperation, AclResource, AclResourceType } from './metadata/acls/operations.ts'
 export type { Requester, StandardAuthorizer } from './metadata/acls/standard-authorizer.ts'
 export { AUDIT_LOGGER, AuditTrail } from './audit/audit-trail.ts'

@@ -24,6 +24,10 @@ export const accessKeys = {
       )
     },
   ),
+  kavkaAclsTransition: boolean('kavka.acls.transition', {
+    default: false,
+    doc: 'Enable this temporarily to create ACLs before you set authorizer.class.name. The node then stores and lists ACLs, but does not enforce them.',
+  }),
   superUsers: key(
     'super.users',
     'STRING',

@@ -1,5 +1,5 @@
 /** DescribeAcls 1–3, served from this node's metadata. As in Kafka, an invalid filter closes the connection. */
-import { describeAcls, isKnownFilter, noAuthorizer } from '@kavka/controller'
+import { describeAcls, isKnownFilter, noAuthorizer, storesAcls } from '@kavka/controller'
 import { ApiKey, errorMessage } from '@kavka/protocol'
 import type { DescribeAclsRequest, DescribeAclsResponse } from '@kavka/protocol'
 import { CLUSTER } from '../../security/authorizer.ts'
@@ -15,7 +15,7 @@ export const describeAclsHandler: ApiHandler<DescribeAclsRequest, DescribeAclsRe
   },
   handle(request, _, services) {
     if (!isKnownFilter(request)) return { kind: 'close', reason: 'invalid DescribeAcls filter' }
-    if (services.config.authorizerClassName === '') {
+    if (!storesAcls(services.config)) {
       return { kind: 'response', body: { ...noAuthorizer, errorMessage: 'No Authorizer is configured on the broker' } }
     }
     return { kind: 'response', body: describeAcls(services.image(), request) }

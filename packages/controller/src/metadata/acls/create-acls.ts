@@ -18,6 +18,7 @@ import {
   noAuthorizer,
   PERMISSION_ALLOW,
   PERMISSION_DENY,
+  storesAcls,
 } from './operations.ts'
 import { entryKey, hasEntry } from './same-entry.ts'
 
@@ -30,8 +31,7 @@ export function decideCreateAcls(
   context: DecisionContext,
   { creations }: CreateAclsRequest,
 ): Decision<Encodable<CreateAclsResponse>> {
-  if (context.settings.config.authorizerClassName === '')
-    return decided([], { results: creations.map(() => noAuthorizer) })
+  if (!storesAcls(context.settings.config)) return decided([], { results: creations.map(() => noAuthorizer) })
   const unreadable = checkAllNodesCanRead(context.image, 'acls')
   const tooMany = apiError(
     ErrorCode.POLICY_VIOLATION,

@@ -8,7 +8,7 @@ import { isKnownFilter } from './acl-filter.ts'
 import type { AccessControlEntry } from './acls-part.ts'
 import { ACLS_PER_REQUEST_MAX } from './create-acls.ts'
 import { COMPARISONS_MAX, MATCHES_MAX, matchFilters } from './match-filters.ts'
-import { noAuthorizer } from './operations.ts'
+import { noAuthorizer, storesAcls } from './operations.ts'
 
 const TOO_MANY = `Cannot remove more than ${ACLS_PER_REQUEST_MAX} acls in a single delete operation.`
 const TOO_BROAD = `Cannot delete the ACLs: the filters match more than ${MATCHES_MAX} times, or need more than ${COMPARISONS_MAX} comparisons. Send fewer filters, or name a principal, a host or a resource in each.`
@@ -17,7 +17,7 @@ export function decideDeleteAcls(
   { image, settings }: DecisionContext,
   { filters }: DeleteAclsRequest,
 ): Decision<Encodable<DeleteAclsResponse>> {
-  if (settings.config.authorizerClassName === '') return decided([], { filterResults: filters.map(() => noAuthorizer) })
+  if (!storesAcls(settings.config)) return decided([], { filterResults: filters.map(() => noAuthorizer) })
   const matches = matchFilters(filters.filter(isKnownFilter), image.acls)
   if (matches === null) return rejected(filters, TOO_BROAD)
   const gone = new Set<Uuid>()

@@ -3,6 +3,7 @@
  * codes.
  */
 
+import type { BrokerConfig } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 
 export const ANY = 1
@@ -49,6 +50,11 @@ export const noAuthorizer = {
   errorCode: ErrorCode.SECURITY_DISABLED,
   errorMessage: 'No Authorizer is configured.',
 } as const
+
+/** Whether ACLs can be created, listed and deleted. Otherwise, those requests fail with `noAuthorizer`. */
+export function storesAcls(config: BrokerConfig): boolean {
+  return config.authorizerClassName !== '' || config.kavkaAclsTransition
+}
 
 /** Matches any resource, principal or host. */
 export const WILDCARD = '*'
