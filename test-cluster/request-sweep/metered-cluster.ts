@@ -189,6 +189,7 @@ export class MeteredCluster {
       url,
       authorization: null,
       certificate: null,
+      isEncrypted: false,
       address: '127.0.0.1',
       connection: {},
       signal: ended.signal,

@@ -106,7 +106,6 @@ async function serve(options: Partial<HttpApiOptions> = {}): Promise<void> {
       ]),
       version: 'test',
       isAnonymous: false,
-      hasTls: false,
       cookieName: 'session',
       ownHosts: ['kafka-1'],
       allowedHosts: ['console.example.com', '*.internal'],

@@ -12,7 +12,7 @@ import { API_ROOT, route } from './routes/route.ts'
 import type { Route } from './routes/route.ts'
 import type { ServiceContext, ServiceRoute } from './services/http-service.ts'
 import { ServiceApi } from './services/service-api.ts'
-import type { ServiceApiDeps, ServiceApiOptions } from './services/service-api.ts'
+import type { RoutePath, ServiceApiDeps, ServiceApiOptions } from './services/service-api.ts'
 import { staticAnswer, staticPathOf } from './serving/static-files.ts'
 import type { StaticFiles } from './serving/static-files.ts'
 import { chunkStream, eventStream, jsonAnswer, slicedJsonAnswer } from './serving/streams.ts'
@@ -48,6 +48,10 @@ export class HttpApi {
     const routes = [...sessions, ...declared.map((one) => serviceRouteOf(one, deps.scheduler))]
     this.#files = options.files
     this.#pipeline = new ServiceApi({ routes, errorAnswer }, { ...options, ...CONSOLE, sessions: options }, deps)
+  }
+
+  get routes(): readonly RoutePath[] {
+    return this.#pipeline.routes
   }
 
   /** Returns null if the request is for neither the API nor the web app. */

@@ -141,6 +141,7 @@ async function bringUp(
     ports,
     httpPort: http.port,
     httpUrl: http.port < 0 ? null : httpUrlOf(settings, http.port),
+    httpRoutes: () => http.routes,
     consoleUrl: servesConsole(settings) ? httpUrlOf(settings, http.port) : null,
     serviceUrls: httpApis.value.urls(),
     failed,

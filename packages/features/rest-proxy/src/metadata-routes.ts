@@ -8,7 +8,7 @@ import { checkCluster, findPartition, findTopic } from './requests/find-topic.ts
 import type { ProxyOptions } from './requests/proxy-node.ts'
 import { JSON_TYPE, jsonAnswer, V2_TYPE } from './requests/request-fields.ts'
 
-export function metadataRoutes({ clusterId, hasTls }: ProxyOptions): readonly ServiceRoute[] {
+export function metadataRoutes({ clusterId }: ProxyOptions): readonly ServiceRoute[] {
   const get = (path: string, describe: (context: ServiceContext) => unknown): ServiceRoute => ({
     method: 'GET',
     path,
@@ -20,7 +20,7 @@ export function metadataRoutes({ clusterId, hasTls }: ProxyOptions): readonly Se
   const clusterOf = (context: ServiceContext): object => ({
     kind: 'KafkaCluster',
     metadata: {
-      self: `${publicUrlOf(context.request, hasTls)}/v3/clusters/${clusterId}`,
+      self: `${publicUrlOf(context.request)}/v3/clusters/${clusterId}`,
       resource_name: `crn:///kafka=${clusterId}`,
     },
     cluster_id: clusterId,
@@ -48,7 +48,7 @@ export function metadataRoutes({ clusterId, hasTls }: ProxyOptions): readonly Se
     }),
     get('/v3/clusters', (context) => ({
       kind: 'KafkaClusterList',
-      metadata: { self: `${publicUrlOf(context.request, hasTls)}/v3/clusters`, next: null },
+      metadata: { self: `${publicUrlOf(context.request)}/v3/clusters`, next: null },
       data: [clusterOf(context)],
     })),
     get('/v3/clusters/:cluster', (context) => {

@@ -13,7 +13,6 @@ export interface SessionOptions {
   /** Browsers do not separate cookies by port, so nodes on the same host need different cookie names. */
   readonly cookieName: string
   readonly sessionTimeoutMs: number
-  readonly hasTls: boolean
 }
 
 export interface AuthenticationOptions {
@@ -98,10 +97,14 @@ export class Authentication {
     return { caller: session, cookie: this.#cookie(request, id, {}) }
   }
 
-  /** Returns the value of `Set-Cookie` that removes the cookie. */
-  logOut(request: HttpRequest): string {
+  /**
+   * Returns the value of `Set-Cookie` that removes the cookie. A request without the cookie gets none, because the
+   * cookie's name contains the cluster ID.
+   */
+  logOut(request: HttpRequest): string | undefined {
     const id = this.#sessionIdOf(request)
-    if (id !== undefined) this.#sessions.close(id)
+    if (id === undefined) return undefined
+    this.#sessions.close(id)
     return this.#cookie(request, '', { maxAge: 0 })
   }
 
@@ -129,7 +132,7 @@ export class Authentication {
     const { sessions } = this.#options
     assert(sessions !== null, 'only an API with sessions sets cookies')
     // The `Origin` header reveals HTTPS even when TLS is terminated at a reverse proxy.
-    const secure = sessions.hasTls || request.header('origin')?.startsWith('https:') === true
+    const secure = request.isEncrypted || request.header('origin')?.startsWith('https:') === true
     // Without `Path`, the cookie applies to the directory of the login URL, which includes a proxy's path prefix.
     const attributes = { httpOnly: true, sameSite: 'Strict', secure, ...lifetime } as const
     return serialize(sessions.cookieName, value, attributes)

@@ -52,6 +52,7 @@ async function send(line: string, headers: Record<string, string> = {}, options:
     url,
     authorization: null,
     certificate: null,
+    isEncrypted: false,
     address: '127.0.0.1',
     connection: {},
     signal: ended.signal,

@@ -1,17 +1,18 @@
 /** The request pipeline of every `HttpService`: site checks, authentication, read-only mode, limits, the route. */
-import type { FairShares, HttpAnswer, HttpRequest } from '@kavka/network'
+import { isFromBrowser } from '@kavka/network'
+import type { FairShares, HttpAnswer, HttpRequest, SiteOptions } from '@kavka/network'
 import { ClientRole } from '@kavka/protocol'
 import { Authentication, checkCsrfToken } from '../access/authentication.ts'
 import type { AuthenticationDeps, Caller, SessionOptions } from '../access/authentication.ts'
 import { corsHeadersOf, preflightAnswer } from '../access/cors.ts'
-import { checkHost, checkOrigin, isFromBrowser } from '../access/site-check.ts'
-import type { SiteOptions } from '../access/site-check.ts'
+import { checkHost, checkOrigin } from '../access/site-check.ts'
 import { HttpError, unauthenticated } from '../http-error.ts'
 import { PrincipalClients } from '../kafka/principal-clients.ts'
 import type { PrincipalClientsDeps } from '../kafka/principal-clients.ts'
 import { parseJson, readBytes } from '../routes/request-input.ts'
 import { RouteTable } from '../routes/route-table.ts'
 import { isWrite } from '../routes/route.ts'
+import type { Method } from '../routes/route.ts'
 import { Admission } from '../serving/admission.ts'
 import type { AdmissionDeps } from '../serving/admission.ts'
 import { HttpShares } from '../serving/http-shares.ts'
@@ -62,6 +63,12 @@ const FOR_WEB_APP = {
   },
 }
 
+export interface RoutePath {
+  readonly method: Method
+  /** The whole path, with parameters as in `/subjects/:subject`. */
+  readonly path: string
+}
+
 export class ServiceApi {
   readonly #service: HttpService
   readonly #options: ServiceApiOptions
@@ -87,6 +94,10 @@ export class ServiceApi {
     const streamsSetting = `${options.settingsPrefix}.max.streams`
     this.#admission = new Admission({ ...options, streamsSetting, requestsPerUserMax }, deps)
     this.#shares = new HttpShares(deps.shares)
+  }
+
+  get routes(): readonly RoutePath[] {
+    return this.#service.routes.map(({ method, path }) => ({ method, path: (this.#options.root ?? '') + path }))
   }
 
   /** Whether the path belongs to this service on a port that it shares. */

@@ -20,10 +20,12 @@ export function addHealthcheckCommand(program: Command): void {
       const { host, port } = layout.http
       if (port < 0)
         throw new UsageError('kavka: cannot check readiness: the HTTP port is disabled (kavka.http.port=-1)')
+      const [user] = config.kavkaHttpUsers
       const answer = await readinessAt({
         host: ANY_HOSTS.has(host) ? 'localhost' : host,
         port,
         isSecured: config.kavkaHttpTls,
+        auth: user === undefined ? null : `${user.name}:${user.password}`,
       })
       if (answer !== null) throw new UsageError(`kavka: not ready: ${answer}`)
       process.stdout.write('ready\n')
@@ -35,16 +37,19 @@ function readinessAt({
   host,
   port,
   isSecured,
+  auth,
 }: {
   readonly host: string
   readonly port: number
   readonly isSecured: boolean
+  /** NAME:PASSWORD, without which a secured node does not say why it is not ready. */
+  readonly auth: string | null
 }): Promise<string | null> {
   return new Promise((resolve) => {
     // Skip certificate verification: the probe is local, and the certificate lists the node's external names.
     const send = isSecured ? getSecurely : get
     const request = send(
-      { host, port, path: '/readyz', timeout: RESPONSE_TIMEOUT_MS, rejectUnauthorized: false },
+      { host, port, auth, path: '/readyz', timeout: RESPONSE_TIMEOUT_MS, rejectUnauthorized: false },
       (response) => {
         const chunks: Buffer[] = []
         response.on('data', (chunk: Buffer) => chunks.push(chunk))

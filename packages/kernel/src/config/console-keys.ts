@@ -20,7 +20,7 @@ export const consoleKeys = {
   }),
   kavkaConsoleAllowedHosts: list('kavka.console.allowed.hosts', {
     default: [],
-    doc: "Host names at which the console is reached, in addition to IP addresses, localhost and the node's advertised hosts. *.example.com matches subdomains, and * matches every name.",
+    doc: "Host names at which the console is reached, and at which browsers reach any HTTP route, in addition to IP addresses, localhost and the node's advertised hosts. *.example.com matches subdomains, and * matches every name.",
   }),
   kavkaConsoleSessionTimeoutMs: long('kavka.console.session.timeout.ms', {
     default: 12 * 3_600_000,

@@ -119,6 +119,10 @@ export const networkKeys = {
     default: false,
     doc: 'Enables HTTPS on kavka.http.port, with the certificate from ssl.keystore.location or listener.name.kavka.http.ssl.keystore.location.',
   }),
+  kavkaHttpTlsTransition: boolean('kavka.http.tls.transition', {
+    default: false,
+    doc: 'Enable this temporarily, with kavka.http.tls, while the HTTP clients of a running cluster switch to HTTPS. The HTTP ports then also accept plain HTTP.',
+  }),
   kavkaHttpUsers: userPasswords('kavka.http.users', {
     default: [],
     doc: 'Credentials for metrics and status on kavka.http.port, as NAME:PASSWORD,…. Health checks never require credentials. By default no credentials are required.',

@@ -1,7 +1,7 @@
 /** Runs the TLS handshake of accepted connections, if the listener uses TLS. */
 import type { X509Certificate } from 'node:crypto'
 import type { EndpointSecurity } from '../authentication/endpoint-security.ts'
-import type { ClientSocket } from '../sockets/net.ts'
+import type { ClientSocket, TlsTermination } from '../sockets/net.ts'
 import { remoteAddressOf } from '../sockets/socket-address.ts'
 import type { PendingLogins } from './pending-logins.ts'
 import { isTlsHandshake } from './foreign-protocols.ts'
@@ -40,29 +40,35 @@ export class TlsHandshakes {
       over()
       outcome.failed(reason ?? evicted)
     }
-    const secure = (): void =>
-      tls.secure(socket, {
-        secured: (secured, certificate) => {
-          over()
-          outcome.opened(secured, certificate)
-        },
-        failed,
-      })
-    if (!isTransitional) return secure()
-    firstBytes(socket, {
-      read: (bytes) => {
-        if (isTlsHandshake(bytes)) return secure()
+    const termination = isTransitional ? acceptingPlaintext(tls) : tls
+    termination.secure(socket, {
+      secured: (secured, certificate) => {
         over()
-        outcome.opened(socket, null)
-        socket.resume()
+        outcome.opened(secured, certificate)
       },
-      left: () => failed(null),
+      failed,
     })
   }
 
   /** Aborts all handshakes in progress. */
   close(): void {
     for (const socket of this.#sockets) socket.destroy()
+  }
+}
+
+/** Passes a connection on unencrypted if it does not begin with a TLS handshake. */
+export function acceptingPlaintext(tls: TlsTermination): TlsTermination {
+  return {
+    renew: (options) => tls.renew(options),
+    secure: (socket, outcome) =>
+      firstBytes(socket, {
+        read: (bytes) => {
+          if (isTlsHandshake(bytes)) return tls.secure(socket, outcome)
+          outcome.secured(socket, null)
+          socket.resume()
+        },
+        left: () => outcome.failed(null),
+      }),
   }
 }
 

@@ -32,6 +32,7 @@ export async function serveExchange(
     header: (name) => headers[name]?.toString() ?? null,
     authorization: headers.authorization ?? null,
     certificate: secure.authorized === true ? (secure.getPeerX509Certificate?.() ?? null) : null,
+    isEncrypted: secure.encrypted === true,
     address: remoteAddressOf(socket),
     connection: socket,
     signal,

@@ -74,6 +74,8 @@ export interface HttpRequest {
   readonly authorization: string | null
   /** The client's certificate, if it presented a trusted one. */
   readonly certificate: X509Certificate | null
+  /** Whether the connection uses TLS. */
+  readonly isEncrypted: boolean
   /** The client's IP address. */
   readonly address: string
   /** The same object for all requests of one connection. */

@@ -13,5 +13,7 @@ test.each<[Record<string, string>, string]>([
   [{ 'x-forwarded-prefix': '/a/../b' }, 'http://node:8082'],
   [{ 'x-forwarded-prefix': '/"><b>' }, 'http://node:8082'],
 ])('%j yields %s', (headers, url) => {
-  expect(publicUrlOf({ header: (name) => ({ host: 'node:8082', ...headers })[name] ?? null }, false)).toBe(url)
+  expect(publicUrlOf({ header: (name) => ({ host: 'node:8082', ...headers })[name] ?? null, isEncrypted: false })).toBe(
+    url,
+  )
 })

@@ -4,8 +4,8 @@ import type { HttpRequest } from './net.ts'
 type Headers = Pick<HttpRequest, 'header'>
 
 /** The scheme, the host and the path prefix, without a trailing slash. */
-export function publicUrlOf(request: Headers, hasTls: boolean): string {
-  const isSecure = hasTls || forwarded(request, 'proto')?.toLowerCase() === 'https'
+export function publicUrlOf(request: Pick<HttpRequest, 'header' | 'isEncrypted'>): string {
+  const isSecure = request.isEncrypted || forwarded(request, 'proto')?.toLowerCase() === 'https'
   const host = forwarded(request, 'host') ?? request.header('host') ?? 'localhost'
   const port = firstOf(request, 'x-forwarded-port') ?? ''
   const lacksPort = /^\d+$/.test(port) && port !== (isSecure ? '443' : '80') && !/:\d+$/.test(host)

@@ -4,6 +4,7 @@ import type { ApiMetrics, ServiceApi, ServiceApiDeps } from '@kavka/http'
 import { isLoopbackHost, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import { HTTP_ENDPOINT, NODE_ITSELF, UserAuthenticator } from '@kavka/network'
+import type { SiteOptions } from '@kavka/network'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
 import { createBrokerConnector } from '../http/broker-connector.ts'
 import { consoleAccessOf } from '../http/console-access.ts'
@@ -11,6 +12,7 @@ import type { HttpFeature } from '../http/console-access.ts'
 import { PeerClient } from '../http/peer-client.ts'
 import { ServicePort } from '../http/service-port.ts'
 import { consoleNodeOf } from './console-node.ts'
+import { httpTlsOf, siteOf } from './http-port.ts'
 import { enabledServices } from './http-services.ts'
 import type { NodeSettings } from './node-settings.ts'
 import type { HttpApisDependencies, ServiceDeclaration } from './service-declaration.ts'
@@ -37,11 +39,7 @@ interface MountedService {
 
 /** What every HTTP API needs to authenticate its users and to act for them. */
 interface Access {
-  readonly options: {
-    readonly isAnonymous: boolean
-    readonly ownHosts: readonly string[]
-    readonly allowedHosts: readonly string[]
-  }
+  readonly options: SiteOptions & { readonly isAnonymous: boolean }
   readonly deps: ServiceApiDeps
 }
 
@@ -117,7 +115,6 @@ async function mountConsole(settings: NodeSettings, deps: Dependencies): Promise
     routes: [...consoleRoutes(consoleNodeOf(settings, deps)), ...(deps.extraRoutes ?? [])],
     files: readWebFiles(),
     version: deps.version,
-    hasTls: config.kavkaHttpTls,
     cookieName: `kavka-${clusterId.replaceAll(/\W/g, '')}-${config.nodeId}`,
     readOnly: config.kavkaConsoleReadOnly,
     sessionTimeoutMs: config.kavkaConsoleSessionTimeoutMs,
@@ -170,7 +167,7 @@ async function mountService(
 function ownPortOf(
   api: ServiceApi,
   { port, settingsPrefix }: HttpFeature,
-  { layout }: NodeSettings,
+  { config, layout }: NodeSettings,
   { net, nodeSecurity, loggers, shares }: Dependencies,
 ): ServicePort | null {
   if (port === null) return null
@@ -183,7 +180,7 @@ function ownPortOf(
       api,
       onAccept: () => shares.accepted(),
       requiresCertificate,
-      tls: endpoint.tls,
+      tls: httpTlsOf(config, endpoint.tls),
       logger: loggers.get('kavka.AdminHttp'),
     },
   )
@@ -209,11 +206,7 @@ function accessOf(feature: HttpFeature, { config, layout }: NodeSettings, deps: 
   )
   const { interBrokerListener } = layout
   return success({
-    options: {
-      isAnonymous,
-      ownHosts: [layout.http.host, ...layout.listeners.map(({ advertisedHost }) => advertisedHost)],
-      allowedHosts: config.kavkaConsoleAllowedHosts,
-    },
+    options: { isAnonymous, ...siteOf({ config, layout }) },
     deps: {
       ...deps,
       logger,

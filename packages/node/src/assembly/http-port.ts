@@ -1,5 +1,6 @@
-import { HTTP_ENDPOINT, HttpLogins } from '@kavka/network'
-import type { NodeSecurity, FailedAttempts, FairShares } from '@kavka/network'
+import type { BrokerConfig } from '@kavka/kernel'
+import { acceptingPlaintext, HTTP_ENDPOINT, HttpLogins } from '@kavka/network'
+import type { NodeSecurity, FailedAttempts, FairShares, SiteOptions, TlsTermination } from '@kavka/network'
 import { AdminHttp } from '../http/admin-http.ts'
 import type { AdminHttpDeps } from '../http/admin-http.ts'
 import { MetricsRoute } from '../http/metrics-route.ts'
@@ -29,10 +30,10 @@ export function createHttpPort({ config, layout, clusterId }: NodeSettings, deps
   const logins = new HttpLogins({ users, refusalDelayMs }, { scheduler, guesses, logger })
   const endpoint = nodeSecurity.of(HTTP_ENDPOINT)
   const http = new AdminHttp(
-    { ...layout.http, version, nodeId: config.nodeId, clusterId },
+    { ...layout.http, ...siteOf({ config, layout }), version, nodeId: config.nodeId, clusterId },
     {
       net,
-      tls: endpoint.tls,
+      tls: httpTlsOf(config, endpoint.tls),
       logins,
       onAccept: () => deps.shares.accepted(),
       requiresCertificate: () => endpoint.requiresCertificate === true,
@@ -42,4 +43,16 @@ export function createHttpPort({ config, layout, clusterId }: NodeSettings, deps
     },
   )
   return { http, logins }
+}
+
+/** The TLS termination of all HTTP ports. */
+export function httpTlsOf(config: BrokerConfig, tls: TlsTermination | null): TlsTermination | null {
+  return tls !== null && config.kavkaHttpTlsTransition ? acceptingPlaintext(tls) : tls
+}
+
+export function siteOf({ config, layout }: Pick<NodeSettings, 'config' | 'layout'>): SiteOptions {
+  return {
+    ownHosts: [layout.http.host, ...layout.listeners.map(({ advertisedHost }) => advertisedHost)],
+    allowedHosts: config.kavkaConsoleAllowedHosts,
+  }
 }

@@ -1,3 +1,4 @@
+import type { RoutePath } from '@kavka/http'
 import type { RaftOptions } from '@kavka/controller'
 import type { BrokerConfig, Metrics, NodeLayout } from '@kavka/kernel'
 import type { LoggerLevels, Readiness } from '@kavka/broker'
@@ -49,6 +50,8 @@ export interface RunningNode {
   readonly httpPort: number
   /** Null if the HTTP port is disabled. */
   readonly httpUrl: string | null
+  /** The routes on the HTTP port. */
+  httpRoutes(): readonly RoutePath[]
   /** Null if this node does not serve the console. */
   readonly consoleUrl: string | null
   /** The URL of each enabled HTTP service, by the prefix of its settings, such as `kavka.rest.proxy`. */

@@ -35,7 +35,6 @@ export function restProxyService(config: BrokerConfig): ServiceDeclaration | nul
       const options = {
         nodeId: config.nodeId,
         clusterId: settings.clusterId,
-        hasTls: config.kavkaHttpTls,
         isAnonymous: deps.isAnonymous,
         requestBytesMax: config.kavkaRestProxyMaxRequestBytes,
         bufferBytesMax: config.kavkaRestProxyBufferBytes,

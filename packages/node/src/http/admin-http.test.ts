@@ -1,4 +1,8 @@
-import { createServer } from 'node:http'
+import { once } from 'node:events'
+import { createServer, get as getPlain } from 'node:http'
+import type { IncomingMessage } from 'node:http'
+import { get as getSecurely } from 'node:https'
+import type { RequestOptions } from 'node:https'
 import { connect } from 'node:net'
 import type { Socket } from 'node:net'
 import { Readable } from 'node:stream'
@@ -6,7 +10,7 @@ import { gunzipSync } from 'node:zlib'
 import { silentLogger, systemScheduler } from '@kavka/kernel'
 import type { UserPassword } from '@kavka/kernel'
 import { freePorts, testCaCertificate, testCertificates } from '@kavka/testkit'
-import { httpConnectionsMax, HttpLogins, machineNet, FailedAttempts } from '@kavka/network'
+import { acceptingPlaintext, httpConnectionsMax, HttpLogins, machineNet, FailedAttempts } from '@kavka/network'
 import type { TlsTermination } from '@kavka/network'
 import { AdminHttp } from './admin-http.ts'
 import { MetricsRoute } from './metrics-route.ts'
@@ -27,20 +31,30 @@ function httpAt(
   logins: Pick<HttpLogins, 'judge'> = loginsOf([]),
   tls: TlsTermination | null = null,
   requiresCertificate = false,
+  reasons: readonly string[] = [],
 ): AdminHttp {
   const metrics = new MetricsRoute(
     { chunks: () => Readable.from([METRICS]), contentType: 'text/plain' },
     systemScheduler,
   )
   return new AdminHttp(
-    { host: '127.0.0.1', port, isChosen, version: 'test', nodeId: 1, clusterId: 'c' },
+    {
+      host: '127.0.0.1',
+      port,
+      isChosen,
+      version: 'test',
+      nodeId: 1,
+      clusterId: 'c',
+      ownHosts: ['node.example'],
+      allowedHosts: ['*.lb.example'],
+    },
     {
       net: machineNet,
       tls,
       logins,
       logger: silentLogger,
       metrics,
-      readiness: () => ({ ready: true, reasons: [] }),
+      readiness: () => ({ ready: reasons.length === 0, reasons }),
       requiresCertificate: () => requiresCertificate,
     },
   )
@@ -221,4 +235,57 @@ test('a throttled client gets 429 with Retry-After', async () => {
     200,
   ])
   await http.close()
+})
+
+async function ask({ port }: AdminHttp, options: RequestOptions, get = getPlain): Promise<readonly [number, string]> {
+  const request = get({ host: '127.0.0.1', port, agent: false, ...options })
+  const [response] = (await once(request, 'response')) as [IncomingMessage]
+  return [response.statusCode!, (await response.toArray()).join('')]
+}
+
+test.each(['/', '/metrics', '/healthz', '/readyz'])(
+  '%s checks the Host of a browser, but of no scraper',
+  async (path) => {
+    const http = httpAt(0, true)
+    await http.listen()
+    const statusOf = async (host: string, agent: string): Promise<number> =>
+      (await ask(http, { path, headers: { host, 'user-agent': agent } }))[0]
+    const hosts = ['pages.example', 'node.example:8092', 'a.lb.example', 'localhost', '10.0.0.1']
+    const ofBrowser = await Promise.all(hosts.map((host) => statusOf(host, 'Mozilla/5.0')))
+    const ofScraper = await statusOf('pages.example', 'Prometheus/3.0.0')
+    await http.close()
+    expect([ofBrowser, ofScraper]).toEqual([[403, 200, 200, 200, 200], 200])
+  },
+)
+
+test('only a client that may read the metrics learns why a node is not ready', async () => {
+  const reasons = ['the disk of /data/orders-0 hangs']
+  const http = httpAt(0, true, loginsOf([{ name: 'prometheus', password: 'right' }]), null, false, reasons)
+  await http.listen()
+  const answers = await Promise.all(
+    [null, 'prometheus:wrong', 'prometheus:right'].map((auth) => ask(http, { path: '/readyz', auth })),
+  )
+  await http.close()
+  expect(answers.map(([status, text]) => [status, text.includes('orders')])).toEqual([
+    [503, false],
+    [503, false],
+    [503, true],
+  ])
+})
+
+test('during the transition to HTTPS, one port serves both schemes', async () => {
+  const { key, certificate: cert } = testCertificates.node1
+  const tls = machineNet.terminateTls!({ context: { key, cert }, clientAuth: 'none', protocol: 'http/1.1' })
+  const http = httpAt(0, true, loginsOf([]), acceptingPlaintext(tls))
+  await http.listen()
+  const silent = await silentAt(http.port)
+  const answers = [
+    await ask(http, { path: '/metrics' }),
+    await ask(http, { path: '/metrics', ca: testCaCertificate }, getSecurely),
+  ]
+  await Promise.all([http.close(), once(silent, 'close')])
+  expect(answers).toEqual([
+    [200, METRICS],
+    [200, METRICS],
+  ])
 })

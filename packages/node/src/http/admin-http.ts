@@ -1,12 +1,12 @@
 /** The HTTP server for metrics, liveness and readiness checks. */
-import type { HttpApi, ServiceApi } from '@kavka/http'
+import type { HttpApi, RoutePath, ServiceApi } from '@kavka/http'
 import type { Logger } from '@kavka/kernel'
-import { pathPrefixOf } from '@kavka/network'
-import type { HttpAnswer, HttpLogins, HttpRequest, Net, PortServer, TlsTermination } from '@kavka/network'
+import { hostRejectionOf, isFromBrowser, pathPrefixOf } from '@kavka/network'
+import type { HttpAnswer, HttpLogins, HttpRequest, Net, PortServer, SiteOptions, TlsTermination } from '@kavka/network'
 import type { Readiness } from '@kavka/broker'
 import type { MetricsRoute } from './metrics-route.ts'
 
-export interface AdminHttpOptions {
+export interface AdminHttpOptions extends SiteOptions {
   readonly host: string
   readonly port: number
   /** Whether the port was configured explicitly. Otherwise a free port may be used instead. */
@@ -29,10 +29,12 @@ export interface AdminHttpDeps {
   readiness(): Readiness | Promise<Readiness>
 }
 
-type MountedService = Pick<ServiceApi, 'claims' | 'answer'>
+type MountedConsole = Pick<HttpApi, 'routes' | 'answer' | 'close'>
+type MountedService = Pick<ServiceApi, 'routes' | 'claims' | 'answer'>
 
 const MONITORING_PATHS: readonly string[] = ['/metrics', '/healthz', '/readyz']
 const JSON_TYPE = 'application/json; charset=utf-8'
+const HIDDEN_REASONS = 'the reasons need the credentials for /metrics'
 const REFUSALS = {
   refused: {
     ...json(401, { error: 'Authentication required: use a user from kavka.http.users' }),
@@ -49,7 +51,7 @@ export class AdminHttp {
   readonly #deps: AdminHttpDeps
   readonly #server: PortServer
   #offer: { close(): void } | null = null
-  #console: Pick<HttpApi, 'answer' | 'close'> | null = null
+  #console: MountedConsole | null = null
   readonly #services: MountedService[] = []
   #isClosed = false
 
@@ -67,6 +69,12 @@ export class AdminHttp {
   /** The bound port, or -1 if the server is disabled. Valid after `listen`. */
   get port(): number {
     return this.#isOff ? -1 : this.#server.port
+  }
+
+  /** Every route on this port, without the files of the web app. */
+  get routes(): readonly RoutePath[] {
+    const own = ['/', ...MONITORING_PATHS].map((path) => ({ method: 'GET', path }) as const)
+    return [...own, ...(this.#console?.routes ?? []), ...this.#services.flatMap(({ routes }) => routes)]
   }
 
   get #isOff(): boolean {
@@ -96,7 +104,7 @@ export class AdminHttp {
   }
 
   /** Serves the web console and the HTTP API too. They are closed with the port. */
-  mount(api: Pick<HttpApi, 'answer' | 'close'>): void {
+  mount(api: MountedConsole): void {
     this.#console = api
   }
 
@@ -138,11 +146,14 @@ export class AdminHttp {
     const lacksCertificate = request.certificate === null && this.#deps.requiresCertificate()
     const ofApi = lacksCertificate || MONITORING_PATHS.includes(path) ? null : await this.#apiAnswer(request, path)
     if (ofApi !== null) return ofApi
+    // Scrapers and probes may use any name, such as that of a load balancer.
+    const rejection = isFromBrowser(request) ? hostRejectionOf(request, this.#options) : null
+    if (rejection !== null) return json(rejection.status, { error: rejection.message })
     if (method !== 'GET' && method !== 'HEAD')
       return { ...json(405, { error: 'only GET and HEAD are served' }), headers: { allow: 'GET, HEAD' } }
     // Container health probes have no credentials, and these responses reveal no cluster data.
     if (path === '/healthz') return json(200, { status: 'alive' })
-    if (path === '/readyz') return this.#ready()
+    if (path === '/readyz') return this.#ready(request, lacksCertificate)
     if (lacksCertificate) return json(403, { error: 'a client certificate is required (ssl.client.auth)' })
     const verdict = await this.#deps.logins.judge(request)
     if (verdict !== 'accepted') return REFUSALS[verdict]
@@ -159,12 +170,12 @@ export class AdminHttp {
     return ofConsole ?? service?.answer(request) ?? null
   }
 
-  async #ready(): Promise<HttpAnswer> {
-    const readiness = await this.#deps.readiness()
-    return json(readiness.ready ? 200 : 503, {
-      status: readiness.ready ? 'ready' : 'not ready',
-      reasons: readiness.reasons,
-    })
+  /** The reasons name hosts, directories and partitions, so they need the same credentials as the metrics. */
+  async #ready(request: HttpRequest, lacksCertificate: boolean): Promise<HttpAnswer> {
+    const { ready, reasons } = await this.#deps.readiness()
+    if (ready) return json(200, { status: 'ready', reasons })
+    const isTrusted = !lacksCertificate && (await this.#deps.logins.judge(request)) === 'accepted'
+    return json(503, { status: 'not ready', reasons: isTrusted ? reasons : [HIDDEN_REASONS] })
   }
 
   #index(prefix: string): object {

@@ -144,7 +144,7 @@ async function create(context: ServiceContext, deps: ProxyDeps, router: Instance
   const name = body.name ?? memberName
   await router.send(context, name, { name: 'create', settings, memberName })
   const path = `/consumers/${encodeURIComponent(group)}/instances/${encodeURIComponent(name)}`
-  return { instance_id: name, base_uri: `${publicUrlOf(context.request, deps.options.hasTls)}${path}` }
+  return { instance_id: name, base_uri: `${publicUrlOf(context.request)}${path}` }
 }
 
 async function subscription(context: ServiceContext, deps: ProxyDeps): Promise<Operation> {

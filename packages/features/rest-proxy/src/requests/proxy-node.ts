@@ -9,7 +9,6 @@ import { RestCode, RestError } from './rest-error.ts'
 export interface ProxyOptions {
   readonly nodeId: number
   readonly clusterId: string
-  readonly hasTls: boolean
   /** All requests have the same principal, so per-user limits do not apply. */
   readonly isAnonymous: boolean
   readonly requestBytesMax: number
