@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import type { ChildProcess } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -8,7 +8,12 @@ import { eventually } from '../../support/process/eventually.ts'
 import { kavkaCommand } from '../../support/process/node-process.ts'
 import { ProcessCluster } from '../../support/process/process-cluster.ts'
 import { runKavka } from '../../support/process/run-kavka.ts'
-import { secureCluster } from '../../support/process/secure-cluster.ts'
+import {
+  administratorFileOf,
+  administratorSecurityOf,
+  secureCluster,
+  securedMetricsOf,
+} from '../../support/process/secure-cluster.ts'
 import { WriteLoad } from '../../support/load/write-load.ts'
 import { same, succeeded } from '../check.ts'
 import type { CompatSuite } from '../check.ts'
@@ -58,7 +63,7 @@ const ABSENT_WHILE_HEALTHY = [
 /** Only a node with several processes exports this metric. `host-processes.long.test.ts` checks it. */
 const FROM_SUPERVISOR = 'kavka_process_restarts_total'
 
-/** Tests the dashboards and alerts in `deploy/` with Prometheus 2 and 3, which scrape a cluster under load. */
+/** Tests the dashboards and alerts in `deploy/` with Prometheus 2 and 3, which scrape a secured cluster under load. */
 export const monitoringSuite: CompatSuite = {
   name: 'monitoring',
   pace: 'long',
@@ -68,6 +73,10 @@ export const monitoringSuite: CompatSuite = {
     {
       name: 'every dashboard and alert query returns data; alerts fire when brokers are killed and resolve when they restart',
       run: watchCluster,
+    },
+    {
+      name: "the Compose file's Prometheus configuration is valid",
+      run: () => Promise.resolve(void succeeded(promtool(3, ['check', 'config', '--syntax-only', scrapeConfig]))),
     },
     ...PROMETHEUS_VERSIONS.map((version) => ({
       name: `every alert fires on recorded series (promtool ${version} test rules)`,
@@ -87,11 +96,17 @@ async function watchCluster(): Promise<void> {
   })
   const source = await ProcessCluster.create({ nodes: 1 })
   try {
-    // Adds certificates, which one alert monitors, while still accepting the plaintext load.
-    secureCluster(cluster, '--transition')
+    // Node 1 stays on the loopback address, so Prometheus must scrape with both schemes.
+    for (const nodeId of [2, 3]) appendFileSync(cluster.node(nodeId).propertiesFile, 'kavka.http.host=0.0.0.0\n')
+    secureCluster(cluster)
     await Promise.all([cluster.startAll(), source.startAll()])
     await linkTopic(source, cluster)
-    const load = await WriteLoad.start({ bootstrap: cluster.bootstrap, topic: 'payments', partitions: 6 })
+    const load = await WriteLoad.start({
+      bootstrap: cluster.bootstrap,
+      topic: 'payments',
+      partitions: 6,
+      security: administratorSecurityOf(cluster),
+    })
     await load.client.createTopic('single', { partitions: 3, replicationFactor: 1 })
     await load.client.createTopic('strict', {
       partitions: 3,
@@ -103,7 +118,7 @@ async function watchCluster(): Promise<void> {
       replicationFactor: 3,
       configs: { 'remote.storage.enable': 'true' },
     })
-    const consumer = startConsumer(cluster.bootstrap)
+    const consumer = startConsumer(cluster)
     try {
       await withEveryPrometheus(directory, configFor(cluster, directory), async (servers) => {
         await everyQueryAnswers(servers, load)
@@ -133,36 +148,36 @@ async function watchCluster(): Promise<void> {
 async function linkTopic(source: ProcessCluster, cluster: ProcessCluster): Promise<void> {
   for (const [{ bootstrap }, line] of [
     [source, 'topic create linked'],
-    [cluster, `link create old --from ${source.bootstrap} --no-acls`],
+    [cluster, `link create old --from ${source.bootstrap} --no-acls --command-config ${administratorFileOf(cluster)}`],
   ] as const) {
     const { status, ...output } = await runKavka(bootstrap, line)
     succeeded({ exitCode: status ?? 1, ...output })
   }
 }
 
-/** Adapts the Compose file's Prometheus configuration to these nodes, with shorter intervals. */
+/** The configuration and the rules that `kavka secure` wrote, with shorter intervals. */
 function configFor(cluster: ProcessCluster, directory: string): string {
-  const rules = readFileSync(alertsFile, 'utf8')
+  const security = join(cluster.directory, 'security')
+  const rules = readFileSync(join(security, 'alerts.yaml'), 'utf8')
     .replaceAll(/for: \d+m/g, 'for: 1s')
     // These windows are shorter than their `for` periods, so they must shrink too.
     .replaceAll(/\[[12]m\]/g, '[5s]')
   writeFileSync(join(directory, 'alerts.yaml'), rules)
-  const targets = cluster.nodes.map(({ nodeId }) => cluster.httpAddress(nodeId).replace('http://', ''))
+  copyFileSync(join(security, 'authority.pem'), join(directory, 'authority.pem'))
   // The interval is also the scrape timeout, and a broker without a quorum waits 500 ms for the other nodes.
-  return readFileSync(scrapeConfig, 'utf8')
+  return readFileSync(join(security, 'prometheus.yaml'), 'utf8')
     .replace(/evaluation_interval: \d+s/, 'evaluation_interval: 500ms')
     .replace(/scrape_interval: \d+s/, 'scrape_interval: 2s')
-    .replace(/targets: \[.*\]/, `targets: [${targets.join(', ')}]`)
 }
 
 /** A process can always be stopped. A kafkajs consumer ignores `disconnect` while it rejoins after an outage. */
-function startConsumer(bootstrap: string): ChildProcess {
-  const line = `consume payments --group shop --property auto.commit.interval.ms=500 --brokers ${bootstrap}`
+function startConsumer(cluster: ProcessCluster): ChildProcess {
+  const line = `consume payments --group shop --property auto.commit.interval.ms=500 --command-config ${administratorFileOf(cluster)}`
   return spawn(process.execPath, [kavkaCommand, ...line.split(' ')], { stdio: ['ignore', 'ignore', 'inherit'] })
 }
 
 async function checkDeclared(cluster: ProcessCluster, metrics: readonly string[]): Promise<void> {
-  const text = await (await fetch(`${cluster.httpAddress(1)}/metrics`)).text()
+  const text = await securedMetricsOf(cluster, 1)
   const missing = metrics.filter((name) => !text.includes(`# TYPE ${name} `))
   same(missing, [], 'metrics that the node does not declare')
   const reference = readFileSync(metricsReference, 'utf8')

@@ -1,4 +1,4 @@
-/** A cluster secured with `kavka secure --acls`. Its users and ACLs are created with Kafka's own tools. */
+/** A cluster secured with `kavka secure`. Its users and ACLs are created with Kafka's own tools. */
 import { appendFileSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ToolHost } from '../../support/apache-kafka/tool-host.ts'
@@ -36,7 +36,7 @@ export class SecuredCluster {
     const cluster = await ProcessCluster.create()
     const closed = new SecuredCluster(cluster, issuer)
     try {
-      secureCluster(cluster, '--acls')
+      secureCluster(cluster)
       const passwords = users.map(({ name, password }) => `user_${name}="${password}"`).join(' ')
       for (const { propertiesFile } of cluster.nodes) {
         appendFileSync(

@@ -3,7 +3,7 @@
  * including during certificate renewal and broker kills.
  */
 import type { ProcessCluster } from '../../support/process/process-cluster.ts'
-import { secureCluster } from '../../support/process/secure-cluster.ts'
+import { secureCluster, securedMetricsOf } from '../../support/process/secure-cluster.ts'
 import { eventually } from '../../support/process/eventually.ts'
 import { freshName, same } from '../check.ts'
 import type { CompatCheck, CompatSuite } from '../check.ts'
@@ -131,10 +131,7 @@ async function renewAndKillEach(cluster: ProcessCluster): Promise<void> {
 async function watchThrottled(cluster: ProcessCluster, throttled: Set<string>, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     for (const { nodeId } of cluster.nodes) {
-      const text = await fetch(`${cluster.httpAddress(nodeId)}/metrics`).then(
-        (answer) => answer.text(),
-        () => '',
-      )
+      const text = await securedMetricsOf(cluster, nodeId).catch(() => '')
       for (const [, user, ms] of text.matchAll(/^kafka_server_produce_throttle_time\{user="([^"]*)".*\} (\S+)$/gm))
         if (Number(ms) > 0) throttled.add(user!)
     }

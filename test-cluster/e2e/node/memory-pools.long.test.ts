@@ -6,7 +6,7 @@ import { ClusterClient } from '../../support/client/cluster-client.ts'
 import { openConnection } from '../../support/client/open-connection.ts'
 import { eventually } from '../../support/process/eventually.ts'
 import { ProcessCluster } from '../../support/process/process-cluster.ts'
-import { secureCluster } from '../../support/process/secure-cluster.ts'
+import { secureCluster, securedMetricsOf } from '../../support/process/secure-cluster.ts'
 
 const CLIENTS = 20
 const records = buildBatch([{ timestamp: Date.now(), key: null, value: Buffer.alloc(900_000, 'kavka') }])
@@ -16,7 +16,7 @@ let cluster: ProcessCluster
 afterAll(() => cluster?.dispose())
 
 async function poolMetrics(name: string): Promise<readonly number[]> {
-  const text = await (await fetch(`${cluster.httpAddress(1)}/metrics`)).text()
+  const text = await securedMetricsOf(cluster, 1)
   return [...text.matchAll(new RegExp(`^kavka_network_memory_pool_${name}\\S* (.+)$`, 'gm'))].map(([, value]) =>
     Number(value),
   )

@@ -14,7 +14,7 @@ test('one command secures a cluster and explains how to connect', async () => {
   try {
     const said = kavka('secure', cluster.directory)
     expect(said).toMatch(/sasl.mechanism=SCRAM-SHA-512[^]*new Kafka\(/)
-    expect(said).toContain('Metrics are still served without authentication')
+    expect(said).toMatch(/prometheus --config.file=\S+security\/prometheus.yaml/)
     await cluster.startAll()
     expect(listeningPorts(cluster.node(1).pid)).toEqual(portsNamedIn(cluster.node(1).propertiesFile))
     const login = ['--command-config', join(cluster.directory, 'security/admin.properties')]

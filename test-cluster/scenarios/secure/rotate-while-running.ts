@@ -32,7 +32,7 @@ export async function rotateWhileRunning(log: (line: string) => void): Promise<R
       (error: { readonly stderr: string }) => log(`${what}: ${error.stderr.trim()}`),
     )
   try {
-    await kavka('secure', directory, '--acls', '--console')
+    await kavka('secure', directory, '--console')
     await cluster.startAll()
     await grow(cluster)
     // The client reads its trust store and password again after each step, as a restarted application would.

@@ -1,8 +1,5 @@
-import { join } from 'node:path'
-import { loadClientConfig, readPropertiesFile, securityOf } from '@kavka/client'
-import type { ConnectionSecurity } from '@kavka/client'
 import { ProcessCluster } from '../../support/process/process-cluster.ts'
-import { secureCluster } from '../../support/process/secure-cluster.ts'
+import { administratorSecurityOf, secureCluster } from '../../support/process/secure-cluster.ts'
 import { restartEach } from './restart-each.ts'
 import type { Verdict } from '../../support/load/verdict.ts'
 import { WriteLoad } from '../../support/load/write-load.ts'
@@ -28,7 +25,7 @@ export async function secureWhileRunning(log: (line: string) => void = () => {})
       bootstrap: cluster.bootstrap,
       topic: 'after',
       partitions: 3,
-      security: securityIn(cluster),
+      security: administratorSecurityOf(cluster),
     })
     const verdicts = [await verdictOf(before)]
     secureCluster(cluster)
@@ -47,10 +44,6 @@ export async function secureWhileRunning(log: (line: string) => void = () => {})
   } finally {
     await cluster.dispose()
   }
-}
-
-function securityIn({ directory }: ProcessCluster): ConnectionSecurity {
-  return securityOf(loadClientConfig(readPropertiesFile(join(directory, 'security', 'admin.properties'))))
 }
 
 async function verdictOf(load: WriteLoad): Promise<Verdict> {

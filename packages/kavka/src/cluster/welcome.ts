@@ -54,13 +54,18 @@ function hints(brokers: readonly StartedMember[]): string {
   const where = clientFile === null ? elsewhere : ` --command-config ${clientFile}`
   return `
 Connect any Kafka client to ${brokers.map(({ clientAddress }) => clientAddress).join(',')}${clientFile === null ? '' : `, with the settings in ${clientFile}`}
-
+${scrapeLine(clientFile)}
 Try it from another shell:
   ${kavka} produce greetings hello --create${where}
   ${kavka} consume greetings --group readers${where}
   ${kavka} group describe readers${where}
   ${killCommand(brokers.at(-1)!)}   # kill a node to test failover
 `
+}
+
+function scrapeLine(clientFile: string | null): string {
+  const file = clientFile === null ? null : join(dirname(clientFile), 'prometheus.yaml')
+  return file !== null && existsSync(file) ? `Prometheus scrapes the metrics with ${file}\n` : ''
 }
 
 /** Returns the admin client properties file written by `kavka secure`, or null if the cluster is not secured. */

@@ -4,12 +4,14 @@ import { appended } from '../session/client-options.ts'
 interface SecureCommandOptions {
   readonly host?: readonly string[]
   readonly installedAt?: string
-  readonly acls?: true
+  readonly acls?: boolean
+  readonly httpTls?: boolean
+  readonly metricsAuth?: boolean
   readonly console?: true
   readonly transition?: true
 }
 
-/** `kavka secure DIRECTORY`: enables TLS and SASL in a cluster's properties files. */
+/** `kavka secure DIRECTORY`: enables TLS, SASL and ACLs in a cluster's properties files. */
 export function addSecureCommand(program: Command): void {
   program
     .command('secure')
@@ -19,24 +21,33 @@ export function addSecureCommand(program: Command): void {
       '--installed-at <directory>',
       'path of the directory on the node hosts (default: as in the previous run, or else its current path)',
     )
-    .option('--acls', 'enable ACL authorization, with the administrator as a super user')
-    .option('--console', 'serve the web console over HTTPS; the metrics and health checks then use HTTPS too')
+    .option('--acls', 'enable ACL authorization, with the administrator as a super user (default in a first run)')
+    .option('--no-acls', 'let every authenticated user do everything')
+    .option('--http-tls', 'require HTTPS on the HTTP ports that other hosts can reach (default in a first run)')
+    .option('--no-http-tls', 'serve plain HTTP, for a proxy that terminates TLS')
+    .option(
+      '--metrics-auth',
+      'require the credential in security/prometheus.yaml for the metrics (default in a first run)',
+    )
+    .option('--no-metrics-auth', 'serve the metrics, with their topic, group and user names, to everyone')
+    .option('--console', 'enable the web console where it is off, and require HTTPS even on a loopback address')
     .option(
       '--transition',
-      'for a running cluster: keep accepting unsecured connections until you run the command again without this option',
+      'for a running cluster: keep accepting its current clients until you run the command again without this option',
     )
     .description(
-      'enable TLS and SASL: generate certificates, a cluster secret and an administrator, and update the properties files',
+      'enable TLS, SASL and ACLs: generate certificates, credentials and a Prometheus configuration, and update the properties files',
     )
     .action(async (directory: string, given: SecureCommandOptions) => {
-      const { host = [], installedAt, acls, transition } = given
+      const { host = [], installedAt, acls, httpTls, metricsAuth, transition } = given
       const [{ secureDirectory }, { securedText }] = await Promise.all([
         import('../secure/secure-directory.ts'),
         import('../secure/connecting.ts'),
       ])
       const phase = transition === true ? 'transition' : 'closed'
-      const options = { hosts: host, installedAt: installedAt ?? null, phase, hasAcls: acls === true } as const
+      const protections = { acls, 'http-tls': httpTls, 'metrics-auth': metricsAuth }
+      const options = { hosts: host, installedAt: installedAt ?? null, phase, protections } as const
       const secured = await secureDirectory(directory, { ...options, hasConsole: given.console === true })
-      process.stdout.write(securedText(secured, { ...options, directory }))
+      process.stdout.write(securedText(secured, { phase, directory }))
     })
 }

@@ -15,7 +15,7 @@ const DAY_MS = 24 * 3_600_000
 const AUTHORITY_DAYS = 3_650
 const NODE_DAYS = 730
 const THIS_MACHINE = ['localhost', '127.0.0.1', '::1']
-const ANYWHERE = new Set(['', '0.0.0.0', '::'])
+export const ANYWHERE = new Set(['', '0.0.0.0', '::'])
 
 export const AUTHORITY_NAME = 'Kavka cluster authority'
 export const AUTHORITY_FILE = 'authority.pem'
@@ -88,7 +88,7 @@ export function certificateFileOf({ config }: LoadedNodeSettings, security: stri
 export function ownNamesOf({ config, layout }: LoadedNodeSettings): readonly string[] {
   const listenerHosts = layout.listeners.flatMap(({ bindHost, advertisedHost }) => [bindHost, advertisedHost])
   const voter = layout.voters.filter(({ nodeId }) => nodeId === config.nodeId).map(({ host }) => host)
-  return [...listenerHosts, ...voter, ...THIS_MACHINE]
+  return [...listenerHosts, layout.http.host, ...voter, ...THIS_MACHINE]
 }
 
 /** Returns the host names and IP addresses in a certificate file, or none if the file does not exist. */

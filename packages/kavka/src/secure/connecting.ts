@@ -1,5 +1,6 @@
 import { relative } from 'node:path'
 import { commandName } from '../command-name.ts'
+import { nextStepsText, openProtectionsText } from './protections-text.ts'
 import type { SecuredCluster } from './secure-directory.ts'
 import { MECHANISM } from './secured-lines.ts'
 import type { SecureOptions } from './secured-lines.ts'
@@ -8,8 +9,15 @@ import type { SecureOptions } from './secured-lines.ts'
  * Connection instructions for a secured cluster, by client type. Passwords are never printed, because terminal output
  * may be recorded.
  */
-export function connecting({ brokers, authorityFile, clientFile, administrator: { name } }: SecuredCluster): string {
+export function connecting(secured: SecuredCluster): string {
+  const { brokers, authorityFile, clientFile, administrator, protections } = secured
+  const { name } = administrator
   const file = near(clientFile)
+  const grant = protections.every(({ acls }) => acls === 'off')
+    ? ''
+    : `A new user has no permissions until you grant them with ACLs:
+  ${commandName()} acl create alice --producer --topic orders --command-config ${file}
+`
   return `Java, and Kafka's tools with --command-config: use ${file}.
 
 librdkafka (Python, Go, C#, PHP …):
@@ -29,31 +37,25 @@ kafkajs:
 
 The password of ${name} is in ${file}. To create more users:
   ${commandName()} user create alice --command-config ${file}
-`
+${grant}`
 }
-
-const OPEN_METRICS = `Metrics are still served without authentication. To require it, set kavka.http.users=NAME:PASSWORD in each file and use
-HTTPS (--console or kavka.http.tls=true), or disable the HTTP port with kavka.http.port=-1.
-`
 
 export function securedText(
   secured: SecuredCluster,
-  { phase, directory, installedAt }: Pick<SecureOptions, 'phase' | 'installedAt'> & { readonly directory: string },
+  run: Pick<SecureOptions, 'phase'> & { readonly directory: string },
 ): string {
-  const kavka = commandName()
-  const next =
-    phase === 'closed'
-      ? 'Start the nodes, or restart them if they were already secured.'
-      : `Do a rolling restart. Unsecured connections are still accepted, so configure the clients' credentials now. Then run
-\`${kavka} secure ${directory}${installedAt === null ? '' : ` --installed-at ${installedAt}`}\` and do another rolling restart to require authentication.`
   return `Updated ${secured.members.map(near).join(', ')}. Certificates and passwords are in ${near(secured.clientFile).replace(/[^/]*$/, '')}
 Move authority-key.pem to a safe place: this CA key can impersonate any node. You need it to run this command again.
-${secured.hasOpenMetrics ? OPEN_METRICS : ''}${replacedStoresText(secured)}
-${next}
+${openProtectionsText(secured.protections, run.directory)}${replacedStoresText(secured)}
+${nextStepsText(secured.protections, run)}
 
 ${consoleText(secured)}
-
+${prometheusText(secured)}
 ${connecting(secured)}`
+}
+
+function prometheusText({ scrapeFile }: SecuredCluster): string {
+  return scrapeFile === null ? '' : `Metrics and alerts: prometheus --config.file=${near(scrapeFile)}\n`
 }
 
 function replacedStoresText({ replacedStores }: SecuredCluster): string {

@@ -8,8 +8,7 @@ import { certificateFileOf, namesIn, ownNamesOf } from './certificates.ts'
 import { ADMINISTRATOR_FILE } from './secured-directory.ts'
 import type { SecureOptions, User } from './secured-lines.ts'
 
-/** These remarks are stored in users' files and matched literally, so their text must not change. */
-const ACLS_TO_COME = '# Access control lists hold from when `kavka secure` runs without --transition.'
+/** This remark is stored in users' files and matched literally, so its text must not change. */
 const INSTALLED_AT = '# --installed-at '
 
 export function isSecured({ settings }: ClusterMember): boolean {
@@ -24,22 +23,17 @@ export function withEarlierChoices(
 ): SecureOptions {
   const secured = members.filter(isSecured)
   const lines = secured.flatMap((member) => readTextFile(member.file).split(/\r?\n/))
-  const hadAcls = lines.includes(ACLS_TO_COME) || secured.some((one) => one.settings.config.authorizerClassName !== '')
   const installedAt = lines.find((line) => line.startsWith(INSTALLED_AT))?.slice(INSTALLED_AT.length) ?? null
   return {
     ...options,
-    hasAcls: options.hasAcls || hadAcls,
     installedAt: options.installedAt ?? installedAt,
     hosts: [...options.hosts, ...sharedNames(secured, security)],
   }
 }
 
 /** The comments that record the choices which no setting shows. */
-export function remarksOf({ phase, hasAcls, installedAt }: SecureOptions): readonly string[] {
-  return [
-    ...(phase === 'transition' && hasAcls ? [ACLS_TO_COME] : []),
-    ...(installedAt === null ? [] : [`${INSTALLED_AT}${installedAt}`]),
-  ]
+export function remarksOf({ installedAt }: SecureOptions): readonly string[] {
+  return installedAt === null ? [] : [`${INSTALLED_AT}${installedAt}`]
 }
 
 /** `--host` added these names to every certificate. */

@@ -3,7 +3,10 @@
  * Each node keeps its previous port where possible, so that monitoring continues to work. An explicit port has no
  * automatic fallback, so ports that other nodes on the host need are avoided.
  */
+import { isLoopbackHost } from '@kavka/kernel'
+import type { NodeSettings } from '@kavka/node'
 import type { ClusterMember } from '../cluster/cluster-directory.ts'
+import { ANYWHERE } from './certificates.ts'
 
 type Settings = ClusterMember['settings']
 
@@ -17,6 +20,14 @@ export function httpPortsOf(nodes: readonly Settings[]): readonly number[] {
     ports.push(isChosen ? port : freeBelow(port, taken))
   }
   return ports
+}
+
+/** The name at which other programs reach a node's HTTP port. The node's certificate has it. */
+export function httpHostOf({ config, layout: { http, listeners, voters } }: NodeSettings): string {
+  const isOwnAddress = config.kavkaHttpHost !== null && !ANYWHERE.has(http.host)
+  if (isOwnAddress || isLoopbackHost(http.host)) return http.host
+  const asBroker = listeners.find(({ role }) => role === 'broker')?.advertisedHost
+  return asBroker ?? voters.find(({ nodeId }) => nodeId === config.nodeId)?.host ?? listeners[0]!.advertisedHost
 }
 
 /** `given` is the node's newly assigned HTTP port, if it has one. */

@@ -9,12 +9,12 @@ const END = '# --- end mark of `kavka secure`'
 const KEY = /^\s*([^\s=:#!][^\s=:]*)/
 
 /**
- * Appends `lines` in a marked block and comments out other lines with the same keys. `remarks` are comments at the top
- * of the block, for users and for the next run.
+ * Appends `lines` in a marked block and comments out other lines with the same keys. Null only comments out.
+ * `remarks` are comments at the top of the block, for users and for the next run.
  */
 export function withSecuredLines(
   text: string,
-  lines: ReadonlyMap<string, string>,
+  lines: ReadonlyMap<string, string | null>,
   remarks: readonly string[] = [],
 ): string {
   const kept = commentedOut(withoutSecuredLines(text), (key) => lines.has(key))

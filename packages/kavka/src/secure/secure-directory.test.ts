@@ -2,9 +2,12 @@ import { generateKeyPairSync, X509Certificate } from 'node:crypto'
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { readPropertiesFile } from '@kavka/client'
 import { parseProperties } from '@kavka/kernel'
 import { loadAuthority } from '@kavka/security'
+import { securedText } from './connecting.ts'
 import { secureDirectory } from './secure-directory.ts'
+import type { SecuredCluster } from './secure-directory.ts'
 import type { SecureOptions } from './secured-lines.ts'
 
 const AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
@@ -41,18 +44,14 @@ function addNode(id: number): void {
   writeFileSync(join(directory, `node-${id}.properties`), `${lines.join('\n')}\n`)
 }
 
-const secure = (options: Partial<SecureOptions> = {}): Promise<unknown> =>
-  secureDirectory(
-    directory,
-    { hosts: [], installedAt: null, phase: 'closed', hasAcls: false, ...options },
-    async () => KEY,
-  )
+const secure = (options: Partial<SecureOptions> = {}): Promise<SecuredCluster> =>
+  secureDirectory(directory, { hosts: [], installedAt: null, phase: 'closed', ...options }, async () => KEY)
 
 const settingOf = (id: number, key: string): string | undefined =>
   parseProperties(readFileSync(join(directory, `node-${id}.properties`), 'utf8')).get(key)
 
 test('a node added to a secured cluster gets the same authorization settings', async () => {
-  await secure({ hasAcls: true })
+  await secure()
   const file = join(directory, 'node-1.properties')
   writeFileSync(file, readFileSync(file, 'utf8').replace('super.users=User:admin', 'super.users=User:admin;User:ops'))
   addNode(2)
@@ -64,14 +63,105 @@ test('a node added to a secured cluster gets the same authorization settings', a
     ])
 })
 
-test.each([
-  ['requested at the start', [{ phase: 'transition', hasAcls: true }]],
-  ['already configured', [{ hasAcls: true }, { phase: 'transition' }, { phase: 'transition' }]],
-] as const)('authorization that was %s is enabled after the transition', async (_, runs) => {
-  for (const run of runs) await secure(run)
-  expect(settingOf(1, 'authorizer.class.name')).toBeUndefined()
+const fileOf = (id: number): string => join(directory, `node-${id}.properties`)
+const exposeHttp = (id = 1): void => appendFileSync(fileOf(id), 'kavka.http.host=0.0.0.0\n')
+const scrapeConfiguration = (): string => readFileSync(join(directory, 'security/prometheus.yaml'), 'utf8')
+
+const ENFORCED = ['authorizer.class.name', 'kavka.http.tls', 'kavka.http.users']
+const TRANSITIONS = ['kavka.security.transition', 'kavka.acls.transition', 'kavka.http.tls.transition']
+const NONE = { acls: false, 'http-tls': false, 'metrics-auth': false }
+const ALL = { acls: true, 'http-tls': true, 'metrics-auth': true }
+
+const protectionKeysOf = (id = 1): string[] =>
+  [...ENFORCED, ...TRANSITIONS].filter((key) => settingOf(id, key) !== undefined)
+
+describe('with an HTTP port that other hosts reach', () => {
+  beforeEach(() => exposeHttp())
+
+  test('a first run enables ACLs, HTTPS and authentication for the metrics', async () => {
+    const text = securedText(await secure(), { phase: 'closed', directory })
+    expect(protectionKeysOf()).toEqual(ENFORCED)
+    expect(text).not.toContain('Warning')
+    const [name, password] = settingOf(1, 'kavka.http.users')!.split(':')
+    expect(scrapeConfiguration()).toContain(`username: ${name}\n      password: "${password}"`)
+    expect(scrapeConfiguration()).toContain('["localhost:8102"]\n        labels: {__scheme__: https}')
+    expect(text).not.toContain(password)
+  })
+
+  test.each([
+    ['acls', 'authorizer.class.name'],
+    ['http-tls', 'kavka.http.tls'],
+    ['metrics-auth', 'kavka.http.users'],
+  ] as const)('--no-%s lasts until it is reversed, and cannot be chosen afterwards', async (name, key) => {
+    await secure({ protections: { [name]: false } })
+    addNode(2)
+    exposeHttp(2)
+    expect(securedText(await secure(), { phase: 'closed', directory })).toContain(`${directory} --${name}\``)
+    for (const id of [1, 2]) expect(protectionKeysOf(id)).toEqual(ENFORCED.filter((one) => one !== key))
+    await secure({ protections: { [name]: true } })
+    const before = readFileSync(fileOf(1), 'utf8')
+    await expect(secure({ protections: { [name]: false } })).rejects.toThrow(`--no-${name} would weaken`)
+    expect([protectionKeysOf(), readFileSync(fileOf(1), 'utf8')]).toEqual([ENFORCED, before])
+  })
+
+  test('a transition keeps the credential that Prometheus has already been given', async () => {
+    await secure({ phase: 'transition' })
+    const given = scrapeConfiguration()
+    await secure({ phase: 'transition' })
+    expect(protectionKeysOf()).toEqual(['kavka.http.tls', ...TRANSITIONS])
+    await secure()
+    expect([protectionKeysOf(), scrapeConfiguration()]).toEqual([ENFORCED, given])
+    expect(given).toContain(settingOf(1, 'kavka.http.users')!.split(':')[1])
+  })
+
+  test('--transition reopens nothing, not even on a new node', async () => {
+    await secure()
+    addNode(2)
+    exposeHttp(2)
+    const text = securedText(await secure({ phase: 'transition' }), { phase: 'transition', directory })
+    expect([protectionKeysOf(1), protectionKeysOf(2)]).toEqual([ENFORCED, ENFORCED])
+    expect(text).toContain('The Kafka listeners still require TLS and SASL')
+  })
+
+  test('a cluster with only TLS and SASL gets the rest in two steps, and its listeners stay closed', async () => {
+    await secure({ protections: NONE })
+    await secure({ phase: 'transition', protections: ALL })
+    expect(protectionKeysOf()).toEqual(['kavka.http.tls', 'kavka.acls.transition', 'kavka.http.tls.transition'])
+    await secure()
+    expect(protectionKeysOf()).toEqual(ENFORCED)
+  })
+
+  test('a transition setting outside the block ends with the transition', async () => {
+    await secure()
+    appendFileSync(fileOf(1), 'kavka.security.transition=true\n')
+    await secure()
+    expect(protectionKeysOf()).toEqual(ENFORCED)
+  })
+})
+
+test('a loopback HTTP port gets HTTPS when it is opened to other hosts', async () => {
   await secure()
-  expect(settingOf(1, 'authorizer.class.name')).toBe(AUTHORIZER)
+  expect(protectionKeysOf()).toEqual(['authorizer.class.name', 'kavka.http.users'])
+  exposeHttp()
+  await secure()
+  expect(protectionKeysOf()).toEqual(ENFORCED)
+})
+
+test("the user's own metrics credentials stay, also on a new node", async () => {
+  appendFileSync(fileOf(1), 'kavka.http.users=ops:own\n')
+  await secure()
+  addNode(2)
+  await secure()
+  expect(settingOf(1, 'kavka.http.users')).toMatch(/^ops:own,kavka-prometheus:[\w-]+$/)
+  expect(settingOf(2, 'kavka.http.users')).toBe(settingOf(1, 'kavka.http.users'))
+})
+
+test('admin.properties names the installed CA, and also works before it is installed', async () => {
+  const { clientFile, authorityFile } = await secure({ installedAt: join(directory, 'installed') })
+  const location = 'ssl.truststore.location'
+  const written = parseProperties(readFileSync(clientFile, 'utf8')).get(location)
+  expect(written).toBe(join(directory, 'installed/security/authority.pem'))
+  expect(readPropertiesFile(clientFile)[location]).toBe(authorityFile)
 })
 
 test('a renewed certificate keeps all names of the previous one', async () => {
@@ -114,12 +204,17 @@ describe('the console', () => {
     expect(consoleSettings()).toEqual(['kavka.console.enable=true'])
   })
 
-  test('needs --console on other addresses, which also enables HTTPS', async () => {
-    writeFileSync(file(), 'kavka.http.host=0.0.0.0\n', { flag: 'a' })
-    expect(await secure()).toMatchObject({ consoleUrl: null })
-    await secure({ hasConsole: true })
+  test('uses HTTPS on other addresses', async () => {
+    exposeHttp()
     expect(await secure()).toMatchObject({ consoleUrl: 'https://localhost:8102' })
     expect(consoleSettings()).toEqual(['kavka.console.enable=true', 'kavka.http.tls=true'])
+  })
+
+  test('needs --console behind a proxy that terminates TLS', async () => {
+    exposeHttp()
+    const protections = { 'http-tls': false }
+    expect(await secure({ protections })).toMatchObject({ consoleUrl: null })
+    expect(await secure({ protections, hasConsole: true })).toMatchObject({ consoleUrl: 'http://localhost:8102' })
   })
 
   test('is not enabled by a renewal', async () => {

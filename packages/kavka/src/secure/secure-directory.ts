@@ -4,7 +4,7 @@
  */
 import { basename, join } from 'node:path'
 import { addressText } from '@kavka/client'
-import { isLoopbackHost, makeDirectory, parseProperties, readTextFile } from '@kavka/kernel'
+import { makeDirectory, parseProperties, readTextFile } from '@kavka/kernel'
 import type { NodeSettings } from '@kavka/node'
 import type { KeyGenerator } from '@kavka/security'
 import { readClusterDirectory } from '../cluster/cluster-directory.ts'
@@ -12,10 +12,13 @@ import type { ClusterMember } from '../cluster/cluster-directory.ts'
 import { settingsOf } from '../node/node-settings.ts'
 import { readSettingsFile } from '../node/properties-files.ts'
 import { AUTHORITY_FILE, authorityIn, certificateFileOf, ownHostName, renewCertificate } from './certificates.ts'
-import { consoleLines } from './console-lines.ts'
 import { administratorIn, isSecured, remarksOf, userIn, withEarlierChoices } from './earlier-choices.ts'
-import { httpPortsOf } from './http-ports.ts'
+import { httpLines } from './http-lines.ts'
+import { httpHostOf, httpPortsOf } from './http-ports.ts'
 import { withSecuredLines } from './properties-text.ts'
+import { protectionRemarks, protectionsOf } from './protections.ts'
+import type { NodeProtections } from './protections.ts'
+import { scraperOf, writeScrapeConfiguration } from './scrape-configuration.ts'
 import { accessOfNode, newSecret, ownerOf, writeSecret } from './secret-files.ts'
 import { ADMINISTRATOR_FILE, SECURITY_DIRECTORY, securityDirectoryIn } from './secured-directory.ts'
 import { clientLines, securedLines } from './secured-lines.ts'
@@ -28,8 +31,9 @@ export interface SecuredCluster {
   /** The file for `--command-config`. It contains the administrator's password. */
   readonly clientFile: string
   readonly administrator: User
-  /** True if a node serves metrics without authentication. */
-  readonly hasOpenMetrics: boolean
+  readonly protections: readonly NodeProtections[]
+  /** The Prometheus configuration. Null if no node has a fixed HTTP port. */
+  readonly scrapeFile: string | null
   /** Null if no node serves the console. */
   readonly consoleUrl: string | null
   /** The properties files that named a key store or trust store of the user's own, which the nodes will not use. */
@@ -47,29 +51,33 @@ export async function secureDirectory(
   const here = securityDirectoryIn(directory)
   const options = withEarlierChoices(given, members, here)
   const there = options.installedAt === null ? here : join(options.installedAt, SECURITY_DIRECTORY)
+  const protections = members.map((member) => protectionsOf(member, members, options))
   makeDirectory(here, 0o755)
   const authority = await authorityIn(here, newKey)
-  const secured = members.filter(isSecured).map(({ settings }) => settings)
-  const secrets = secretsOf(secured[0])
-  const httpPorts = httpPortsOf(members.map(({ settings }) => settings))
+  const secured = members.filter(isSecured)
+  const secrets = secretsOf(secured[0]?.settings)
+  const nodes = members.map(({ settings }) => settings)
+  const scraper = scraperOf(nodes, here)
+  const httpPorts = httpPortsOf(nodes)
   const written: NodeSettings[] = []
   const replacedStores: string[] = []
   for (const [index, member] of members.entries()) {
     const { file, settings } = member
     await renewCertificate(member, authority, { security: here, hosts: [...options.hosts, ownHostName()] })
     // A node added to a secured cluster inherits the security settings of the others.
-    const models = isSecured(member) ? [settings] : secured
-    const { config } = models[0] ?? settings
+    const models = isSecured(member) ? [member] : secured
+    const { config } = (models[0] ?? member).settings
+    const own = protections[index]!
     const files = { node: certificateFileOf(settings, there), authority: join(there, AUTHORITY_FILE) }
     const lines = new Map([
-      ...securedLines({ layout: settings.layout, config }, secrets, files, options),
-      ...consoleLines(settings, { isRequested: options.hasConsole === true, models }),
+      ...securedLines({ layout: settings.layout, config }, secrets, files, own),
+      ...httpLines(member, { protections: own, isConsoleRequested: options.hasConsole === true, models, scraper }),
       ['kavka.http.port', String(httpPorts[index])],
     ])
     const access = accessOfNode(file, settings.layout.dataDirectories)
     const text = readTextFile(file)
     if (replacesStore(text, lines)) replacedStores.push(file)
-    writeSecret(file, withSecuredLines(text, lines, remarksOf(options)), access)
+    writeSecret(file, withSecuredLines(text, lines, [...protectionRemarks(own), ...remarksOf(options)]), access)
     // Validate the result now instead of at the next start.
     written.push(settingsOf(readSettingsFile(file), file))
   }
@@ -82,12 +90,9 @@ export async function secureDirectory(
     clientFile,
     withSecuredLines(
       '# For `--command-config`: the first administrator.\n',
-      clientLines(brokers, authorityFile, administrator),
+      clientLines(brokers, join(there, AUTHORITY_FILE), administrator),
     ),
     ownerOf(members[0]!.file),
-  )
-  const hasOpenMetrics = members.some(
-    ({ settings: { config, layout } }) => layout.http.port >= 0 && config.kavkaHttpUsers.length === 0,
   )
   return {
     members: members.map(({ file }) => file),
@@ -95,14 +100,15 @@ export async function secureDirectory(
     authorityFile,
     clientFile,
     administrator,
-    hasOpenMetrics,
+    protections,
+    scrapeFile: writeScrapeConfiguration(written, { security: here, scraper, access: ownerOf(members[0]!.file) }),
     consoleUrl: consoleUrlOf(written),
     replacedStores,
   }
 }
 
 /** Compares only the file names, because `--installed-at` can change the directory. */
-function replacesStore(text: string, lines: ReadonlyMap<string, string>): boolean {
+function replacesStore(text: string, lines: ReadonlyMap<string, string | null>): boolean {
   const before = parseProperties(text)
   return ['ssl.keystore.location', 'ssl.truststore.location'].some(
     (key) => before.has(key) && basename(before.get(key)!) !== basename(lines.get(key)!),
@@ -112,9 +118,8 @@ function replacesStore(text: string, lines: ReadonlyMap<string, string>): boolea
 function consoleUrlOf(nodes: readonly NodeSettings[]): string | null {
   const node = nodes.find(({ config, layout }) => config.kavkaConsoleEnable && layout.isBroker)
   if (node === undefined) return null
-  const { http, listeners } = node.layout
-  const host = isLoopbackHost(http.host) ? http.host : listeners.find(({ role }) => role === 'broker')!.advertisedHost
-  return `${node.config.kavkaHttpTls ? 'https' : 'http'}://${addressText({ host, port: http.port })}`
+  const address = addressText({ host: httpHostOf(node), port: node.layout.http.port })
+  return `${node.config.kavkaHttpTls ? 'https' : 'http'}://${address}`
 }
 
 /** Returns the secrets of an already secured node, or generates new ones. */

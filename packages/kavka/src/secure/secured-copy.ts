@@ -1,6 +1,7 @@
 import { cpSync, existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { makeDirectory } from '@kavka/kernel'
+import { openProtectionsText } from './protections-text.ts'
 import { secureDirectory } from './secure-directory.ts'
 
 const COPY = join('data', 'secured')
@@ -15,6 +16,7 @@ export async function securedCopy(directory: string): Promise<string> {
     // Keep an existing copy, because clients already use its passwords.
     if (!existsSync(join(COPY, name))) cpSync(join(directory, name), join(COPY, name))
   }
-  await secureDirectory(COPY, { hosts: [], installedAt: null, phase: 'closed', hasAcls: false })
+  const { protections } = await secureDirectory(COPY, { hosts: [], installedAt: null, phase: 'closed' })
+  process.stderr.write(openProtectionsText(protections, COPY))
   return COPY
 }

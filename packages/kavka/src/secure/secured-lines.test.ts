@@ -8,7 +8,7 @@ const secrets = {
   administrator: { name: 'admin', password: 'x' },
 }
 
-function linesFor(settings: Readonly<Record<string, string>>): readonly (string | undefined)[] {
+function linesFor(settings: Readonly<Record<string, string>>): readonly (string | null | undefined)[] {
   const loaded = loadBrokerConfig(
     new Map(Object.entries({ 'node.id': '1', 'log.dirs': '/x', 'controller.quorum.voters': '1@a:1', ...settings })),
   )
@@ -22,7 +22,7 @@ function linesFor(settings: Readonly<Record<string, string>>): readonly (string 
     { layout, config: loaded.value.config },
     secrets,
     { node: 'n', authority: 'a' },
-    { phase: 'closed', hasAcls: false },
+    { listeners: 'enforced', acls: 'enforced' },
   )
   return [lines.get('sasl.enabled.mechanisms'), lines.get('super.users')]
 }

@@ -1,5 +1,6 @@
 import { formatLoginModule } from '@kavka/security'
 import type { LoadedNodeSettings } from '../node/node-settings.ts'
+import type { NodeProtections, ProtectionOptions } from './protections.ts'
 
 export const MECHANISM = 'SCRAM-SHA-512'
 export const SECRET = 'kavka.cluster.secret'
@@ -7,16 +8,11 @@ export const ALTERNATE_SECRET = 'kavka.cluster.alternate.secret'
 const MECHANISMS = [MECHANISM, 'SCRAM-SHA-256']
 const LOGIN_MODULE = 'org.apache.kafka.common.security.scram.ScramLoginModule'
 
-export interface SecureOptions {
+export interface SecureOptions extends ProtectionOptions {
   /** Additional host names that do not appear in the properties files. */
   readonly hosts: readonly string[]
   /** The path of the directory on the node hosts. If null, the directory's current path is used. */
   readonly installedAt: string | null
-  readonly phase: 'transition' | 'closed'
-  /** Enables ACL authorization. */
-  readonly hasAcls: boolean
-  /** Enables the web console, and HTTPS on the HTTP port. */
-  readonly hasConsole?: boolean
 }
 
 export interface User {
@@ -38,13 +34,14 @@ export interface CertificateFiles {
 
 /**
  * The settings that secure a node: SASL over TLS for clients, TLS for controllers, and authentication between nodes.
+ * Null removes a setting.
  */
 export function securedLines(
   { layout, config }: Pick<LoadedNodeSettings, 'layout' | 'config'>,
   { clusterSecret, alternateSecret, administrator }: Secrets,
   files: CertificateFiles,
-  { phase, hasAcls }: Pick<SecureOptions, 'phase' | 'hasAcls'>,
-): ReadonlyMap<string, string> {
+  { listeners, acls }: Pick<NodeProtections, 'listeners' | 'acls'>,
+): ReadonlyMap<string, string | null> {
   const names = new Map([
     ...layout.listeners.map(({ name, role }) => [name, role] as const),
     [layout.controllerListener, 'controller'] as const,
@@ -63,11 +60,11 @@ export function securedLines(
     [SECRET, clusterSecret],
     ...(alternateSecret === null ? [] : [[ALTERNATE_SECRET, alternateSecret] as const]),
     ['super.users', [...new Set([`User:${administrator.name}`, ...superUsers])].join(';')],
-    // During the transition some clients are still anonymous, so ACLs cannot be granted to them.
-    ...(hasAcls && phase === 'closed'
+    ...(acls === 'enforced'
       ? [['authorizer.class.name', 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'] as const]
       : []),
-    ...(phase === 'transition' ? [['kavka.security.transition', 'true'] as const] : []),
+    ['kavka.acls.transition', acls === 'pending' ? 'true' : null],
+    ['kavka.security.transition', listeners === 'pending' ? 'true' : null],
   ])
 }
 

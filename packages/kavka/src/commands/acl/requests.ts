@@ -24,6 +24,6 @@ export function checkAcls(acls: readonly Acl[], results: readonly Outcome[], don
 
 function noAuthorizerError(): UsageError {
   return new UsageError(
-    'kavka: ACLs are disabled (SECURITY_DISABLED): set authorizer.class.name on every node, or run `kavka secure --acls`',
+    'kavka: ACLs are disabled (SECURITY_DISABLED): set authorizer.class.name on every node, or run `kavka secure DIRECTORY --acls` (for `kavka cluster --secure`, the directory is data/secured)',
   )
 }

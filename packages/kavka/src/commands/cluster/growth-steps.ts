@@ -14,6 +14,7 @@ import { readSettingsFile } from '../../node/properties-files.ts'
 import { confirm } from '../../output/confirm.ts'
 import { print } from '../../output/print.ts'
 import { hasSecuredLines, withoutSecuredLines, withSettings } from '../../secure/properties-text.ts'
+import { phaseOf } from '../../secure/protections.ts'
 import { accessOf, writeSecret } from '../../secure/secret-files.ts'
 import { secureDirectory } from '../../secure/secure-directory.ts'
 import { administratorOptions } from '../../secure/secured-directory.ts'
@@ -59,9 +60,8 @@ export async function prepareGrowth(
       writeSecret(file, withSettings(withoutSecuredLines(text), changes), accessOf(first.file))
       settingsOf(readSettingsFile(file), file)
     }
-    const phase = first.settings.config.kavkaSecurityTransition ? 'transition' : 'closed'
     if (missing.length > 0 && hasSecuredLines(text))
-      await secureDirectory(directory, { hosts: [], installedAt: null, phase, hasAcls: false })
+      await secureDirectory(directory, { hosts: [], installedAt: null, phase: phaseOf(first) })
   } catch (error) {
     // A file without its security settings must not be mistaken for a finished one.
     for (const { file } of missing) rmSync(file, { force: true })

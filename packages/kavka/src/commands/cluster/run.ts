@@ -10,7 +10,10 @@ export function clusterCommand(program: Command): Command {
       '[directory]',
       'directory with one .properties file per node (default: three nodes on ports 9092 to 9094, with data in data/)',
     )
-    .option('--secure', 'enable TLS and SASL; certificates and credentials are generated in data/secured on first use')
+    .option(
+      '--secure',
+      'secure the cluster as `kavka secure` does; its files are generated in data/secured on first use',
+    )
     .description('run a local multi-node cluster, or inspect and rebalance a cluster')
     .action(async (directory: string | undefined, { secure }: { readonly secure?: true }, cluster: Command) => {
       if (directory !== undefined && /^[\w-]+$/.test(directory) && !existsSync(directory)) {

@@ -34,7 +34,7 @@ beforeEach(async () => {
 afterEach(() => rmSync(directory, { recursive: true }))
 
 const secure = (): Promise<unknown> =>
-  secureDirectory(directory, { hosts: [], installedAt: null, phase: 'closed', hasAcls: false }, oldKey)
+  secureDirectory(directory, { hosts: [], installedAt: null, phase: 'closed' }, oldKey)
 const current = (): SecuredDirectory => readSecuredDirectory(directory)
 const read = (name: string): string => readFileSync(join(directory, 'security', name), 'utf8')
 

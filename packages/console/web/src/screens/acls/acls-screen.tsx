@@ -70,7 +70,7 @@ export function AclsScreen() {
       {!isEnabled && (
         <Notice tone="info" title="Authorization is disabled: every client can do everything">
           <p>
-            To enable it, run <code>kavka secure --acls</code> or set <code>authorizer.class.name</code>.
+            To enable it, run <code>kavka secure DIRECTORY --acls</code> or set <code>authorizer.class.name</code>.
           </p>
         </Notice>
       )}
