@@ -33,7 +33,7 @@ interface Declaration {
   readonly setting: string
   /** Records a choice that no setting shows yet. It is matched literally in users' files, so it must not change. */
   readonly remark: string
-  isEnforced(config: BrokerConfig): boolean
+  readonly isEnforced: (config: BrokerConfig) => boolean
 }
 
 const DECLARATIONS: Readonly<Record<Protection, Declaration>> = {

@@ -11,8 +11,8 @@ import { newSecret, writeSecret } from './secret-files.ts'
 import type { Access } from './secret-files.ts'
 import type { User } from './secured-lines.ts'
 
-export const SCRAPE_FILE = 'prometheus.yaml'
-export const ALERTS_FILE = 'alerts.yaml'
+const SCRAPE_FILE = 'prometheus.yaml'
+const ALERTS_FILE = 'alerts.yaml'
 const SCRAPER = 'kavka-prometheus'
 const ALERTS = fileURLToPath(new URL('../../../../deploy/helm/kavka/monitoring/alerts.yaml', import.meta.url))
 

@@ -1,6 +1,6 @@
 /**
- * Sends every Kafka API and every HTTP route to a node from `kavka secure`, without authentication and as a user without
- * ACLs. A response may repeat a name from its request, but it must contain no other name and no record.
+ * Sends every Kafka API and every HTTP route to a node from `kavka secure`, without authentication and as a user
+ * without ACLs. A response may repeat a name from its request, but it must contain no other name and no record.
  */
 import { apis } from '@kavka/protocol'
 import { walkHttp } from './http-walk.ts'
