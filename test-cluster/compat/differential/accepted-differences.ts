@@ -453,6 +453,13 @@ export const acceptedDifferences: readonly AcceptedDifference[] = [
   },
   {
     api: 'DescribeConfigs',
+    field: '*/synonyms/listeners*/value',
+    kafka: '"PLAINTEXT://:9092"',
+    kavka: '"PLAINTEXT://127.0.0.1:9092"',
+    why: 'By default, a node accepts only local connections.',
+  },
+  {
+    api: 'DescribeConfigs',
     caseName: 'the broker',
     field: '*/listener.security.protocol.map/synonyms/*',
     why: 'The same values in a different order.',

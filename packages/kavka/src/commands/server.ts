@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { refuseUnreachableNode } from '../node/default-listeners.ts'
 import { withLastingData } from '../node/lasting-data.ts'
 import { readNodeSettings } from '../node/node-settings.ts'
 import type { LoadedNodeSettings } from '../node/node-settings.ts'
@@ -24,6 +25,7 @@ export function addServerCommand(program: Command): void {
       const settings = withLastingData(
         readNodeSettings({ file: file ?? null, environment: process.env, overrides: options.override }),
       )
+      refuseUnreachableNode(settings.layout, settings.givenKeys)
       if (options.check) return check(settings)
       const { runNode, withNewClusterWarning } = await import('../node/run-node.ts')
       if (settings.config.kavkaProcesses === 1 && furtherDirectoriesOf(settings).length === 0)

@@ -12,7 +12,11 @@ function start(name: string) {
   const environment = Object.fromEntries(
     lines.map((line) => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]),
   )
-  const { config, layout, clusterId, warnings } = readNodeSettings({ file: null, environment, overrides: [] })
+  const { config, layout, clusterId, warnings } = readNodeSettings({
+    file: null,
+    environment: { ...environment, KAVKA_IMAGE: '1' },
+    overrides: [],
+  })
   return {
     node: `${config.nodeId} ${config.processRoles.toSorted().join('+')}`,
     listeners: layout.listeners.map(({ name: listener, bindHost, bindPort, advertisedHost, advertisedPort }) => {

@@ -86,6 +86,6 @@ function passwordIn(path: string): string {
   }
 }
 
-function isInImage({ KAVKA_IMAGE }: Environment): boolean {
+export function isInImage({ KAVKA_IMAGE }: Environment): boolean {
   return KAVKA_IMAGE !== undefined && KAVKA_IMAGE !== ''
 }

@@ -23,9 +23,9 @@ test('KAFKA_ADVERTISED_LISTENERS does not change the listeners of the file', () 
   expect(bound(advertised, `listeners=${listeners.join(',')}\n`)).toEqual(listeners)
 })
 
-test('derives listeners from KAFKA_ADVERTISED_LISTENERS if none are set', () => {
+test('the image derives listeners from KAFKA_ADVERTISED_LISTENERS if none are set', () => {
   const advertised = 'PLAINTEXT://kafka.example.com:9092,CONTROLLER://kafka.example.com:9193'
-  expect(bound({ KAFKA_ADVERTISED_LISTENERS: advertised })).toEqual([
+  expect(bound({ KAVKA_IMAGE: '1', KAFKA_ADVERTISED_LISTENERS: advertised })).toEqual([
     'PLAINTEXT://0.0.0.0:9092',
     'CONTROLLER://0.0.0.0:9193',
   ])

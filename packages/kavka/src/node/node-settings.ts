@@ -4,7 +4,6 @@ import type { NodeSettings } from '@kavka/node'
 import {
   describeConfigError,
   layoutOf,
-  listenersBehind,
   loadBrokerConfig,
   propertiesOfEnvironment,
   quorumVotersOf,
@@ -14,6 +13,7 @@ import {
 } from '@kavka/kernel'
 import type { ConfigError } from '@kavka/kernel'
 import { UsageError } from '../usage-error.ts'
+import { withDefaultListeners } from './default-listeners.ts'
 import { mountedProperties, withDataOnVolume } from './image-paths.ts'
 import { withImageSecurity } from './image-security/image-security.ts'
 import { nodeVariablesIn, overridden } from './left-over-variables.ts'
@@ -44,9 +44,8 @@ export function readNodeSettings({ file, environment, overrides, root = '/' }: S
   const inFile =
     from === null ? new Map<string, string>() : isFileAlone ? readSettingsFile(from) : readPropertiesFile(from)
   const properties = new Map([...inFile, ...propertiesOfEnvironment(environment), ...overrides.map(parseOverride)])
-  const advertised = environment['KAFKA_ADVERTISED_LISTENERS'] ?? environment['KAFKA_CFG_ADVERTISED_LISTENERS']
-  if (advertised !== undefined && !properties.has('listeners')) properties.set('listeners', listenersBehind(advertised))
-  const secured = withImageSecurity(withDataOnVolume(properties, environment), environment, root)
+  const completed = withDataOnVolume(withDefaultListeners(properties, environment), environment)
+  const secured = withImageSecurity(completed, environment, root)
   const settings = withClusterIdVariable(secured.properties, environment)
   const ofEnvironment = [
     from === null ? null : overridden(from, inFile, environment),

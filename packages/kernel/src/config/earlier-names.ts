@@ -1,4 +1,5 @@
 /** Translates keys that older Kafka versions named differently, and keys that Kafka derives from other keys. */
+import { DEFAULT_BIND_HOST } from './listeners.ts'
 
 /** The properties with derived values added, and notes for the operator about them. */
 export interface Completed {
@@ -41,8 +42,8 @@ function fillInAddresses(properties: Map<string, string>, notes: string[]): void
   const [host, port, advertisedHost, advertisedPort] = ADDRESS_KEYS.map((key) => properties.get(key)?.trim())
   for (const key of used) properties.delete(key)
   const isBound = properties.has('listeners')
-  properties.getOrInsert('listeners', `PLAINTEXT://${host ?? ''}:${port ?? DEFAULT_PORT}`)
-  const advertised = advertisedHost ?? (advertisedPort === undefined ? undefined : host)
+  properties.getOrInsert('listeners', `PLAINTEXT://${host ?? DEFAULT_BIND_HOST}:${port ?? DEFAULT_PORT}`)
+  const advertised = advertisedHost ?? (advertisedPort === undefined || host === '' ? undefined : host)
   if (advertised !== undefined && !isBound) {
     properties.getOrInsert(
       'advertised.listeners',

@@ -3,6 +3,10 @@ import type { Result } from '../result.ts'
 
 export type SecurityProtocol = 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL'
 
+/** Bound if `listeners` is not set. `localhost` can resolve to ::1, which clients of 127.0.0.1 would miss. */
+export const DEFAULT_BIND_HOST = '127.0.0.1'
+export const DEFAULT_LISTENER = `PLAINTEXT://${DEFAULT_BIND_HOST}:9092`
+
 /** One entry of `listeners` or `advertised.listeners`. */
 export interface ListenerAddress {
   readonly name: string

@@ -1,11 +1,12 @@
 import { boolean, int, list, long, optionalInt, optionalString, string } from './config-key.ts'
 import { hostLimits } from './host-limits.ts'
+import { DEFAULT_LISTENER } from './listeners.ts'
 import { userPasswords } from './user-passwords.ts'
 
 /** Listeners, sockets and connections. */
 export const networkKeys = {
   listeners: list('listeners', {
-    default: ['PLAINTEXT://:9092'],
+    default: [DEFAULT_LISTENER],
     importance: 'HIGH',
     nonEmpty: true,
     doc: 'The addresses that this node binds, as NAME://HOST:PORT. An empty host or 0.0.0.0 binds all interfaces. Port 0 selects a free port.',

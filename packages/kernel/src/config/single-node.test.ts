@@ -51,10 +51,15 @@ test('explicit settings override derived ones', () => {
 
 test('a single controller with a voter address listens on it and keeps the configured replication factors', () => {
   const { config, layout, warnings } = start({ 'broker.id': '1', 'controller.quorum.voters': '1@kafka:9093' })
-  expect(addresses(layout)).toEqual(['PLAINTEXT://:9092', 'CONTROLLER://:9093'])
+  expect(addresses(layout)).toEqual(['PLAINTEXT://127.0.0.1:9092', 'CONTROLLER://127.0.0.1:9093'])
+  expect(
+    addresses(
+      start({ 'broker.id': '1', 'controller.quorum.voters': '1@kafka:9093', listeners: 'PLAINTEXT://:9092' }).layout,
+    ),
+  ).toEqual(['PLAINTEXT://:9092', 'CONTROLLER://:9093'])
   expect([config.offsetsTopicReplicationFactor, warnings]).toEqual([3, []])
   expect(addresses(start({ 'broker.id': '1', 'controller.quorum.voters': '1@localhost:9093' }).layout)).toEqual([
-    'PLAINTEXT://:9092',
+    'PLAINTEXT://127.0.0.1:9092',
     'CONTROLLER://localhost:9093',
   ])
 })
@@ -72,7 +77,7 @@ test.each([
 test('translates keys of older Kafka versions, and the current name takes precedence', () => {
   expect(addresses(start({ port: '9999', 'host.name': 'localhost' }).layout)[0]).toBe('PLAINTEXT://localhost:9999')
   expect(start({ 'advertised.host.name': 'kafka.example' }).layout.listeners[0]).toMatchObject({
-    bindHost: '',
+    bindHost: '127.0.0.1',
     advertisedHost: 'kafka.example',
     advertisedPort: 9092,
   })

@@ -4,7 +4,7 @@
  * cluster.
  */
 import type { Completed } from './earlier-names.ts'
-import { LOOPBACK_HOST, parseListener, parseVoter } from './listeners.ts'
+import { DEFAULT_BIND_HOST, DEFAULT_LISTENER, LOOPBACK_HOST, parseListener, parseVoter } from './listeners.ts'
 import type { ListenerAddress, QuorumVoter } from './listeners.ts'
 
 const ANY_HOSTS = new Set(['', '0.0.0.0', '::'])
@@ -71,7 +71,8 @@ function fillInListeners(properties: Map<string, string>, { host, port }: Quorum
   const addresses = addressesOf(properties)
   const isToBeFound = port !== 0 && addresses.every((address) => address.port !== port)
   if (isToBeFound && !addresses.some(({ name }) => controllers.includes(name))) {
-    const bound = LOOPBACK_HOST.test(host) ? host : ''
+    const forRemoteName = properties.has('listeners') ? '' : DEFAULT_BIND_HOST
+    const bound = LOOPBACK_HOST.test(host) ? host : forRemoteName
     properties.set(
       'listeners',
       `${listenersOf(properties)},${controllers[0]}://${bound.includes(':') ? `[${bound}]` : bound}:${port}`,
@@ -85,7 +86,7 @@ function fillInListeners(properties: Map<string, string>, { host, port }: Quorum
 }
 
 function listenersOf(properties: ReadonlyMap<string, string>): string {
-  return properties.get('listeners') ?? 'PLAINTEXT://:9092'
+  return properties.get('listeners') ?? DEFAULT_LISTENER
 }
 
 function addressesOf(properties: ReadonlyMap<string, string>): readonly ListenerAddress[] {
