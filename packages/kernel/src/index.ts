@@ -38,6 +38,7 @@ export {
 export type { DirectFile, DirectReads, File, FileMode, FileSystem, FileSystemSpace, RenameMode } from './file-system.ts'
 export { isNearlyFull, roomForCopies } from './disk-space.ts'
 export type { DiskSpace } from './disk-space.ts'
+export { PRIVATE_DIRECTORY_MODE, PRIVATE_FILE_MODE, restrictDirectory, restrictUmask } from './file-modes.ts'
 export { makeDirectory } from './make-directory.ts'
 export { checkDirectorySync } from './directory-sync.ts'
 export { nodeFileSystem } from './node-file-system.ts'

@@ -1,5 +1,6 @@
 import fs from 'node:fs'
 import { checkDirectorySync } from './directory-sync.ts'
+import { PRIVATE_DIRECTORY_MODE, PRIVATE_FILE_MODE, restrictDirectory } from './file-modes.ts'
 import { linuxDirectReads } from './linux-direct-reads.ts'
 import { makeDirectory } from './make-directory.ts'
 import { isDiskError, isSharingError } from './file-system.ts'
@@ -23,14 +24,15 @@ export const nodeFileSystem = namingErrors<FileSystem>({
   directReads: process.platform === 'linux' ? linuxDirectReads : undefined,
   open: (path, mode) => openFile(path, mode),
   readFile: (path) => addingPath(path, () => fs.readFileSync(path)),
-  writeFile: (path, content) => fs.writeFileSync(path, content),
+  writeFile: (path, content) => fs.writeFileSync(path, content, { mode: PRIVATE_FILE_MODE }),
   exists: (path) => fs.existsSync(path),
   list: (path) => fs.readdirSync(path).toSorted(),
   isDirectory: (path) => fs.statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false,
   realPath: (path) => fs.realpathSync(path),
   identityOf,
-  makeDirectory: (path) => makeDirectory(path),
-  createDirectory: (path) => fs.mkdirSync(path),
+  makeDirectory: (path) => makeDirectory(path, PRIVATE_DIRECTORY_MODE),
+  createDirectory: (path) => fs.mkdirSync(path, PRIVATE_DIRECTORY_MODE),
+  restrictDirectory,
   rename,
   removeFile: (path) => fs.unlinkSync(path),
   removeDirectory: (path) => fs.rmSync(path, { recursive: true, force: true }),
@@ -118,7 +120,7 @@ async function syncDirectoryInBackground(path: string): Promise<void> {
 }
 
 function openFile(path: string, mode: FileMode): File {
-  const descriptor = fs.openSync(path, flagsByMode[mode], 0o644)
+  const descriptor = fs.openSync(path, flagsByMode[mode], PRIVATE_FILE_MODE)
   openPaths.set(descriptor, path)
   return namingErrors<File>({
     path,

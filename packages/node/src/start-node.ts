@@ -92,6 +92,9 @@ async function bringUp(
   stopRequested: Promise<void>,
   stops: StopList,
 ): Promise<Result<RunningNode, string>> {
+  const { dataDirectories, metadataDirectory } = configured.layout
+  if (world.fs.restrictDirectory !== undefined)
+    for (const directory of [...dataDirectories, metadataDirectory]) await world.fs.restrictDirectory(directory)
   const opened = await openState(configured, world, stopRequested, stops)
   if (!opened.ok) return opened
   const { settings, deps, metadata, failed } = opened.value

@@ -3,9 +3,8 @@
  * text order.
  */
 import { existsSync, statSync } from 'node:fs'
-import { chmod, readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { isDiskError, nodeFileSystem, silentLogger } from '@kavka/kernel'
+import { nodeFileSystem, restrictDirectory, silentLogger } from '@kavka/kernel'
 import type { FileSystem, KeyValueStore, KeyValueWrite, Logger, Scheduler, TimerHandle } from '@kavka/kernel'
 import { Level } from 'level'
 import { DurableNames } from './files/durable-names.ts'
@@ -93,7 +92,7 @@ export class LevelStore implements KeyValueStore {
     else if (owner !== undefined) await reportOlderCopy(directory, outside[0]!, owner.logger)
     // A new or restored store reuses the table numbers of its predecessor.
     await recordTables(directory)
-    await restrictIfNew(directory)
+    await restrictDirectory(directory)
     const level = new Level<string, Uint8Array>(directory, { keyEncoding: 'utf8', valueEncoding: 'view' })
     try {
       await level.open()
@@ -252,14 +251,4 @@ async function reportOlderCopy(directory: string, positionFile: string, logger: 
 function corruptionIn(error: unknown): { readonly message: string } | null {
   const { cause } = error as { readonly cause?: { readonly code?: string; readonly message: string } }
   return cause?.code === 'LEVEL_CORRUPTION' ? cause : null
-}
-
-/** The metadata contains credentials. The group keeps its access, which containers with changing user IDs rely on. */
-async function restrictIfNew(directory: string): Promise<void> {
-  try {
-    if ((await readdir(directory)).length === 0) await chmod(directory, (await stat(directory)).mode & 0o7770)
-  } catch (error) {
-    // Some file systems have no modes, and LevelDB reports a directory that it cannot use.
-    if (!isDiskError(error)) throw error
-  }
 }

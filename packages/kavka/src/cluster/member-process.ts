@@ -1,7 +1,7 @@
 /** Starts a node of `kavka cluster`. Its log is written to a file next to its data directory. */
 import { closeSync, fstatSync, openSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { makeDirectory } from '@kavka/kernel'
+import { makeDirectory, PRIVATE_DIRECTORY_MODE, PRIVATE_FILE_MODE } from '@kavka/kernel'
 import { withoutNodeVariables } from '../node/left-over-variables.ts'
 import { localHttpProperties } from '../node/local-console.ts'
 import { SUPERVISED_VARIABLE } from '../node/supervisor-channel.ts'
@@ -46,8 +46,8 @@ export function startMember(member: ClusterMember, shared: readonly string[], ev
 function openLog({ name, settings }: ClusterMember): { descriptor: number; logFile: string; logFromByte: number } {
   const logFile = `${settings.layout.dataDirectories[0]!}.log`
   try {
-    makeDirectory(dirname(logFile))
-    const descriptor = openSync(logFile, 'a')
+    makeDirectory(dirname(logFile), PRIVATE_DIRECTORY_MODE)
+    const descriptor = openSync(logFile, 'a', PRIVATE_FILE_MODE)
     return { descriptor, logFile, logFromByte: fstatSync(descriptor).size }
   } catch (error) {
     throw new UsageError(`kavka: cannot write the log file of ${name}: ${(error as Error).message}`)

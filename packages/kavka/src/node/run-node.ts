@@ -1,6 +1,6 @@
 import { flushCompileCache } from 'node:module'
 import { getHeapStatistics } from 'node:v8'
-import { createMetrics, nodeFileSystem, systemScheduler } from '@kavka/kernel'
+import { createMetrics, nodeFileSystem, restrictUmask, systemScheduler } from '@kavka/kernel'
 import { machineWorld, newClusterWarning, returnFreedMemory, startNode, unmountedMetadataError } from '@kavka/node'
 import type { Monitoring, ProcessMonitoring, RunningNode } from '@kavka/node'
 import type { Serving } from '../supervisor/messages.ts'
@@ -44,6 +44,7 @@ export async function runNode(settings: LoadedNodeSettings, host: HostChannel | 
   const root = createLogger(process.env)
   const logger = host === null ? root : root.child({ process: settings.config.nodeId })
   disableDumpSignals(logger)
+  restrictUmask()
   let isStopping = false
   const stopRequested = (host?.stopRequested ?? stopSignal(() => process.exit(130))).then(() => {
     isStopping = true

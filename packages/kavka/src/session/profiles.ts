@@ -45,7 +45,7 @@ export function readProfiles(file = profilesFile()): Profiles {
 
 /** Writes a temporary file and renames it, so that readers never see a partial file. */
 export function writeProfiles(profiles: Profiles, file = profilesFile()): void {
-  makeDirectory(dirname(file))
+  makeDirectory(dirname(file), 0o700)
   writeFileSync(`${file}.new`, `${JSON.stringify(profiles, null, 2)}\n`, { mode: 0o600 })
   renameSync(`${file}.new`, file)
 }

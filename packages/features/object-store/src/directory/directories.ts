@@ -1,7 +1,7 @@
 /** Asynchronous directory operations that tolerate other processes working in the same tree. */
 import { mkdir, open, rmdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { checkDirectorySync } from '@kavka/kernel'
+import { checkDirectorySync, PRIVATE_DIRECTORY_MODE } from '@kavka/kernel'
 import { codeOf } from '../backend.ts'
 
 /** The path, or one of its directories, does not exist. */
@@ -26,11 +26,11 @@ export function directoriesUpTo(path: string, top?: string): string[] {
 export async function makeDirectories(path: string, top?: string): Promise<void> {
   if (path === top) return
   try {
-    await ignoring(['EEXIST'], mkdir(path))
+    await ignoring(['EEXIST'], mkdir(path, PRIVATE_DIRECTORY_MODE))
   } catch (error) {
     if (codeOf(error) !== 'ENOENT' || path === dirname(path)) throw error
     await makeDirectories(dirname(path), top)
-    await ignoring(['EEXIST'], mkdir(path))
+    await ignoring(['EEXIST'], mkdir(path, PRIVATE_DIRECTORY_MODE))
   }
 }
 

@@ -32,6 +32,13 @@ test('only a put creates the directory', async () => {
   expect(tree()).toEqual(['a', 'a/b'])
 })
 
+test('a put closes an existing directory and its new entries to other accounts', async () => {
+  fs.mkdirSync(root, { recursive: true })
+  fs.chmodSync(root, 0o755)
+  await open().put('a/b', [])
+  expect(['.', 'a', 'a/b'].map((name) => fs.statSync(join(root, name)).mode & 0o007)).toEqual([0, 0, 0])
+})
+
 test('clients that put and delete concurrently succeed and leave no directory', async () => {
   const churn = async (name: string): Promise<void> => {
     const store = open()

@@ -1,6 +1,6 @@
 import { open, readdir, rename, stat, unlink } from 'node:fs/promises'
 import { dirname, join, posix, resolve } from 'node:path'
-import { isObjectKey } from '@kavka/kernel'
+import { isObjectKey, PRIVATE_FILE_MODE, restrictDirectory } from '@kavka/kernel'
 import type { ObjectPage, Random, Scheduler, StoredObject } from '@kavka/kernel'
 import { codeOf, messageOf, StoreFailure } from '../backend.ts'
 import type { Backend, ByteRange } from '../backend.ts'
@@ -131,6 +131,7 @@ export class DirectoryBackend implements Backend {
     if (!(await this.#hasRoot())) await makeDirectories(this.#root)
     this.#hasSeenRoot = true
     if (this.#isRootDurable) return
+    await restrictDirectory(this.#root)
     // A parent that this user cannot read was not created by a node.
     for (const directory of directoriesUpTo(this.#root))
       await ignoring(['EACCES', 'EPERM', 'EROFS'], syncDirectory(dirname(directory)))
@@ -165,7 +166,7 @@ export class DirectoryBackend implements Backend {
 
 async function writeDurably(path: string, parts: readonly Uint8Array[]): Promise<void> {
   const size = parts.reduce((sum, part) => sum + part.length, 0)
-  const file = await open(path, 'wx')
+  const file = await open(path, 'wx', PRIVATE_FILE_MODE)
   try {
     // Node.js continues a short write by itself. It returns a short count only if the continuation fails.
     const written = size === 0 ? 0 : (await file.writev(parts.filter((part) => part.length > 0))).bytesWritten

@@ -6,7 +6,7 @@ import type { ClientDeps, Connect } from '@kavka/client'
 import type { Logger } from '@kavka/client-api'
 import { abortable, CONNECTION_OPTIONS, createContext, Emitter } from '@kavka/client-api/connection'
 import type { ClientContext } from '@kavka/client-api/connection'
-import { Signal, systemRandom, systemScheduler } from '@kavka/kernel'
+import { restrictDirectory, Signal, systemRandom, systemScheduler } from '@kavka/kernel'
 import type { Random, Scheduler } from '@kavka/kernel'
 import type { Disk } from '../state/disk.ts'
 import { openLevelDisk } from '../state/level-disk.ts'
@@ -55,6 +55,7 @@ const SYSTEM: ApplicationDeps = {
     // Other users can share the parent, but must not read the state.
     await mkdir(dirname(directory), { recursive: true })
     await mkdir(directory, { recursive: true, mode: 0o700 })
+    await restrictDirectory(directory)
     return openLevelDisk(directory, onRebuild)
   },
 }

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
 import { join } from 'node:path'
-import { makeDirectory } from '@kavka/kernel'
+import { makeDirectory, PRIVATE_FILE_MODE } from '@kavka/kernel'
 import { formatOptions } from '../../options/option-help.ts'
 import { Exit, KAFKA_VERSION } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
@@ -27,7 +27,7 @@ export async function serverStart(args: readonly string[], { out, environment, s
 /** Output goes to the same file as with Kafka's start script. */
 function startInBackground(command: string, args: readonly string[], logDirectory: string): void {
   makeDirectory(logDirectory)
-  const log = openSync(join(logDirectory, 'kafkaServer.out'), 'w')
+  const log = openSync(join(logDirectory, 'kafkaServer.out'), 'w', PRIVATE_FILE_MODE)
   spawn(process.execPath, [command, 'server', ...args], { detached: true, stdio: ['ignore', log, log] }).unref()
   closeSync(log)
 }

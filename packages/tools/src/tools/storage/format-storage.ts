@@ -1,6 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { FIRST_USERS_FILE, formatFirstUsers, makeDirectory } from '@kavka/kernel'
+import { FIRST_USERS_FILE, formatFirstUsers, makeDirectory, PRIVATE_DIRECTORY_MODE } from '@kavka/kernel'
 import type { FirstUser } from '@kavka/kernel'
 import { metadataVersionLevel, unknownMetadataVersion } from '../../features/metadata-versions.ts'
 import type { ParsedCommand } from '../../subcommands/parse-command.ts'
@@ -69,7 +69,7 @@ function storeFirstUsers(users: readonly FirstUser[], { metadataDirectory, isCon
     return `Did not add ${names}: --add-scram applies only to controllers, and this node is not a controller.\n`
   if (existsSync(join(metadataDirectory, METADATA_LOG)))
     return `Did not add ${names}: the cluster already exists. Use kafka-configs --alter --entity-type users.\n`
-  makeDirectory(metadataDirectory)
+  makeDirectory(metadataDirectory, PRIVATE_DIRECTORY_MODE)
   writeFileSync(join(metadataDirectory, FIRST_USERS_FILE), formatFirstUsers(users), { mode: 0o600 })
   return `SCRAM credentials for ${names} will be created when the cluster first starts.\n`
 }
