@@ -51,6 +51,7 @@ image:
 # Keys of Kafka's server.properties. They override the defaults in templates/_properties.tpl.
 # A change causes a rolling restart.
 # The chart sets listeners, advertised.listeners, node.id and process.roles, and rejects them here.
+# It also rejects passwords and keys, because `config` is stored in a ConfigMap. Pass those in `envFrom`.
 config: {}
 #  log.retention.hours: 72
 #  kavka.backup.enable: true   # needs `bucket`
@@ -92,6 +93,8 @@ rack:
 # Creates one Service per node for clients outside Kubernetes.
 external:
   enabled: false
+  # Required if the listener EXTERNAL has neither SASL nor mTLS. Everyone who reaches it then acts as User:ANONYMOUS.
+  allowAnonymous: false
   # LoadBalancer or NodePort
   type: LoadBalancer
   # The advertised address of each node: a load balancer's name and port, or a host and its node port.

@@ -6,6 +6,7 @@ import { same } from '../check.ts'
 import type { CompatSuite } from '../check.ts'
 import type { ConfigMap, KubernetesObject, NetworkPolicy, StatefulSet } from './chart-objects.ts'
 import { objectOf, objectsIn } from './chart-objects.ts'
+import { checkExternalListener, checkSecretSettings } from './exposure-checks.ts'
 import { chart, helm, installHelm, installedModule, template } from './helm.ts'
 import { checkLabels, checkParentChart, checkUserIds } from './neighbor-checks.ts'
 
@@ -29,7 +30,7 @@ const WRONG_VALUES = [
   ['config.kavka\\.processes=2', 'the value processes'],
   ['env[0].name=KAFKA_KAVKA_PROCESSES,env[0].value=auto', 'the value processes'],
   [
-    'processes=2,external.enabled=true,external.addresses={a:1,b:2,c:3},external.nodePorts={30000,30001,30010}',
+    'processes=2,external.enabled=true,external.allowAnonymous=true,external.addresses={a:1,b:2,c:3},external.nodePorts={30000,30001,30010}',
     'nodes 0 and 2 both need port 30010',
   ],
   ['bucket.url=s3://id:key@logs', 'url'],
@@ -53,6 +54,8 @@ export const helmSuite: CompatSuite = {
     },
     { name: 'every object is valid', run: () => each([[], everything, ['--set=scaling.enabled=false']], validate) },
     { name: 'invalid values are rejected with an error that names them', run: () => each(WRONG_VALUES, refuse) },
+    { name: 'no secret setting reaches a ConfigMap', run: () => Promise.resolve(checkSecretSettings()) },
+    { name: 'an external listener needs authentication', run: () => Promise.resolve(checkExternalListener()) },
     { name: 'values with line breaks survive the properties file', run: checkMultiLineValues },
     { name: 'the NetworkPolicy lists every port of the nodes', run: checkPolicy },
     { name: 'every label is valid with the versions of Flux', run: () => checkLabels(everything) },
@@ -95,7 +98,10 @@ async function checkMultiLineValues(): Promise<void> {
   const properties = parseProperties(data['server.properties']!)
   same(
     ['ssl.truststore.certificates', 'sasl.jaas.config'].map((key) => properties.get(key)),
-    ['-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----', 'PlainLoginModule required user_ada="secret";'],
+    [
+      '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----',
+      'PlainLoginModule required user_ada="${env:ADA_PASSWORD}";',
+    ],
     'a PEM value, and a value with a continuation line',
   )
 }

@@ -45,9 +45,8 @@
 {{- if ne (include "kavka.processes" .) "1" -}}
 {{- $_ := set $defaults "kavka.processes" (include "kavka.processes" .) -}}
 {{- end -}}
-{{- if hasKey .Values.config "kavka.bucket.secret.access.key" -}}
-{{- fail "config.kavka.bucket.secret.access.key cannot be set, because it would be stored in a ConfigMap: use bucket.existingSecret" -}}
-{{- end -}}
+{{- include "kavka.checkSecrets" . -}}
+{{- include "kavka.checkExternal" . -}}
 {{- range $key, $value := pick (.Values.bucket | default dict) "url" "region" "endpoint" -}}
 {{- if $value }}{{ $_ := set $defaults (printf "kavka.bucket.%s" $key) $value }}{{ end -}}
 {{- end -}}
@@ -144,9 +143,7 @@ node-properties.mjs: | {{- .Files.Get "files/node-properties.mjs" | trim | ninde
 {{- end }}
 {{- end }}
 
-{{/* The scheme of the nodes' HTTP ports: http or https. As in a node, a variable overrides the properties file. */}}
+{{/* The scheme of the nodes' HTTP ports: http or https. */}}
 {{- define "kavka.httpScheme" -}}
-{{- $tls := get .Values.config "kavka.http.tls" -}}
-{{- range .Values.env }}{{ if and .value (regexMatch "^KAFKA_(CFG_)?KAVKA_HTTP_TLS$" .name) }}{{ $tls = .value }}{{ end }}{{ end -}}
-{{ ternary "https" "http" (eq (toString $tls | trim | lower) "true") }}
+{{ ternary "https" "http" (eq (include "kavka.setting" (dict "root" . "key" "kavka.http.tls") | lower) "true") }}
 {{- end }}

@@ -83,7 +83,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: kavka-0.8.0
   annotations:
-    checksum/values: 79545e4c9c7e8cf4c6451697a8eb4b56f91f32afda4473e584d121d0ce53ea5d
+    checksum/values: 3bcb6b89bada5c578cc7e3a92e493596fe75e70add3e65acd6794204a3c861a9
 data:
   controllers: "3"
   server.properties: |
@@ -848,7 +848,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   # The pod template of a Job is immutable, and tools that use `helm template` render this Job every time.
-  name: shop-kavka-record-8acb6
+  name: shop-kavka-record-2c430
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
@@ -2481,7 +2481,7 @@ spec:
             - {name: PROCESSES, value: "1"}
             - {name: REPLICATION_FACTOR, value: "3"}
             - {name: BROKERS, value: "shop-kavka-0.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-1.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-2.shop-kavka-nodes.streams.svc.cluster.local:9092"}
-            - {name: VALUES_CHECKSUM, value: "79545e4c9c7e8cf4c6451697a8eb4b56f91f32afda4473e584d121d0ce53ea5d"}
+            - {name: VALUES_CHECKSUM, value: "3bcb6b89bada5c578cc7e3a92e493596fe75e70add3e65acd6794204a3c861a9"}
           volumeMounts:
             - {name: scale, mountPath: /etc/kavka/scale}
             - {name: tmp, mountPath: /tmp}

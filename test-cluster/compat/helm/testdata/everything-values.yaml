@@ -14,13 +14,14 @@ config:
     -----END CERTIFICATE-----
   sasl.jaas.config: |
     PlainLoginModule required \
-      user_ada="secret";
+      user_ada="${env:ADA_PASSWORD}";
 storage: {size: 500Gi, className: fast}
 bucket: {url: "s3://logs/shop", region: eu-west-1, endpoint: "https://minio.example.com:9000", existingSecret: bucket-keys}
 serviceAccount: {annotations: {eks.amazonaws.com/role-arn: "arn:aws:iam::123456789012:role/kavka"}}
 rack: {label: topology.kubernetes.io/region}
 external:
   enabled: true
+  allowAnonymous: true
   type: NodePort
   addresses: ["a.example.com:30001", "b.example.com:30002", "c.example.com:30003", "d.example.com:30004", "e.example.com:30005"]
   nodePorts: [30001, 30002, 30003, 30004, 30005]

@@ -102,7 +102,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: kavka-0.8.0
   annotations:
-    checksum/values: 86726a81134b768d351c5ec0df79882119866b83b2145c318b14e4689bb56dc9
+    checksum/values: b2edbf8af9978005ad2de623044072695f41a647f2a5cecb7c84612ad0f87a03
 data:
   controllers: "3"
   server.properties: |
@@ -134,7 +134,7 @@ data:
     log.retention.hours=72
     min.insync.replicas=1
     offsets.topic.replication.factor=3
-    sasl.jaas.config=PlainLoginModule required user_ada="secret";
+    sasl.jaas.config=PlainLoginModule required user_ada="${env:ADA_PASSWORD}";
     share.coordinator.state.topic.min.isr=2
     share.coordinator.state.topic.replication.factor=3
     ssl.truststore.certificates=-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----
@@ -997,7 +997,7 @@ spec:
         app.kubernetes.io/instance: shop
         team: streams
       annotations:
-        checksum/config: 9a8665ce10e2d3f8b3905ddbde70b14474ee8bb2f425c98de5feac214b5eea64
+        checksum/config: c7386b715859705c61701fef73072875472d433dbe014240ba83ae81860f2613
         example.com/team: streams
     spec:
       serviceAccountName: shop-kavka
@@ -2344,7 +2344,7 @@ data:
     log.retention.hours=72
     min.insync.replicas=1
     offsets.topic.replication.factor=3
-    sasl.jaas.config=PlainLoginModule required user_ada="secret";
+    sasl.jaas.config=PlainLoginModule required user_ada="${env:ADA_PASSWORD}";
     share.coordinator.state.topic.min.isr=2
     share.coordinator.state.topic.replication.factor=3
     ssl.truststore.certificates=-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----
@@ -3014,7 +3014,7 @@ spec:
             - {name: PROCESSES, value: "2"}
             - {name: REPLICATION_FACTOR, value: "3"}
             - {name: BROKERS, value: "shop-kavka-0.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-1.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-2.shop-kavka-nodes.streams.svc.cluster.local:9092"}
-            - {name: VALUES_CHECKSUM, value: "86726a81134b768d351c5ec0df79882119866b83b2145c318b14e4689bb56dc9"}
+            - {name: VALUES_CHECKSUM, value: "b2edbf8af9978005ad2de623044072695f41a647f2a5cecb7c84612ad0f87a03"}
             - {name: CLIENT_CONFIG, value: "/etc/kavka/secrets/kafka-client/client.properties"}
           volumeMounts:
             - {name: scale, mountPath: /etc/kavka/scale}
