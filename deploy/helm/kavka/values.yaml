@@ -9,8 +9,25 @@ controllers: 3
 # Each further broker adds 1000 to the pod's node ID, and 10 to its client ports: 9102, 9112 and so on.
 processes: 1
 
+# TLS, SASL and ACLs, and HTTPS with credentials on the HTTP ports, as with `kavka secure`.
+security:
+  # Off by default. If a release is secured, an upgrade without this value fails, and only `false` opens the cluster.
+  enabled: null
+  # By default, the chart generates the Secrets NAME-security and NAME-ca. Argo CD needs an existing Secret, with the keys
+  # node.pem, authority.pem, admin.properties, cluster-secret, metrics-username and metrics-password.
+  existingSecret: ""
+  # Names and IP addresses for the generated certificate, in addition to the Services and external.addresses.
+  hosts: []
+  # For a running cluster: the nodes also accept their current clients, and do not enforce ACLs yet.
+  transition: false
+  # If false, every authenticated user can do everything.
+  acls: true
+  # If false, the HTTP ports use plain HTTP, for a proxy that terminates TLS.
+  httpTls: true
+  # If false, everyone can read the metrics, which name topics, groups and users.
+  metricsAuth: true
+
 # The Jobs that apply changes of `nodes`, `controllers` and `processes`.
-# On a secured cluster, they need testClientConfig.
 scaling:
   # If false, you must decommission brokers and rebalance yourself, and `controllers` cannot change.
   # The immutable ConfigMap NAME-quorum then holds that number.
@@ -33,7 +50,7 @@ rollout:
   enabled: true
 
 # A suspended CronJob that runs `kavka chaos`. Start it with `kubectl create job chaos --from=cronjob/NAME-chaos`.
-# It uses testClientConfig, and the labels and annotations of `scaling`.
+# It uses the credentials, labels and annotations of `scaling`.
 chaos:
   enabled: false
   # Further options, such as [--duration, 10m].
@@ -132,10 +149,14 @@ metrics:
   serviceMonitor:
     enabled: false
     interval: 15s
-    # Applies with kavka.http.tls. By default, Prometheus does not verify the certificate, like the probes.
+    # Applies with kavka.http.tls. By default, Prometheus verifies the certificate only with `security`.
     tlsConfig: {}
     #  serverName: kafka-kavka
     #  ca: {secret: {name: kafka-tls, key: ca.pem}}
+    # For your own kavka.http.users. With `security`, Prometheus has its own credential by default.
+    basicAuth: {}
+    #  username: {name: kafka-metrics, key: username}
+    #  password: {name: kafka-metrics, key: password}
     labels: {}
   alerts:
     enabled: false
@@ -180,5 +201,5 @@ secrets: []
 # Other volumes of the nodes and their mounts, as in a pod spec.
 extraVolumes: []
 extraVolumeMounts: []
-# For scaling and `helm test` on a secured cluster: the path of a client properties file in one of these mounts.
+# The client properties file of the Jobs and `helm test`, in one of these mounts. With `security`, they run as admin by default.
 testClientConfig: ""

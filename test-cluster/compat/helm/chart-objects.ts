@@ -11,6 +11,18 @@ export interface ConfigMap extends KubernetesObject {
   readonly data: Readonly<Record<string, string>>
 }
 
+/** Its values are in Base64. */
+export type Secret = ConfigMap
+
+export interface ServiceMonitor extends KubernetesObject {
+  readonly spec: {
+    readonly endpoints: readonly {
+      readonly tlsConfig: { readonly serverName: string; readonly ca: { readonly secret: { readonly key: string } } }
+      readonly basicAuth: Readonly<Record<'username' | 'password', { readonly key: string }>>
+    }[]
+  }
+}
+
 export interface StatefulSet extends KubernetesObject {
   readonly spec: {
     readonly template: {

@@ -43,6 +43,8 @@ export function checkExternalListener(): void {
     [{ config: { ...mtls, 'listener.name.external.ssl.client.auth': 'requested' } }, false],
     [{ config: { ...sasl, 'kavka.security.transition': true } }, false],
     [{ config: sasl, env: [{ name: 'KAFKA_LISTENER_SECURITY_PROTOCOL_MAP', value: 'EXTERNAL:SSL' }] }, false],
+    [{ security: { enabled: true, transition: true } }, false],
+    [{ security: { enabled: true } }, true],
     [{ config: sasl }, true],
     [{ config: mtls }, true],
     [{ external: { ...external, allowAnonymous: true } }, true],

@@ -64,7 +64,7 @@ function render(directory: string, ...values: string[]): string {
 }
 
 /** Calls `use` with a temporary directory that has a copy of the chart at `path`. */
-function withCopy<T>(path: string, use: (directory: string) => T): T {
+export function withCopy<T>(path: string, use: (directory: string) => T): T {
   const directory = mkdtempSync(join(tmpdir(), 'kavka-chart-'))
   try {
     cpSync(chart, join(directory, path), { recursive: true })

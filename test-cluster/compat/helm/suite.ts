@@ -9,6 +9,7 @@ import { objectOf, objectsIn } from './chart-objects.ts'
 import { checkExternalListener, checkSecretSettings } from './exposure-checks.ts'
 import { chart, helm, installHelm, installedModule, template } from './helm.ts'
 import { checkLabels, checkParentChart, checkUserIds } from './neighbor-checks.ts'
+import { checkSecuredNodes, checkSecuredUpgrades, SECURED } from './secured-checks.ts'
 
 const testdata = fileURLToPath(new URL('testdata', import.meta.url))
 
@@ -47,15 +48,20 @@ export const helmSuite: CompatSuite = {
   hasOwnClusters: true,
   install: () => Promise.resolve(installHelm()),
   checks: [
-    { name: 'lint finds nothing', run: () => each([[], everything], lint) },
+    { name: 'lint finds nothing', run: () => each([[], everything, [SECURED]], lint) },
     {
       name: 'the chart renders as recorded (REWRITE=1 records)',
       run: () => each([['default'], ['everything', ...everything, ...withoutCopies]], compare),
     },
-    { name: 'every object is valid', run: () => each([[], everything, ['--set=scaling.enabled=false']], validate) },
+    {
+      name: 'every object is valid',
+      run: () => each([[], everything, [...everything, SECURED], ['--set=scaling.enabled=false']], validate),
+    },
     { name: 'invalid values are rejected with an error that names them', run: () => each(WRONG_VALUES, refuse) },
     { name: 'no secret setting reaches a ConfigMap', run: () => Promise.resolve(checkSecretSettings()) },
     { name: 'an external listener needs authentication', run: () => Promise.resolve(checkExternalListener()) },
+    { name: 'an upgrade keeps the credentials, and never opens a secured release', run: checkSecuredUpgrades },
+    { name: 'nodes with the secured settings admit only their users and the scraper', run: checkSecuredNodes },
     { name: 'values with line breaks survive the properties file', run: checkMultiLineValues },
     { name: 'the NetworkPolicy lists every port of the nodes', run: checkPolicy },
     { name: 'every label is valid with the versions of Flux', run: () => checkLabels(everything) },

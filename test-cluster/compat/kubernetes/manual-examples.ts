@@ -20,24 +20,24 @@ export function exampleValues(release: Release, heading: string): string {
   return `--values=${file}`
 }
 
-/** Creates the Secrets for TLS and SASL. Returns Helm's option. */
+/** Creates the Secret for TLS and SASL. Returns Helm's option. */
 export async function secure(release: Release, moreNames: readonly string[] = []): Promise<string> {
   const directory = release.kubernetes.directory()
   const domain = `${release.namespace}.svc.cluster.local`
   const names = [`DNS:*.${NAME}-nodes.${domain}`, `DNS:${NAME}`, `DNS:${NAME}.${domain}`, ...moreNames]
-  const ca = join(directory, 'ca.pem')
-  writeFileSync(join(directory, 'client.properties'), clientProperties('/etc/kavka/secrets/kafka-tls/ca.pem'))
+  const ca = join(directory, 'authority.pem')
+  writeFileSync(join(directory, 'admin.properties'), clientProperties('/etc/kavka/security/authority.pem'))
   writeFileSync(join(directory, 'outside.properties'), clientProperties(ca))
   release.clientOptions = ['--command-config', join(directory, 'outside.properties')]
   const certify = 'openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes'
   const commands = [
-    `${certify} -subj /CN=ca -keyout ca.key -out ca.pem`,
-    `${certify} -subj /CN=node -keyout node.key -out node.crt -CA ca.pem -CAkey ca.key -addext basicConstraints=CA:FALSE -addext 'subjectAltName=${names.join()}'`,
+    `${certify} -subj /CN=ca -keyout ca.key -out authority.pem`,
+    `${certify} -subj /CN=node -keyout node.key -out node.crt -CA authority.pem -CAkey ca.key -addext basicConstraints=CA:FALSE -addext 'subjectAltName=${names.join()}'`,
     'cat node.key node.crt >node.pem',
-    example('Enable TLS and SASL', 'sh'),
+    example('Use your own Secret', 'sh'),
   ]
   await release.shell(commands.join('\n'), directory)
-  return exampleValues(release, 'Enable TLS and SASL')
+  return exampleValues(release, 'Use your own Secret')
 }
 
 function clientProperties(ca: string): string {

@@ -138,8 +138,6 @@ export async function scaleExternal(release: Release): Promise<void> {
     ),
     exampleValues(release, 'Connect clients from outside Kubernetes'),
     `external.addresses={${ips.map((ip) => `${ip}:9094`).join()}}`,
-    'config.authorizer\\.class\\.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-    'config.super\\.users=User:admin',
     'nodes=1,controllers=1',
   ])
   await release.kavka('topic', 'create', 'first', '--partitions', '6')

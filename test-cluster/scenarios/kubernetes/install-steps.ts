@@ -1,14 +1,10 @@
 /** Mistakes in a first installation. */
 import { same } from '../../compat/check.ts'
+import type { Secret, ServiceMonitor } from '../../compat/helm/chart-objects.ts'
 import { exampleValues, secure } from '../../compat/kubernetes/manual-examples.ts'
 import { IMAGE_TAG, NAME } from '../../compat/kubernetes/release.ts'
 import type { Release } from '../../compat/kubernetes/release.ts'
 import { eventually } from '../../support/process/eventually.ts'
-
-interface Endpoint {
-  readonly scheme?: string
-  readonly tlsConfig?: { readonly insecureSkipVerify?: boolean }
-}
 
 export async function repairSetting(release: Release): Promise<void> {
   await release.startInstall([exampleValues(release, 'Configure the nodes'), 'config.log\\.retention\\.hours=3d'])
@@ -22,15 +18,18 @@ export async function repairSetting(release: Release): Promise<void> {
 export async function repairImage(release: Release): Promise<void> {
   await release.kubernetes.create(...['ServiceMonitor', 'PrometheusRule'].map(operatorResource))
   const values = [await secure(release), exampleValues(release, 'Enable monitoring')]
-  await release.startInstall([...values, 'config.kavka\\.http\\.tls=true', 'image.tag=typo', 'image.pullPolicy=Never'])
+  await release.startInstall([...values, 'image.tag=typo', 'image.pullPolicy=Never'])
   await allPodsShow(release, /ErrImage/g)
   await release.upgrade(`image.tag=${IMAGE_TAG}`)
   await release.helm('test', 'kafka')
   const endpoint = await release.kubectl('get', 'servicemonitor', NAME, '--output=jsonpath={.spec.endpoints[0]}')
-  const { scheme = 'http', tlsConfig } = JSON.parse(endpoint) as Endpoint
+  const { tlsConfig, basicAuth } = JSON.parse(endpoint) as ServiceMonitor['spec']['endpoints'][number]
+  const { data } = JSON.parse(await release.kubectl('get', 'secret', 'kafka-security', '--output=json')) as Secret
+  const user = [basicAuth.username, basicAuth.password].map(({ key }) => atob(data[key]!)).join(':')
+  const options = `-fsS --user '${user}' --cacert <(echo '${atob(data[tlsConfig.ca.secret.key]!)}')`
   for (const { status } of await release.pods()) {
-    const options = tlsConfig?.insecureSkipVerify === true ? '-fsS --insecure' : '-fsS'
-    const metrics = await release.shell(`curl ${options} ${scheme}://${status.podIP}:8080/metrics`)
+    const target = `--connect-to ::${status.podIP}: https://${tlsConfig.serverName}:8080/metrics`
+    const metrics = await release.shell(`curl --noproxy '*' ${options} ${target}`)
     same(metrics.includes('# TYPE'), true, 'a scrape with the settings of the ServiceMonitor returns metrics')
   }
 }

@@ -45,7 +45,7 @@ export async function restartAllPods(release: Release): Promise<void> {
 
 export async function enableConsole(release: Release): Promise<void> {
   const [upgrade, forward] = example('Enable the web console', 'sh').split('\n')
-  await release.shell(upgrade!)
+  await release.shell(`${upgrade},console.allowAnonymous=true`)
   expectWords(
     await withPortForward(release, forward!, "curl -fsSL -H 'Accept: text/html' http://localhost:8080/"),
     '<html',

@@ -1,6 +1,6 @@
 {{/* A setting as the nodes read it, as far as the chart knows: `env` overrides `config`. Takes `root` and `key`. */}}
 {{- define "kavka.setting" -}}
-{{- $value := get .root.Values.config .key -}}
+{{- $value := get (include "kavka.securedConfig" .root | fromJson) .key -}}
 {{- $variable := printf "^KAFKA_(CFG_)?%s$" (upper .key | replace "." "_") -}}
 {{- range .root.Values.env }}{{ if regexMatch $variable .name }}{{ $value = .value | default "" }}{{ end }}{{ end -}}
 {{ toString $value | trim }}
@@ -14,7 +14,7 @@
 {{- $hasSasl := regexMatch "(?i)(^|,)\\s*EXTERNAL\\s*:\\s*SASL_" $protocols -}}
 {{- $hasMtls := and (regexMatch "(?i)(^|,)\\s*EXTERNAL\\s*:\\s*SSL" $protocols) (eq (lower $clientAuth) "required") -}}
 {{- if not (or $hasSasl $hasMtls) -}}
-{{- fail "external.enabled needs authentication on the listener EXTERNAL: configure SASL or mTLS in config, or set external.allowAnonymous=true" -}}
+{{- fail "external.enabled needs authentication on the listener EXTERNAL: set security.enabled=true, configure SASL or mTLS in config, or set external.allowAnonymous=true" -}}
 {{- end -}}
 {{- if eq (include "kavka.setting" (dict "root" . "key" "kavka.security.transition") | lower) "true" -}}
 {{- fail "the listener EXTERNAL accepts unauthenticated clients during a security transition: set external.allowAnonymous=true until it ends" -}}

@@ -52,9 +52,9 @@
 {{- end -}}
 {{- $rest := .Values.restProxy | default dict -}}
 {{- if $rest.enabled -}}
-{{- $protocols := toString (get .Values.config "listener.security.protocol.map") -}}
+{{- $protocols := include "kavka.setting" (dict "root" . "key" "listener.security.protocol.map") -}}
 {{- if not (or $rest.allowAnonymous .Values.env .Values.envFrom (regexMatch "(?i)(PLAINTEXT|EXTERNAL) *: *(SASL|SSL)" $protocols)) -}}
-{{- fail "restProxy.enabled needs a listener with SASL or mTLS, or restProxy.allowAnonymous=true" -}}
+{{- fail "restProxy.enabled needs security.enabled=true, a listener with SASL or mTLS, or restProxy.allowAnonymous=true" -}}
 {{- end -}}
 {{- if hasKey .Values.config "kavka.rest.proxy.port" -}}
 {{- fail "config.kavka.rest.proxy.port cannot be set: the Service uses port 8082" -}}
@@ -69,9 +69,9 @@
 {{/* `helm upgrade --reuse-values` from a chart without the console leaves this value unset. */ -}}
 {{- $console := .Values.console | default dict -}}
 {{- if $console.enabled -}}
-{{- $protocols := toString (get .Values.config "listener.security.protocol.map") -}}
+{{- $protocols := include "kavka.setting" (dict "root" . "key" "listener.security.protocol.map") -}}
 {{- if not (or $console.allowAnonymous .Values.env .Values.envFrom (regexMatch "(?i)(PLAINTEXT|EXTERNAL) *: *(SASL|SSL)" $protocols)) -}}
-{{- fail "console.enabled needs a listener with SASL or mTLS, or console.allowAnonymous=true" -}}
+{{- fail "console.enabled needs security.enabled=true, a listener with SASL or mTLS, or console.allowAnonymous=true" -}}
 {{- end -}}
 {{- $service := printf "%s-console" (include "kavka.name" .) -}}
 {{- $local := printf "%s.%s" $service .Release.Namespace -}}
@@ -85,9 +85,9 @@
 {{- end -}}
 {{- $registry := .Values.schemaRegistry | default dict -}}
 {{- if $registry.enabled -}}
-{{- $protocols := toString (get .Values.config "listener.security.protocol.map") -}}
+{{- $protocols := include "kavka.setting" (dict "root" . "key" "listener.security.protocol.map") -}}
 {{- if not (or $registry.allowAnonymous .Values.env .Values.envFrom (regexMatch "(?i)(PLAINTEXT|EXTERNAL) *: *(SASL|SSL)" $protocols)) -}}
-{{- fail "schemaRegistry.enabled needs a listener with SASL or mTLS, or schemaRegistry.allowAnonymous=true" -}}
+{{- fail "schemaRegistry.enabled needs security.enabled=true, a listener with SASL or mTLS, or schemaRegistry.allowAnonymous=true" -}}
 {{- end -}}
 {{- if hasKey .Values.config "kavka.schema.registry.port" -}}
 {{- fail "config.kavka.schema.registry.port cannot be set: the Service uses port 8081" -}}
@@ -98,7 +98,7 @@
   "kavka.schema.registry.allow.anonymous" (toString ($registry.allowAnonymous | default false))
 ) -}}
 {{- end -}}
-{{- range $key, $value := merge (dict) .Values.config $defaults }}
+{{- range $key, $value := merge (dict) (include "kavka.securedConfig" . | fromJson) $defaults }}
 {{/* Helm parses numbers in values files as floats, and would render 1e+09. */ -}}
 {{ $key }}={{ if and (kindIs "float64" $value) (eq $value (float64 (int64 $value))) }}{{ int64 $value }}{{ else }}{{ include "kavka.oneLine" $value }}{{ end }}
 {{- end }}

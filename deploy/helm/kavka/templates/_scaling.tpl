@@ -53,7 +53,7 @@ dynamic settings, so that a single node keeps serving while the cluster grows.
 {{- $support := .support -}}
 {{- with .root -}}
 {{- $name := include "kavka.name" . -}}
-{{- $config := and (ne $step "record") .Values.testClientConfig -}}
+{{- $config := and (ne $step "record") (include "kavka.clientConfig" .) -}}
 {{- /* The bootstrap Service could route to a broker that is being decommissioned. */ -}}
 {{- $brokers := list -}}
 {{- range $id := until (int (min 3 (int .Values.nodes))) -}}
@@ -83,13 +83,13 @@ dynamic settings, so that a single node keeps serving while the cluster grows.
       volumeMounts:
         - {name: scale, mountPath: /etc/kavka/scale}
         - {name: tmp, mountPath: /tmp}
-        {{- if $config }}{{ include "kavka.userVolumeMounts" . | trim | nindent 8 }}{{ end }}
+        {{- if $config }}{{ include "kavka.volumeMounts" . | trim | nindent 8 }}{{ end }}
   volumes:
     - name: scale
       configMap:
         name: {{ $support }}
     - name: tmp
       emptyDir: {}
-    {{- if $config }}{{ include "kavka.userVolumes" . | trim | nindent 4 }}{{ end }}
+    {{- if $config }}{{ include "kavka.clientVolumes" . | trim | nindent 4 }}{{ end }}
 {{- end }}
 {{- end }}

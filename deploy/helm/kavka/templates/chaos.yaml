@@ -33,12 +33,12 @@ spec:
           containers:
             - name: chaos
               {{- include "kavka.jobContainer" $job | nindent 14 }}
-              command: [kavka, chaos, --kubernetes, {{ quote $target }}, --yes, --report, /tmp/report{{ with .Values.testClientConfig }}, --command-config, {{ quote . }}{{ end }}]
+              command: [kavka, chaos, --kubernetes, {{ quote $target }}, --yes, --report, /tmp/report{{ with (include "kavka.clientConfig" .) }}, --command-config, {{ quote . }}{{ end }}]
               args: {{ $chaos.args | default list | toStrings | toJson }}
               volumeMounts:
                 - {name: tmp, mountPath: /tmp}
-                {{- if .Values.testClientConfig }}{{ include "kavka.userVolumeMounts" . | trim | nindent 16 }}{{ end }}
+                {{- if (include "kavka.clientConfig" .) }}{{ include "kavka.volumeMounts" . | trim | nindent 16 }}{{ end }}
           volumes:
             - {name: tmp, emptyDir: {}}
-            {{- if .Values.testClientConfig }}{{ include "kavka.userVolumes" . | trim | nindent 12 }}{{ end }}
+            {{- if (include "kavka.clientConfig" .) }}{{ include "kavka.clientVolumes" . | trim | nindent 12 }}{{ end }}
 {{- end }}

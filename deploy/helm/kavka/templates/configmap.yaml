@@ -5,4 +5,7 @@ metadata:
   labels: {{- include "kavka.labels" . | nindent 4 }}
   annotations:
     checksum/values: {{ include "kavka.checksumWithoutStorage" . }}
+    {{- if include "kavka.isSecured" . }}
+    kavka/security: {{ ternary "enforced" "transition" (empty .Values.security.transition) }}
+    {{- end }}
 data: {{- include "kavka.clusterFiles" . | nindent 2 }}

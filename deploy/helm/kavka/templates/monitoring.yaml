@@ -1,4 +1,14 @@
 {{- if .Values.metrics.serviceMonitor.enabled }}
+{{- $tls := dict "insecureSkipVerify" true }}
+{{- $credential := dict }}
+{{- if include "kavka.isSecured" . }}
+{{- $secret := include "kavka.securitySecret" . }}
+{{- /* Prometheus connects to a pod's IP address, which no certificate can list. */}}
+{{- $tls = dict "serverName" (include "kavka.name" .) "ca" (dict "secret" (dict "name" $secret "key" "authority.pem")) }}
+{{- if include "kavka.hasMetricsUser" . }}
+{{- range list "username" "password" }}{{ $_ := set $credential . (dict "name" $secret "key" (print "metrics-" .)) }}{{ end }}
+{{- end }}
+{{- end }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
@@ -18,7 +28,10 @@ spec:
       interval: {{ .Values.metrics.serviceMonitor.interval }}
       {{- if eq (include "kavka.httpScheme" .) "https" }}
       scheme: https
-      tlsConfig: {{- .Values.metrics.serviceMonitor.tlsConfig | default (dict "insecureSkipVerify" true) | toYaml | nindent 8 }}
+      tlsConfig: {{- .Values.metrics.serviceMonitor.tlsConfig | default $tls | toYaml | nindent 8 }}
+      {{- end }}
+      {{- with .Values.metrics.serviceMonitor.basicAuth | default $credential }}
+      basicAuth: {{- toYaml . | nindent 8 }}
       {{- end }}
       # The default `instance` is the pod's IP address, which changes with every restart.
       relabelings:

@@ -154,9 +154,9 @@ spec:
             - {name: node, mountPath: /etc/kavka/node}
             - {name: data, mountPath: /var/lib/kafka/data}
             - {name: tmp, mountPath: /tmp}
-            {{- with include "kavka.userVolumeMounts" . | trim }}{{ . | nindent 12 }}{{ end }}
+            {{- with include "kavka.volumeMounts" . | trim }}{{ . | nindent 12 }}{{ end }}
       volumes:
-        {{- with include "kavka.userVolumes" . | trim }}{{ . | nindent 8 }}{{ end }}
+        {{- with include "kavka.nodeVolumes" . | trim }}{{ . | nindent 8 }}{{ end }}
         - name: cluster
           configMap:
             name: {{ include "kavka.name" . }}

@@ -1,5 +1,5 @@
 {{- /* `helm upgrade --reuse-values` from a chart without this value leaves it unset, which means enabled. */}}
-{{- if ne (toString (.Values.validation | default dict).enabled) "false" }}
+{{- if and (ne (toString (.Values.validation | default dict).enabled) "false") (not (include "kavka.createsSecuritySecret" .)) }}
 {{- $name := include "kavka.name" . }}
 {{- /* The lowest ordinal is a controller. The highest is a broker only, if there is such a node. */}}
 {{- $ordinals := ternary (list 0) (list 0 (sub .Values.nodes 1)) (eq (int .Values.nodes) (int .Values.controllers)) }}
@@ -54,9 +54,9 @@ spec:
             - {name: node, mountPath: /etc/kavka/node}
             - {name: data, mountPath: /var/lib/kafka/data}
             - {name: tmp, mountPath: /tmp}
-            {{- with include "kavka.userVolumeMounts" . | trim }}{{ . | nindent 12 }}{{ end }}
+            {{- with include "kavka.volumeMounts" . | trim }}{{ . | nindent 12 }}{{ end }}
       volumes:
-        {{- with include "kavka.userVolumes" . | trim }}{{ . | nindent 8 }}{{ end }}
+        {{- with include "kavka.nodeVolumes" . | trim }}{{ . | nindent 8 }}{{ end }}
         - {name: cluster, configMap: {name: {{ $name }}-validate}}
         - {name: node, emptyDir: {}}
         - {name: data, emptyDir: {}}

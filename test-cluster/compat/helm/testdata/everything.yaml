@@ -102,7 +102,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: kavka-0.8.0
   annotations:
-    checksum/values: b2edbf8af9978005ad2de623044072695f41a647f2a5cecb7c84612ad0f87a03
+    checksum/values: a919dc8ab6d34eb006a6b5f759db225d61c9865ac06b86e6e901f7d26c5e0f07
 data:
   controllers: "3"
   server.properties: |
@@ -3014,7 +3014,7 @@ spec:
             - {name: PROCESSES, value: "2"}
             - {name: REPLICATION_FACTOR, value: "3"}
             - {name: BROKERS, value: "shop-kavka-0.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-1.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-2.shop-kavka-nodes.streams.svc.cluster.local:9092"}
-            - {name: VALUES_CHECKSUM, value: "b2edbf8af9978005ad2de623044072695f41a647f2a5cecb7c84612ad0f87a03"}
+            - {name: VALUES_CHECKSUM, value: "a919dc8ab6d34eb006a6b5f759db225d61c9865ac06b86e6e901f7d26c5e0f07"}
             - {name: CLIENT_CONFIG, value: "/etc/kavka/secrets/kafka-client/client.properties"}
           volumeMounts:
             - {name: scale, mountPath: /etc/kavka/scale}

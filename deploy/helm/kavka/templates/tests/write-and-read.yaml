@@ -17,8 +17,8 @@ spec:
   {{- with .Values.tolerations }}
   tolerations: {{- toYaml . | nindent 4 }}
   {{- end }}
-  {{- if .Values.testClientConfig }}
-  volumes: {{- include "kavka.userVolumes" . | trim | nindent 4 }}
+  {{- if (include "kavka.clientConfig" .) }}
+  volumes: {{- include "kavka.clientVolumes" . | trim | nindent 4 }}
   {{- end }}
   securityContext: {{- include "kavka.podSecurityContext" . | nindent 4 }}
   containers:
@@ -26,9 +26,9 @@ spec:
       image: {{ include "kavka.image" . }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
       {{- $config := "" }}
-      {{- with .Values.testClientConfig }}
+      {{- with (include "kavka.clientConfig" .) }}
       {{- $config = printf " --command-config %s" (squote .) }}
-      volumeMounts: {{- include "kavka.userVolumeMounts" $ | trim | nindent 8 }}
+      volumeMounts: {{- include "kavka.volumeMounts" $ | trim | nindent 8 }}
       {{- end }}
       command:
         - sh
