@@ -13,9 +13,10 @@ export function connecting(secured: SecuredCluster): string {
   const { brokers, authorityFile, clientFile, administrator, protections } = secured
   const { name } = administrator
   const file = near(clientFile)
-  const grant = protections.every(({ acls }) => acls === 'off')
-    ? ''
-    : `A new user has no permissions until you grant them with ACLs:
+  const grant =
+    secured.allowsEveryone || protections.every(({ acls }) => acls === 'off')
+      ? ''
+      : `A new user has no permissions until you grant them with ACLs:
   ${commandName()} acl create alice --producer --topic orders --command-config ${file}
 `
   return `Java, and Kafka's tools with --command-config: use ${file}.
@@ -46,7 +47,7 @@ export function securedText(
 ): string {
   return `Updated ${secured.members.map(near).join(', ')}. Certificates and passwords are in ${near(secured.clientFile).replace(/[^/]*$/, '')}
 Move authority-key.pem to a safe place: this CA key can impersonate any node. You need it to run this command again.
-${openProtectionsText(secured.protections, run.directory)}${replacedStoresText(secured)}
+${openProtectionsText(secured, run.directory)}${replacedStoresText(secured)}
 ${nextStepsText(secured.protections, run)}
 
 ${consoleText(secured)}

@@ -2,6 +2,7 @@
 import { isLoopbackHost, parseProperties, readTextFile } from '@kavka/kernel'
 import type { NodeSettings } from '@kavka/node'
 import type { ClusterMember } from '../cluster/cluster-directory.ts'
+import { httpHostLines } from './http-host.ts'
 import type { NodeProtections } from './protections.ts'
 import type { User } from './secured-lines.ts'
 
@@ -21,7 +22,8 @@ export function httpLines(member: ClusterMember, choices: HttpChoices): Readonly
   const { 'http-tls': tls, 'metrics-auth': auth } = choices.protections
   const hasTls = tls === 'enforced' || tls === 'pending'
   return new Map([
-    ...(hasConsole(member.settings, choices, hasTls) ? [[CONSOLE, 'true'] as const] : []),
+    ...(hasConsole(member.settings, choices) ? [[CONSOLE, 'true'] as const] : []),
+    ...httpHostLines(member, tls),
     ...(hasTls ? [['kavka.http.tls', 'true'] as const] : []),
     ['kavka.http.tls.transition', tls === 'pending' ? 'true' : null],
     // While this is pending, the node ignores the credentials that Prometheus already sends.
@@ -32,13 +34,18 @@ export function httpLines(member: ClusterMember, choices: HttpChoices): Readonly
 /** Without `--console`, the console is enabled only where passwords need not cross the network unencrypted. */
 function hasConsole(
   { config, layout, explicit }: NodeSettings,
-  { isConsoleRequested, models }: HttpChoices,
-  hasTls: boolean,
+  { isConsoleRequested, models, protections }: HttpChoices,
 ): boolean {
   if (!layout.isBroker || layout.http.port < 0) return false
   if (isConsoleRequested || config.kavkaConsoleEnable) return true
-  const isDefault = models.length === 0 || models.some(({ settings }) => settings.config.kavkaConsoleEnable)
-  return isDefault && !explicit.has(CONSOLE) && (hasTls || isLoopbackHost(layout.http.host))
+  const isDefault = models.length === 0 || models.some(({ settings }) => hasOrAwaitsConsole(settings))
+  const isPrivate = protections['http-tls'] === 'enforced' || isLoopbackHost(layout.http.host)
+  return isDefault && !explicit.has(CONSOLE) && isPrivate
+}
+
+/** A first run with `--transition` still accepts plain HTTP, so it leaves the console to the run that ends it. */
+function hasOrAwaitsConsole({ config }: NodeSettings): boolean {
+  return config.kavkaConsoleEnable || (config.kavkaSecurityTransition && config.kavkaHttpTlsTransition)
 }
 
 /** Keeps the other users as they are written, because a config provider may supply their passwords. */

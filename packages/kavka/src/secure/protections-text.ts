@@ -2,6 +2,7 @@
 import { commandName, shellWord } from '../command-name.ts'
 import { PROTECTIONS } from './protections.ts'
 import type { NodeProtections, Protection, ProtectionOptions } from './protections.ts'
+import type { SecuredCluster } from './secure-directory.ts'
 
 const RISKS: Readonly<Record<Protection, string>> = {
   acls: "ACLs are disabled, so every user can do everything, including changing the administrator's password.",
@@ -16,8 +17,16 @@ const PREPARATIONS: Readonly<Record<keyof NodeProtections, string>> = {
   'metrics-auth': 'Give Prometheus the new scrape configuration.',
 }
 
-/** Empty if no protection is off. */
-export function openProtectionsText(nodes: readonly NodeProtections[], directory: string): string {
+const EVERYONE_ALLOWED = `Warning: allow.everyone.if.no.acl.found=true lets every user use all resources that have no ACL. Unless the cluster resource has one, that includes changing the administrator's password.
+To change this, create ACLs for all users, and set it to false in every node's file.
+`
+
+/** Empty if the cluster has no exception. */
+export function openProtectionsText({ protections, allowsEveryone }: SecuredCluster, directory: string): string {
+  return `${disabledText(protections, directory)}${allowsEveryone ? EVERYONE_ALLOWED : ''}`
+}
+
+function disabledText(nodes: readonly NodeProtections[], directory: string): string {
   const off = PROTECTIONS.filter((name) => nodes.some((node) => node[name] === 'off'))
   if (off.length === 0) return ''
   const options = off.map((name) => `--${name}`).join(' ')

@@ -147,6 +147,73 @@ test('a loopback HTTP port gets HTTPS when it is opened to other hosts', async (
   expect(protectionKeysOf()).toEqual(ENFORCED)
 })
 
+const edit = (from: string, to: string): void =>
+  writeFileSync(fileOf(1), readFileSync(fileOf(1), 'utf8').replace(from, to))
+
+test.each([
+  ['listeners change', 'PLAINTEXT://localhost', 'PLAINTEXT://', 'localhost', undefined],
+  ['a host is set above the block', 'node.id', 'kavka.http.host=0.0.0.0\nnode.id', 'localhost', '0.0.0.0'],
+  ['the pinned host is edited', 'http.host=localhost', 'http.host=0.0.0.0', '0.0.0.0', '0.0.0.0'],
+])(
+  'plain HTTP is pinned to the loopback, and a run opens it with HTTPS after %s',
+  async (_, from, to, before, after) => {
+    await secure()
+    await secure()
+    edit(from, to)
+    expect(settingOf(1, 'kavka.http.host')).toBe(before)
+    await secure()
+    expect([settingOf(1, 'kavka.http.host'), protectionKeysOf()]).toEqual([after, ENFORCED])
+  },
+)
+
+test("the user's own loopback HTTP address stays when the listeners change", async () => {
+  appendFileSync(fileOf(1), 'kavka.http.host=127.0.0.1\n')
+  await secure()
+  edit('PLAINTEXT://localhost', 'PLAINTEXT://')
+  await secure()
+  expect(settingOf(1, 'kavka.http.host')).toBe('127.0.0.1')
+})
+
+test('a node that advertises another host without listeners is refused', async () => {
+  const text = `log.dirs=${directory}/data\nadvertised.listeners=PLAINTEXT://kafka1.example.com:9092\n`
+  writeFileSync(fileOf(1), text)
+  await expect(secure()).rejects.toThrow('listeners is not set')
+  expect(readFileSync(fileOf(1), 'utf8')).toBe(text)
+})
+
+test('a first run keeps the super users, except the anonymous one', async () => {
+  appendFileSync(fileOf(1), 'super.users=User:ops;User:ANONYMOUS;User:CN=backup\n')
+  await secure()
+  expect(settingOf(1, 'super.users')).toBe('User:admin;User:ops;User:CN=backup')
+})
+
+describe('allow.everyone.if.no.acl.found=true', () => {
+  const key = 'allow.everyone.if.no.acl.found'
+  beforeEach(() => appendFileSync(fileOf(1), `${key}=true\n`))
+
+  test.each([[null], [{ phase: 'transition' }], [{ protections: NONE }]] as const)(
+    'ends in the run that first enforces ACLs, after %j',
+    async (earlier) => {
+      if (earlier !== null) await secure(earlier)
+      const text = securedText(await secure({ protections: ALL }), { phase: 'closed', directory })
+      expect(settingOf(1, key)).toBe('false')
+      expect(text).toContain('A new user has no permissions')
+      expect(await secure()).toMatchObject({ allowsEveryone: false })
+    },
+  )
+
+  test('stays as a reported exception if an authorizer relied on it, also on a new node', async () => {
+    appendFileSync(fileOf(1), `authorizer.class.name=${AUTHORIZER}\n`)
+    await secure()
+    addNode(2)
+    await secure()
+    const text = securedText(await secure(), { phase: 'closed', directory })
+    expect([settingOf(1, key), settingOf(2, key)]).toEqual(['true', 'true'])
+    expect(text).toContain(`Warning: ${key}=true`)
+    expect(text).not.toContain('A new user has no permissions')
+  })
+})
+
 test("the user's own metrics credentials stay, also on a new node", async () => {
   appendFileSync(fileOf(1), 'kavka.http.users=ops:own\n')
   await secure()
@@ -208,6 +275,13 @@ describe('the console', () => {
     exposeHttp()
     expect(await secure()).toMatchObject({ consoleUrl: 'https://localhost:8102' })
     expect(consoleSettings()).toEqual(['kavka.console.enable=true', 'kavka.http.tls=true'])
+  })
+
+  test('stays off while a transition accepts plain HTTP', async () => {
+    exposeHttp()
+    expect(await secure({ phase: 'transition' })).toMatchObject({ consoleUrl: null })
+    expect(await secure({ phase: 'transition' })).toMatchObject({ consoleUrl: null })
+    expect(await secure()).toMatchObject({ consoleUrl: 'https://localhost:8102' })
   })
 
   test('needs --console behind a proxy that terminates TLS', async () => {

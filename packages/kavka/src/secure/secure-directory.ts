@@ -9,10 +9,12 @@ import type { NodeSettings } from '@kavka/node'
 import type { KeyGenerator } from '@kavka/security'
 import { readClusterDirectory } from '../cluster/cluster-directory.ts'
 import type { ClusterMember } from '../cluster/cluster-directory.ts'
+import { refuseUnreachableNode } from '../node/default-listeners.ts'
 import { settingsOf } from '../node/node-settings.ts'
 import { readSettingsFile } from '../node/properties-files.ts'
 import { AUTHORITY_FILE, authorityIn, certificateFileOf, ownHostName, renewCertificate } from './certificates.ts'
 import { administratorIn, isSecured, remarksOf, userIn, withEarlierChoices } from './earlier-choices.ts'
+import { withoutPinnedHost } from './http-host.ts'
 import { httpLines } from './http-lines.ts'
 import { httpHostOf, httpPortsOf } from './http-ports.ts'
 import { withSecuredLines } from './properties-text.ts'
@@ -21,7 +23,7 @@ import type { NodeProtections } from './protections.ts'
 import { scraperOf, writeScrapeConfiguration } from './scrape-configuration.ts'
 import { accessOfNode, newSecret, ownerOf, writeSecret } from './secret-files.ts'
 import { ADMINISTRATOR_FILE, SECURITY_DIRECTORY, securityDirectoryIn } from './secured-directory.ts'
-import { clientLines, securedLines } from './secured-lines.ts'
+import { allowEveryoneLines, allowsEveryone, clientLines, securedLines } from './secured-lines.ts'
 import type { Secrets, SecureOptions, User } from './secured-lines.ts'
 
 export interface SecuredCluster {
@@ -32,6 +34,8 @@ export interface SecuredCluster {
   readonly clientFile: string
   readonly administrator: User
   readonly protections: readonly NodeProtections[]
+  /** True if a node keeps `allow.everyone.if.no.acl.found=true`. */
+  readonly allowsEveryone: boolean
   /** The Prometheus configuration. Null if no node has a fixed HTTP port. */
   readonly scrapeFile: string | null
   /** Null if no node serves the console. */
@@ -47,7 +51,8 @@ export async function secureDirectory(
   given: SecureOptions,
   newKey?: KeyGenerator,
 ): Promise<SecuredCluster> {
-  const members = readClusterDirectory(directory)
+  const members = readClusterDirectory(directory).map(withoutPinnedHost)
+  for (const { settings } of members) refuseUnreachableNode(settings.layout, settings.givenKeys)
   const here = securityDirectoryIn(directory)
   const options = withEarlierChoices(given, members, here)
   const there = options.installedAt === null ? here : join(options.installedAt, SECURITY_DIRECTORY)
@@ -71,6 +76,7 @@ export async function secureDirectory(
     const files = { node: certificateFileOf(settings, there), authority: join(there, AUTHORITY_FILE) }
     const lines = new Map([
       ...securedLines({ layout: settings.layout, config }, secrets, files, own),
+      ...allowEveryoneLines(settings.config, config, own),
       ...httpLines(member, { protections: own, isConsoleRequested: options.hasConsole === true, models, scraper }),
       ['kavka.http.port', String(httpPorts[index])],
     ])
@@ -101,6 +107,7 @@ export async function secureDirectory(
     clientFile,
     administrator,
     protections,
+    allowsEveryone: written.some(({ config }) => allowsEveryone(config)),
     scrapeFile: writeScrapeConfiguration(written, { security: here, scraper, access: ownerOf(members[0]!.file) }),
     consoleUrl: consoleUrlOf(written),
     replacedStores,

@@ -16,7 +16,7 @@ export async function securedCopy(directory: string): Promise<string> {
     // Keep an existing copy, because clients already use its passwords.
     if (!existsSync(join(COPY, name))) cpSync(join(directory, name), join(COPY, name))
   }
-  const { protections } = await secureDirectory(COPY, { hosts: [], installedAt: null, phase: 'closed' })
-  process.stderr.write(openProtectionsText(protections, COPY))
+  const secured = await secureDirectory(COPY, { hosts: [], installedAt: null, phase: 'closed' })
+  process.stderr.write(openProtectionsText(secured, COPY))
   return COPY
 }

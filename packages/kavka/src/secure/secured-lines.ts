@@ -1,3 +1,4 @@
+import type { BrokerConfig } from '@kavka/kernel'
 import { formatLoginModule } from '@kavka/security'
 import type { LoadedNodeSettings } from '../node/node-settings.ts'
 import type { NodeProtections, ProtectionOptions } from './protections.ts'
@@ -5,6 +6,7 @@ import type { NodeProtections, ProtectionOptions } from './protections.ts'
 export const MECHANISM = 'SCRAM-SHA-512'
 export const SECRET = 'kavka.cluster.secret'
 export const ALTERNATE_SECRET = 'kavka.cluster.alternate.secret'
+const ANONYMOUS = 'User:ANONYMOUS'
 const MECHANISMS = [MECHANISM, 'SCRAM-SHA-256']
 const LOGIN_MODULE = 'org.apache.kafka.common.security.scram.ScramLoginModule'
 
@@ -48,7 +50,8 @@ export function securedLines(
   ])
   // A second run only renews certificates, so keep the settings that were added after the first run.
   const isSecured = config.kavkaClusterSecret !== null
-  const [mechanisms, superUsers] = isSecured ? [config.saslEnabledMechanisms, config.superUsers] : [[], []]
+  const mechanisms = isSecured ? config.saslEnabledMechanisms : []
+  const superUsers = config.superUsers.filter((principal) => isSecured || principal !== ANONYMOUS)
   const protocols = Array.from(names, ([name, role]) => `${name}:${role === 'controller' ? 'SSL' : 'SASL_SSL'}`)
   return new Map([
     ['listener.security.protocol.map', protocols.join(',')],
@@ -66,6 +69,22 @@ export function securedLines(
     ['kavka.acls.transition', acls === 'pending' ? 'true' : null],
     ['kavka.security.transition', listeners === 'pending' ? 'true' : null],
   ])
+}
+
+/** Whether an authorizer lets every user use the resources that have no ACL. */
+export function allowsEveryone(config: BrokerConfig): boolean {
+  return config.authorizerClassName !== '' && config.allowEveryoneIfNoAclFound
+}
+
+/** The setting stays only if clients may rely on it. `model` is the node whose choices apply to the node `own`. */
+export function allowEveryoneLines(
+  own: BrokerConfig,
+  model: BrokerConfig,
+  { acls }: Pick<NodeProtections, 'acls'>,
+): readonly [string, string][] {
+  const isKept = allowsEveryone(model)
+  const isWritten = acls === 'enforced' && (isKept || own.allowEveryoneIfNoAclFound)
+  return isWritten ? [['allow.everyone.if.no.acl.found', String(isKept)]] : []
 }
 
 export function jaasOf({ name, password }: User): string {
