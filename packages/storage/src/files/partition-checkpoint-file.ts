@@ -35,7 +35,7 @@ export class PartitionCheckpointFile<T extends string | number> {
     return this.#file.wasReplaced || this.#fs.exists(this.#file.path)
   }
 
-  /** Whether `readOrEmpty` has found a checksum entry, which Kafka and release 0.3.0 do not write, or no entry at all. */
+  /** Whether `readOrEmpty` has found a checksum entry, which Kafka and release 0.3.0 do not write, or no entry. */
   get hadChecksum(): boolean {
     return this.#hadChecksum
   }
