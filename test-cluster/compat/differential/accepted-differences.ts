@@ -455,7 +455,7 @@ export const acceptedDifferences: readonly AcceptedDifference[] = [
     api: 'DescribeConfigs',
     field: '*/synonyms/listeners*/value',
     kafka: '"PLAINTEXT://:9092"',
-    kavka: '"PLAINTEXT://127.0.0.1:9092"',
+    kavka: '"PLAINTEXT://(address)"',
     why: 'By default, a node accepts only local connections.',
   },
   {
