@@ -151,6 +151,20 @@ describe('a restore from the trash', () => {
     expect(cluster.acl('ops', ['Alter'], CLUSTER_RESOURCE.name, { type: 'Cluster' }).restore('ops')).toBe('NONE')
   })
 
+  test.each<[string, (cluster: SecuredCluster) => SecuredCluster]>([
+    ['the name has no reader', (cluster) => cluster.delete()],
+    ['a reader of all topics remains', (cluster) => cluster.acl('audit', ['Read'], '*').delete()],
+    ['an earlier release deleted the topic', (cluster) => cluster.delete({ readRules: [] })],
+  ])('is denied to a next owner that has no Read yet, if %s', (_name, remove) => {
+    const cluster = remove(new SecuredCluster().acl('payroll', ['All'], 'orders')).revoke('payroll')
+    cluster.acl('eve', ['Create', 'Delete'], 'orders')
+    expect([cluster.restore('eve'), cluster.restore('ANONYMOUS')]).toEqual([DENIED, 'NONE'])
+  })
+
+  test('needs no Read if the topic had no readers and has none', () => {
+    expect(new SecuredCluster().acl('ops', ['Create', 'Delete'], 'orders').delete().restore('ops')).toBe('NONE')
+  })
+
   test('is denied if the removal of the last ACL has opened the name to everyone', () => {
     const cluster = new SecuredCluster({ 'allow.everyone.if.no.acl.found': 'true' })
     cluster.acl('root', ['Alter'], CLUSTER_RESOURCE.name, { type: 'Cluster' }).acl('payroll', ['All'], 'orders')
@@ -188,6 +202,12 @@ describe('copies in a DLQ', () => {
     cluster.acl('ops', ['Create', 'Write'], 'dlq.ops').acl('worker', ['Read'], 'dlq.ops', { host: '10.0.0.7' })
     expect(cluster.configure('User:ops', COPIES).copies()).toBe(true)
     expect(cluster.acl('support', ['Read'], 'dlq.ops').copies()).toBe(false)
+  })
+
+  test('need Read if the DLQ topic has no readers yet', () => {
+    const cluster = withOperator().revoke('ops').acl('ops', ['AlterConfigs'], 'workers', { type: 'Group' })
+    expect(cluster.acl('ops', ['Create', 'Write'], 'dlq.ops').configure('User:ops', COPIES).copies()).toBe(false)
+    expect(cluster.acl('ops', ['Read'], 'orders').copies()).toBe(true)
   })
 
   test('belong to the last principal that named a DLQ setting', () => {

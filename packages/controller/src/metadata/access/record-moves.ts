@@ -26,26 +26,44 @@ export interface ReadRule {
 }
 
 const EVERYONE: readonly ReadRule[] = [{ principal: WILDCARD_PRINCIPAL, host: WILDCARD, isDenied: false }]
+const NOBODY: readonly ReadRule[] = [{ principal: WILDCARD_PRINCIPAL, host: WILDCARD, isDenied: true }]
 
-/** Returns the rules that decide which principals, besides the super users, may read the topic. */
+/**
+ * Returns the rules that decide which principals, besides the super users, may read the topic. There is at least one,
+ * because an empty list in the trash means that the readers are unknown.
+ */
 export function readRulesOf(acls: Acls, topic: string, config: AccessConfig): Iterable<ReadRule> {
   if (config.authorizerClassName === '') return EVERYONE
   const patterns = [...patternsFor(acls, topicOf(topic))]
   if (patterns.length === 0 && config.allowEveryoneIfNoAclFound) return EVERYONE
-  return patterns
+  const rules = patterns
     .values()
     .flatMap((clients) => clients.values())
     .flatMap((entries) => entries)
     .filter(({ operation }) => operation === aclOperations.Read || operation === ALL_OPERATIONS)
     .filter(({ principal }) => !config.superUsers.includes(principal))
     .map(({ principal, host, permissionType }) => ({ principal, host, isDenied: permissionType === PERMISSION_DENY }))
+  const first = rules.next()
+  return first.done ? NOBODY : [[first.value], rules].values().flatMap((part) => part)
 }
 
 /** `mover` is null if the principal that requested the move is unknown. */
 export function mayMoveRecords(from: readonly ReadRule[], to: readonly ReadRule[], mover: Permissions | null): boolean {
-  if (mover !== null && allowsRead(from, mover.requester)) return true
+  return addsNoReader(from, to) || (mover !== null && mayAddReaders(from, mover))
+}
+
+/** A name that has lost a reader can have a new owner, who gets Read only after the restore. */
+export function mayRestoreRecords(from: readonly ReadRule[], to: readonly ReadRule[], mover: Permissions): boolean {
+  return (addsNoReader(from, to) && readersOf(from).every(coverageOf(to))) || mayAddReaders(from, mover)
+}
+
+function mayAddReaders(from: readonly ReadRule[], mover: Permissions): boolean {
   // A principal with Alter on the cluster can grant itself Read. It comes last, because a failed check is audited.
-  return addsNoReader(from, to) || mover?.may('Alter', CLUSTER_RESOURCE) === true
+  return allowsRead(from, mover.requester) || mover.may('Alter', CLUSTER_RESOURCE)
+}
+
+function readersOf(rules: readonly ReadRule[]): ReadRule[] {
+  return rules.filter(({ isDenied }) => !isDenied)
 }
 
 function allowsRead(rules: readonly ReadRule[], { principal, legacyPrincipal, host }: Requester): boolean {
@@ -61,8 +79,9 @@ function allowsRead(rules: readonly ReadRule[], { principal, legacyPrincipal, ho
 /** Errs on the safe side: it does not compare address ranges, and requires every DENY of `from` in `to`. */
 function addsNoReader(from: readonly ReadRule[], to: readonly ReadRule[]): boolean {
   const [isInSource, isInTarget] = [coverageOf(from), coverageOf(to)]
-  const readers = to.filter(({ isDenied }) => !isDenied)
-  if (readers.length === 0) return true
+  const readers = readersOf(to)
+  // The readers of such a target are still to come, so the source must be known to have none either.
+  if (readers.length === 0) return from.length > 0 && readersOf(from).length === 0
   return readers.every(isInSource) && from.filter(({ isDenied }) => isDenied).every(isInTarget)
 }
 

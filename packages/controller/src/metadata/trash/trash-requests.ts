@@ -4,7 +4,7 @@
  * ACLs apply to the topic's name at the time of its deletion. Listing needs Describe, and purging needs Delete.
  * Restoring needs Delete, and Create on the target name. Another name can have more readers, so restoring under another
  * name needs what copying the topic would need: Read and DescribeConfigs on the old name, and Write on the new name.
- * The name can have a new owner, so `mayMoveRecords` also compares the target's readers with those at the deletion.
+ * The name can have a new owner, so `mayRestoreRecords` also compares the target's readers with those at the deletion.
  */
 import { ErrorCode } from '@kavka/protocol'
 import type {
@@ -19,7 +19,7 @@ import type {
 } from '@kavka/protocol'
 import { topicOf } from '../access/api-access.ts'
 import type { Permissions } from '../access/permissions.ts'
-import { mayMoveRecords, readRulesOf } from '../access/record-moves.ts'
+import { mayRestoreRecords, readRulesOf } from '../access/record-moves.ts'
 import { CLUSTER_RESOURCE } from '../acls/operations.ts'
 import type { AclOperation } from '../acls/operations.ts'
 import { apiError, decided, decidedInParts } from '../decision.ts'
@@ -154,7 +154,7 @@ function restore(
       'Restoring a topic under another name needs the Read and DescribeConfigs permissions on its former name, and the Write permission on the new name.',
     )
   const readers = [...readRulesOf(image.acls, name, settings.config)]
-  if (permissions !== null && !mayMoveRecords(entry.topic.readRules, readers, permissions))
+  if (permissions !== null && !mayRestoreRecords(entry.topic.readRules, readers, permissions))
     return denied(
       `Restoring the topic could show its records to principals that could not read ${former} when it was deleted. The restore needs a principal that had the Read permission then, or the Alter permission on the cluster.`,
     )
