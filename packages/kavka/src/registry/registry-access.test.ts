@@ -26,6 +26,28 @@ test.each<[string, Record<string, string>, string | undefined]>([
   expect(endpoint!.url.href).not.toContain('@')
 })
 
+test.each<[Record<string, string>, string]>([
+  [{ 'basic.auth.user.info': 'c:d' }, `Basic ${btoa('c:d')}`],
+  [{ 'bearer.auth.token': 't' }, 'Bearer t'],
+  [SCRAM, `Basic ${btoa('a:b')}`],
+])("the registry's certificate replaces only the brokers' certificate, case %#", async (credentials, expected) => {
+  const [endpoint] = await endpointsOf('http://localhost:1', {
+    ...credentials,
+    'ssl.key.location': '/nonexistent/brokers.key',
+    'ssl.certificate.location': '/nonexistent/brokers.pem',
+    'schema.registry.ssl.keystore.location': '/nonexistent/registry.pem',
+  })
+  expect(await endpoint!.authorization?.()).toBe(expected)
+})
+
+test("the registry's key store is loaded for HTTPS", async () => {
+  const properties = {
+    'ssl.keystore.location': '/nonexistent/brokers.pem',
+    'schema.registry.ssl.keystore.location': '/nonexistent/registry.pem',
+  }
+  await expect(endpointsOf('https://registry.test', properties)).rejects.toThrow('registry.pem')
+})
+
 test("the local registry is not the default for another cluster's brokers", () => {
   expect(() => registryEndpoints({ brokers: 'shop.test' }, NO_PROFILES)).toThrow('pass --registry URL')
 })

@@ -90,12 +90,8 @@ function isRegistryOf(urls: string, properties: ClientProperties, brokers: strin
 
 /** `urls` are separated by commas. `schema.registry.X` takes precedence over `X`. */
 export async function endpointsOf(urls: string, given: ClientProperties): Promise<RegistryEndpoint[]> {
-  const own = Object.entries(given).flatMap(([key, value]) =>
-    key.startsWith(PREFIX) ? [[key.slice(PREFIX.length), value]] : [],
-  )
   try {
-    const merged = mergedProperties({ 'bootstrap.servers': DEFAULT_BROKERS }, given, Object.fromEntries(own))
-    const properties = checkedCredentials(merged, true)
+    const properties = checkedCredentials(registryPropertiesOf(given), true)
     const config = loadClientConfig(properties)
     return await Promise.all(
       urls.split(',').map(async (text) => {
@@ -107,6 +103,23 @@ export async function endpointsOf(urls: string, given: ClientProperties): Promis
     )
   } catch (error) {
     throw asUsageError(error)
+  }
+}
+
+/** The registry's certificate replaces only the brokers' certificate, because it can accompany a password or a token. */
+function registryPropertiesOf(given: ClientProperties): ClientProperties {
+  type Entry = [string, ClientProperties[string]]
+  const isCertificate = ([key, value]: Entry): boolean => key.startsWith('ssl.') && hasCredentials({ [key]: value })
+  const withoutCertificate = (entries: Entry[]) => Object.fromEntries(entries.filter((entry) => !isCertificate(entry)))
+  const entries = Object.entries(given)
+  const own = entries.flatMap(([key, value]): Entry[] =>
+    key.startsWith(PREFIX) ? [[key.slice(PREFIX.length), value]] : [],
+  )
+  const certificate = own.filter(isCertificate)
+  const shared = certificate.length === 0 ? given : withoutCertificate(entries)
+  return {
+    ...mergedProperties({ 'bootstrap.servers': DEFAULT_BROKERS }, shared, withoutCertificate(own)),
+    ...Object.fromEntries(certificate),
   }
 }
 
