@@ -39,6 +39,19 @@ test.each([
   expect(modeOf('.')).toBe(after)
 })
 
+test.each([
+  ['log-1', ['750', '755', '755']],
+  ['www', ['755', '750', '755']],
+])('a directory with the entries log-0 and %s, and its entries, get the modes %j', async (other, modes) => {
+  const names = ['.', 'log-0', other]
+  for (const name of names) {
+    mkdirSync(join(directory, name), { recursive: true })
+    chmodSync(join(directory, name), 0o755)
+  }
+  await restrictDirectory(directory, /^log-/)
+  expect(names.map(modeOf)).toEqual(modes)
+})
+
 test('a missing directory is no error', async () => {
   await expect(restrictDirectory(join(directory, 'missing'))).resolves.toBeUndefined()
 })

@@ -21,23 +21,25 @@ export function restrictUmask(): void {
 }
 
 /**
- * Removes the access of other accounts to an existing directory. If the directory is shared with another account, or
- * belongs to one as a Kubernetes volume does, only this user's entries in it are restricted.
+ * Removes the access of other accounts to an existing directory. If the directory has entries that are not Kavka's, or
+ * belongs to another account as a Kubernetes volume does, only Kavka's entries in it are restricted. `ownNames` matches
+ * their names, and is required for a directory that the user chose.
  */
-export async function restrictDirectory(path: string): Promise<void> {
+export async function restrictDirectory(path: string, ownNames?: RegExp): Promise<void> {
   const directory = await unlessDiskError(stat(path))
   // The sticky bit marks a directory for everyone, such as /tmp.
   if (!directory?.isDirectory() || (directory.mode & OTHERS) === 0 || (directory.mode & STICKY) !== 0) return
   const user = process.getuid?.()
   const entries = new Map<string, Stats>()
-  for (const name of (await unlessDiskError(readdir(path))) ?? []) {
+  const names = ((await unlessDiskError(readdir(path))) ?? []).filter((name) => name !== 'lost+found')
+  const own = names.filter((name) => ownNames?.test(name) ?? true)
+  for (const name of own) {
     const stats = await unlessDiskError(lstat(join(path, name)))
-    if (stats !== null && !stats.isSymbolicLink() && name !== 'lost+found') entries.set(join(path, name), stats)
+    if (stats !== null && !stats.isSymbolicLink()) entries.set(join(path, name), stats)
   }
-  const isShared = entries.values().some(({ uid }) => uid !== directory.uid && uid !== user)
+  const isShared =
+    own.length < names.length || entries.values().some(({ uid }) => uid !== directory.uid && uid !== user)
   if (!isShared && (await restrict(path, directory))) return
-  // Root's entries can belong to any service.
-  if (user === 0) return
   for (const [entry, stats] of entries) if (stats.uid === user) await restrict(entry, stats)
 }
 

@@ -33,7 +33,7 @@ export interface FileSystem {
   /** Throws EEXIST if the path exists, and ENOENT if its parent is missing. */
   createDirectory(path: string): void
   /** Closes an existing directory to other accounts, as far as possible. Absent if there are no accounts. */
-  readonly restrictDirectory?: (path: string) => Promise<void>
+  readonly restrictDirectory?: (path: string, ownNames: RegExp) => Promise<void>
   /** Throws EEXIST if `to` exists, unless `existing` is `replace`. */
   rename(from: string, to: string, existing?: RenameMode): void
   /** Throws ENOENT if the file is missing. */

@@ -26,6 +26,7 @@ import { createReporter } from './assembly/broker-reporter.ts'
 import { createBrokerSide, openLogs } from './assembly/broker-side.ts'
 import { settingsErrors } from './assembly/check-node.ts'
 import { clocksOf, withClusterTime } from './assembly/cluster-time.ts'
+import { DATA_ENTRY_NAMES } from './assembly/data-entry-names.ts'
 import { Fatality } from './assembly/fatality.ts'
 import { watchKeptLogs } from './assembly/kept-metadata-logs.ts'
 import { findCluster } from './assembly/find-cluster.ts'
@@ -92,9 +93,6 @@ async function bringUp(
   stopRequested: Promise<void>,
   stops: StopList,
 ): Promise<Result<RunningNode, string>> {
-  const { dataDirectories, metadataDirectory } = configured.layout
-  if (world.fs.restrictDirectory !== undefined)
-    for (const directory of [...dataDirectories, metadataDirectory]) await world.fs.restrictDirectory(directory)
   const opened = await openState(configured, world, stopRequested, stops)
   if (!opened.ok) return opened
   const { settings, deps, metadata, failed } = opened.value
@@ -121,6 +119,10 @@ async function bringUp(
   )
   if (!httpApis.ok) return httpApis
 
+  // Only now are the directories known to be this node's.
+  if (world.fs.restrictDirectory !== undefined)
+    for (const directory of [...layout.dataDirectories, layout.metadataDirectory])
+      await world.fs.restrictDirectory(directory, DATA_ENTRY_NAMES)
   // This must finish before any port is bound. A failed startup closes the listeners, and no listener may bind a port
   // after that.
   await limits.prepare()

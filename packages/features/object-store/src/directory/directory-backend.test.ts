@@ -39,6 +39,16 @@ test('a put closes an existing directory and its new entries to other accounts',
   expect(['.', 'a', 'a/b'].map((name) => fs.statSync(join(root, name)).mode & 0o007)).toEqual([0, 0, 0])
 })
 
+test("a put closes only Kavka's entries of a directory that has others", async () => {
+  const names = ['.', 'www', 'v1', 'markers']
+  for (const name of names) {
+    fs.mkdirSync(join(root, name), { recursive: true })
+    fs.chmodSync(join(root, name), 0o755)
+  }
+  await open().put('v1/a', [])
+  expect(names.map((name) => fs.statSync(join(root, name)).mode & 0o007)).toEqual([5, 5, 0, 0])
+})
+
 test('clients that put and delete concurrently succeed and leave no directory', async () => {
   const churn = async (name: string): Promise<void> => {
     const store = open()

@@ -19,6 +19,8 @@ interface DirectoryOptions {
  * directories that were created for the object.
  */
 const TEMPORARY = '.tmp-'
+/** Kavka's entries in the root: tiered data and backups, bucket markers, probes and temporary files. */
+const OWN_NAMES = /^(v1|markers|probe|\.tmp-.+)$/
 /** A temporary file of this age is abandoned. If its writer still runs, the rename fails and so does the put. */
 const ABANDONED_MS = 3_600_000
 const KEYS_PER_OPERATION = 64
@@ -131,7 +133,7 @@ export class DirectoryBackend implements Backend {
     if (!(await this.#hasRoot())) await makeDirectories(this.#root)
     this.#hasSeenRoot = true
     if (this.#isRootDurable) return
-    await restrictDirectory(this.#root)
+    await restrictDirectory(this.#root, OWN_NAMES)
     // A parent that this user cannot read was not created by a node.
     for (const directory of directoriesUpTo(this.#root))
       await ignoring(['EACCES', 'EPERM', 'EROFS'], syncDirectory(dirname(directory)))
