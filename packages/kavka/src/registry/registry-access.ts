@@ -106,7 +106,7 @@ export async function endpointsOf(urls: string, given: ClientProperties): Promis
   }
 }
 
-/** The registry's certificate replaces only the brokers' certificate, because it can accompany a password or a token. */
+/** The registry's certificate replaces only the brokers' certificate. A password or a token stays. */
 function registryPropertiesOf(given: ClientProperties): ClientProperties {
   type Entry = [string, ClientProperties[string]]
   const isCertificate = ([key, value]: Entry): boolean => key.startsWith('ssl.') && hasCredentials({ [key]: value })
