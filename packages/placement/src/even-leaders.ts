@@ -30,7 +30,7 @@ export function* evenLeaders(layout: Layout, mayReorder: (placed: Placed) => boo
     if (busiest === null) return
     const chain = chainFrom(busiest, (from) => handoversOf(from, leaders, reorderable))
     if (chain.length === 0) open.delete(busiest)
-    for (const { placed, from, to } of chain) {
+    for (const { placed, from, to } of chain.length === 1 ? batchOf(chain[0]!, leaders.size, reorderable) : chain) {
       count(from, placed, -1)
       count(to, placed, 1)
       layout.assign(placed, ledBy(placed, to.id))
@@ -66,16 +66,42 @@ function handoversOf(
   const best = new Map<Leader, Handover & { readonly score: number }>()
   for (const placed of from.partitions) {
     if (!reorderable.has(placed)) continue
-    const { topic, outOfSync } = placed.source
-    const base = from.topicCounts.get(topic)! + (isChanged(placed) ? 0.5 : 0)
     for (const id of placed.replicas) {
       const to = leaders.get(id)
-      if (to === undefined || to === from || outOfSync.includes(id)) continue
-      const score = base - (to.topicCounts.get(topic) ?? 0)
+      if (to === undefined || to === from || !canLead(to, placed)) continue
+      const score = scoreOf(placed, from, to)
       if (score > (best.get(to)?.score ?? -Infinity)) best.set(to, { placed, from, to, score })
     }
   }
   return best.values()
+}
+
+/**
+ * Each search reads all partitions of a broker, so one search for each handover would take quadratic time. A wide gap
+ * therefore gets several handovers at once, but too few to push the busiest broker below the average.
+ */
+function batchOf(best: Handover, leaderCount: number, reorderable: ReadonlySet<Placed>): Handover[] {
+  const { from, to } = best
+  const size = Math.floor((from.partitions.size - to.partitions.size) / (2 * leaderCount))
+  if (size <= 1) return [best]
+  const candidates = [...from.partitions]
+    .filter((placed) => reorderable.has(placed) && canLead(to, placed))
+    .map((placed) => ({ placed, from, to, score: scoreOf(placed, from, to) }))
+    .sort((a, b) => b.score - a.score)
+  // Each handover narrows the gap of its topic by two.
+  for (const ofTopic of Map.groupBy(candidates, ({ placed }) => placed.source.topic).values())
+    for (const [index, candidate] of ofTopic.entries()) candidate.score -= 2 * index
+  return candidates.sort((a, b) => b.score - a.score).slice(0, size)
+}
+
+function canLead({ id }: Leader, { replicas, source }: Placed): boolean {
+  return replicas.includes(id) && !source.outOfSync.includes(id)
+}
+
+/** A partition that the plan changes anyway wins a tie. */
+function scoreOf(placed: Placed, from: Leader, to: Leader): number {
+  const { topic } = placed.source
+  return from.topicCounts.get(topic)! - (to.topicCounts.get(topic) ?? 0) + (isChanged(placed) ? 0.5 : 0)
 }
 
 function count(leader: Leader | undefined, placed: Placed, change: 1 | -1): void {
