@@ -231,7 +231,7 @@ export class LogWriter implements SyncedLog, JournaledWriter {
     }
     this.#isSyncRequested = true
     const { syncQueue } = this.#ports
-    if (this.#log.config.flushMessages <= 1) syncQueue.request(this)
+    if (this.#log.config.flushMessages <= 1) syncQueue.request(this, this.hasDirtyNames)
     else syncQueue.requestBackground(this)
   }
 

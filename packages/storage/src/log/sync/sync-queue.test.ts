@@ -110,6 +110,15 @@ test('limits concurrency and serves awaited syncs first, in FIFO order, except f
   expect([...logs, ...apart].map((log) => log.ended)).toEqual([1, 1, 1, 1])
 })
 
+test('the syncs of new segments take turns with the syncs of other logs', async () => {
+  const { queue } = queueOf(4)
+  const rolled = Array.from({ length: 100 }, () => new ScriptedLog(queue))
+  for (const log of rolled) queue.request(log, true)
+  const others = [1, 2, 3].map(() => new ScriptedLog(queue).ask())
+  await settled()
+  expect([rolled, others].map((logs) => logs.filter(({ begun }) => begun > 0).length)).toEqual([2, 2])
+})
+
 test('concurrent requests for a directory share the next sync', async () => {
   const finish: (() => void)[] = []
   const syncDirectoryInBackground = () => new Promise<void>((resolve) => finish.push(resolve))

@@ -24,9 +24,12 @@ export interface SyncQueueOptions {
 export class SyncQueue {
   readonly #logsAtOnceMax: number
   readonly #scheduler: Scheduler
-  /** In order of arrival. */
+  /** Each set is in order of arrival. */
   readonly #awaited = new Set<SyncedLog>()
+  /** They take turns with `#awaited`, so that thousands of new segments do not stop the writes to other logs. */
+  readonly #awaitedWithNames = new Set<SyncedLog>()
   readonly #unawaited = new Set<SyncedLog>()
+  readonly #turns = [this.#awaited, this.#awaitedWithNames]
   #running = 0
   /** The running background syncs. */
   readonly #runningBackground = new Set<SyncedLog>()
@@ -47,8 +50,9 @@ export class SyncQueue {
   }
 
   /** Requests a sync that acknowledgments wait for. A log has at most one request outstanding. */
-  request(log: SyncedLog): void {
-    this.#awaited.add(log)
+  request(log: SyncedLog, coversNames = false): void {
+    const waiting = coversNames ? this.#awaitedWithNames : this.#awaited
+    waiting.add(log)
     this.#startSoon()
   }
 
@@ -66,7 +70,12 @@ export class SyncQueue {
       this.#isStartRequested = false
       // Reserve one slot for background syncs, which busy logs would otherwise starve.
       const reserved = this.#unawaited.size > 0 && this.#runningBackground.size === 0 && this.#logsAtOnceMax > 1 ? 1 : 0
-      this.#start(this.#awaited, this.#logsAtOnceMax - reserved)
+      while (this.#running < this.#logsAtOnceMax - reserved) {
+        const waiting = this.#turns.find(({ size }) => size > 0)
+        if (waiting === undefined) break
+        if (waiting === this.#turns[0]) this.#turns.reverse()
+        this.#start(waiting, this.#running + 1)
+      }
       for (const log of this.#start(this.#unawaited, this.#logsAtOnceMax)) this.#runningBackground.add(log)
     })
   }
@@ -92,7 +101,7 @@ export class SyncQueue {
       this.#listener(this.#scheduler.monotonicMs() - startedMs)
       if (this.#done.length === 0) this.#scheduler.soon(() => this.#tell())
       this.#done.push(log)
-      if (this.#awaited.size + this.#unawaited.size > 0) this.#startSoon()
+      if (this.#awaited.size + this.#awaitedWithNames.size + this.#unawaited.size > 0) this.#startSoon()
     })
   }
 
