@@ -95,7 +95,7 @@ export class FollowerFetcher {
     this.#frames = new FrameQueue({
       scheduler: dependencies.scheduler,
       apply: (entry) => this.#receive(entry),
-      applied: (entries) => this.#returnCredit(entries),
+      returnCredit: (entries) => this.#returnCredit(entries),
     })
     this.#truncations = new TruncationQueue((followed, entry) => {
       // The partition may have been removed or re-added since the entry arrived.

@@ -1,3 +1,4 @@
+import type { Uuid } from '@kavka/protocol'
 import { VirtualScheduler } from '@kavka/testkit'
 import type { LeaderFrame, LeaderPartitionFrame } from '../ports.ts'
 import { FrameQueue } from './frame-queue.ts'
@@ -10,15 +11,19 @@ function setUp(entryMs: number) {
   const frames = new FrameQueue({
     scheduler,
     apply: ({ records }) => events.push(String(records[0])),
-    applied: () => events.push('credit'),
+    returnCredit: () => events.push('credit'),
   })
   return { scheduler, events, frames }
 }
 
 const namesOf = (length: number): string[] => Array.from({ length }, (_, index) => String(index))
-const frameOf = (names: readonly string[]): LeaderFrame => ({
+const frameOf = (names: readonly string[], topicId = 'history'): LeaderFrame => ({
   partitions: names.map(
-    (name) => ({ records: [Buffer.from(name)] }) as Partial<LeaderPartitionFrame> as LeaderPartitionFrame,
+    (name) =>
+      ({
+        topicId: topicId as Uuid,
+        records: [Buffer.from(name)],
+      }) as Partial<LeaderPartitionFrame> as LeaderPartitionFrame,
   ),
 })
 
@@ -28,7 +33,7 @@ test('a frame of fast appends is applied at once', () => {
   expect(events).toEqual([...namesOf(1_500), 'credit'])
 })
 
-test('a frame that rolls many segments is spread over ticks, keeps its records and precedes later frames', () => {
+test('a frame that rolls many segments is spread over ticks, keeps its records and precedes later frames of its topic', () => {
   const { scheduler, events, frames } = setUp(0.5)
   const sent = [frameOf(namesOf(1_500)), frameOf(['later']), frameOf([])]
   for (const frame of sent) frames.add(frame)
@@ -41,7 +46,31 @@ test('a frame that rolls many segments is spread over ticks, keeps its records a
   countTick()
   scheduler.advanceSync(0)
   expect(Math.max(...counts.slice(1).map((count, tick) => count - counts[tick]!))).toBeLessThanOrEqual(40)
-  expect(events).toEqual([...namesOf(1_500), 'credit', 'later', 'credit', 'credit'])
+  expect(events.filter((event) => event !== 'credit')).toEqual([...namesOf(1_500), 'later'])
+  expect(events).toHaveLength(1_504)
+})
+
+test('the backlog of one topic does not delay the entries of another', () => {
+  const { scheduler, events, frames } = setUp(0.5)
+  frames.add(frameOf(namesOf(1_500)))
+  frames.add(frameOf(['first', 'second'], 'orders'))
+  scheduler.advanceSync(0)
+  expect(events.slice(20, 24)).toEqual(['20', 'first', '21', 'second'])
+})
+
+test('a late frame returns its credit before it is applied, so that the leader can send other topics', () => {
+  const { scheduler, events, frames } = setUp(0.5)
+  frames.add(frameOf(namesOf(1_500)))
+  scheduler.advanceSync(0)
+  expect(events.indexOf('credit')).toBeGreaterThanOrEqual(100)
+  expect(events.indexOf('credit')).toBeLessThan(200)
+})
+
+test('a backlog above 4 MiB returns no credit, which bounds the queue', () => {
+  const { scheduler, events, frames } = setUp(5)
+  frames.add(frameOf(namesOf(100).map((name) => name.padEnd(1024 * 1024))))
+  scheduler.advanceSync(0)
+  expect(events.indexOf('credit')).toBeGreaterThan(96)
 })
 
 test('the rest of a frame is dropped with its stream, and returns no credit', () => {

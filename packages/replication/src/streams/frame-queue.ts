@@ -1,85 +1,139 @@
 /**
- * Applies the frames of one stream in order, in time slices. A frame can have thousands of partitions, and each can
- * roll a segment. A frame that waits here has not returned its credit, so flow control bounds the queue.
+ * Applies the frames of one stream in time slices. A frame can have thousands of partitions, and each can roll a
+ * segment. The entries of a topic keep their order, and topics take turns, so the backlog of one does not stop another.
  */
+import { LATE_MS } from '@kavka/controller'
 import { inNextSlice, runInline } from '@kavka/kernel'
 import type { Scheduler } from '@kavka/kernel'
+import type { Uuid } from '@kavka/protocol'
 import { FifoQueue } from '../core/fifo-queue.ts'
 import type { LeaderFrame, LeaderPartitionFrame } from '../ports.ts'
 
 /** A frame with up to this many partitions needs no time slice, so it is not copied on a busy node. */
 const SMALL_FRAME_ENTRIES = 8
+/** Above this backlog, only an applied frame returns its credit, so flow control bounds the queue. */
+const CREDITED_BYTES_MAX = 4 * 1024 * 1024
+const ENTRY_OVERHEAD_BYTES = 256
 
 export interface FrameQueueDependencies {
   readonly scheduler: Scheduler
   readonly apply: (entry: LeaderPartitionFrame) => void
-  /** Called after the last entry of a frame. */
-  readonly applied: (entries: readonly LeaderPartitionFrame[]) => void
+  /** Called once for each frame, in the order of arrival. */
+  readonly returnCredit: (entries: readonly LeaderPartitionFrame[]) => void
 }
 
 interface WaitingFrame {
-  entries: readonly LeaderPartitionFrame[]
-  next: number
+  readonly entries: readonly LeaderPartitionFrame[]
+  readonly receivedMs: number
+  unapplied: number
+}
+
+interface WaitingEntry {
+  readonly entry: LeaderPartitionFrame
+  readonly frame: WaitingFrame
 }
 
 export class FrameQueue {
   readonly #dependencies: FrameQueueDependencies
-  /** Invariant: while it has frames, a call of `#resume` waits for a time slice. */
-  readonly #waiting = new FifoQueue<WaitingFrame>()
+  /** In the order of their turns. Invariant: no queue is empty, and while there is one, `#resume` is scheduled. */
+  readonly #topics = new Map<Uuid, FifoQueue<WaitingEntry>>()
+  readonly #uncredited = new FifoQueue<WaitingFrame>()
+  #waitingBytes = 0
   #isResuming = false
+  /** Counts the calls of `clear`, because applying an entry can close the stream. */
+  #generation = 0
 
   constructor(dependencies: FrameQueueDependencies) {
     this.#dependencies = dependencies
   }
 
   add({ partitions: entries }: LeaderFrame): void {
-    const { scheduler, apply, applied } = this.#dependencies
-    if (entries.length <= SMALL_FRAME_ENTRIES && this.#waiting.length === 0) {
+    const { scheduler, apply, returnCredit } = this.#dependencies
+    if (entries.length <= SMALL_FRAME_ENTRIES && this.#topics.size === 0) {
       for (const entry of entries) apply(entry)
-      return applied(entries)
+      return returnCredit(entries)
     }
-    const frame: WaitingFrame = { entries, next: 0 }
-    this.#waiting.push(frame)
-    runInline(scheduler, this.#applyUntil)
-    if (this.#waiting.length === 0) return
-    // The transport reuses the memory of the records after this tick.
-    frame.entries = entries.map((entry, index) => (index < frame.next ? entry : withOwnRecords(entry)))
+    const generation = this.#generation
+    const rest = this.#topics.size === 0 ? entries.slice(this.#applyInline(entries)) : entries
+    if (generation !== this.#generation) return
+    const frame = { entries, receivedMs: scheduler.monotonicMs(), unapplied: rest.length }
+    this.#uncredited.push(frame)
+    for (const entry of rest) {
+      // The transport reuses the memory of the records after this tick.
+      const records = entry.records.map((piece) => Buffer.from(piece))
+      this.#topics
+        .getOrInsertComputed(entry.topicId, () => new FifoQueue())
+        .push({ entry: { ...entry, records }, frame })
+      this.#waitingBytes += sizeOf(entry)
+    }
+    this.#returnCredits()
     this.#resumeLater()
   }
 
   /** Drops the frames of a closed stream. The leader repeats them on the next stream. */
   clear(): void {
-    this.#waiting.clear()
+    this.#generation++
+    this.#topics.clear()
+    this.#uncredited.clear()
+    this.#waitingBytes = 0
+  }
+
+  /** Returns the number of entries that it applied. */
+  #applyInline(entries: readonly LeaderPartitionFrame[]): number {
+    const { scheduler, apply } = this.#dependencies
+    const generation = this.#generation
+    let count = 0
+    runInline(scheduler, (endMs) => {
+      do apply(entries[count++]!)
+      while (count < entries.length && generation === this.#generation && scheduler.monotonicMs() < endMs)
+    })
+    return count
   }
 
   #resumeLater(): void {
-    if (this.#isResuming || this.#waiting.length === 0) return
+    if (this.#isResuming || this.#topics.size === 0) return
     this.#isResuming = true
     inNextSlice(this.#dependencies.scheduler, this.#resume)
   }
 
   readonly #resume = (endMs: number): void => {
     this.#isResuming = false
-    // Writes to all partitions of the stream wait for the queue, so it also takes what is left of the inline time.
+    // Writes wait for the queue, so it also takes what is left of the inline time.
     this.#applyUntil(endMs)
     runInline(this.#dependencies.scheduler, this.#applyUntil)
+    this.#returnCredits()
     this.#resumeLater()
   }
 
-  /** An entry can close the stream, which clears the queue. */
   readonly #applyUntil = (endMs: number): void => {
-    const { scheduler, apply, applied } = this.#dependencies
-    for (let frame = this.#waiting.peek(); frame !== undefined; frame = this.#waiting.peek()) {
-      const entry = frame.entries[frame.next++]
-      const isLast = frame.next >= frame.entries.length
-      if (isLast) this.#waiting.shift()
-      if (entry !== undefined) apply(entry)
-      if (isLast) applied(frame.entries)
+    const { scheduler, apply } = this.#dependencies
+    // The iterator also visits a topic that is added again at the end.
+    for (const [topicId, queue] of this.#topics) {
+      const { entry, frame } = queue.shift()!
+      this.#topics.delete(topicId)
+      if (queue.length > 0) this.#topics.set(topicId, queue)
+      this.#waitingBytes -= sizeOf(entry)
+      frame.unapplied--
+      apply(entry)
       if (scheduler.monotonicMs() >= endMs) return
+    }
+  }
+
+  /**
+   * The leader needs a credit to send the records of other topics, so a frame that is late returns its credit before it
+   * is applied. A shorter wait keeps the frames of a busy follower large.
+   */
+  #returnCredits(): void {
+    const { scheduler, returnCredit } = this.#dependencies
+    const lateMs = this.#waitingBytes <= CREDITED_BYTES_MAX ? scheduler.monotonicMs() - LATE_MS : -Infinity
+    for (let frame = this.#uncredited.peek(); frame !== undefined; frame = this.#uncredited.peek()) {
+      if (frame.unapplied > 0 && frame.receivedMs > lateMs) return
+      this.#uncredited.shift()
+      returnCredit(frame.entries)
     }
   }
 }
 
-function withOwnRecords(entry: LeaderPartitionFrame): LeaderPartitionFrame {
-  return { ...entry, records: entry.records.map((piece) => Buffer.from(piece)) }
+function sizeOf({ records }: LeaderPartitionFrame): number {
+  return records.reduce((bytes, { length }) => bytes + length, ENTRY_OVERHEAD_BYTES)
 }
