@@ -822,6 +822,8 @@ export type {
   TrashedTopicRecordTrashedConfig,
   TrashedTopicRecordTrashedPartition,
   TrashedTopicRecordTrashedReadRule,
+  TrashedTopicRecordTrashedDescribeRule,
+  TrashedTopicRecordTrashedDeleteRule,
   UnfenceBrokerRecord,
   UnregisterBrokerRecord,
   UserScramCredentialRecord,

@@ -5821,6 +5821,8 @@ export interface TrashedTopicRecord {
   readonly configs: readonly TrashedTopicRecordTrashedConfig[]
   readonly partitions: readonly TrashedTopicRecordTrashedPartition[]
   readonly readRules: readonly TrashedTopicRecordTrashedReadRule[]
+  readonly describeRules: readonly TrashedTopicRecordTrashedDescribeRule[]
+  readonly deleteRules: readonly TrashedTopicRecordTrashedDeleteRule[]
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -5847,6 +5849,20 @@ export interface TrashedTopicRecordTrashedReadRule {
   readonly unknownTags?: readonly UnknownTag[]
 }
 
+export interface TrashedTopicRecordTrashedDescribeRule {
+  readonly principal: string
+  readonly host: string
+  readonly isDenied: boolean
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface TrashedTopicRecordTrashedDeleteRule {
+  readonly principal: string
+  readonly host: string
+  readonly isDenied: boolean
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
 export const trashedTopicRecordCodec: MessageCodec<TrashedTopicRecord> = defineCodec({
   name: 'TrashedTopicRecord',
   apiKey: 1020,
@@ -5862,6 +5878,8 @@ export const trashedTopicRecordCodec: MessageCodec<TrashedTopicRecord> = defineC
         configs: [],
         partitions: [],
         readRules: [],
+        describeRules: [],
+        deleteRules: [],
       }
     }
 
@@ -5873,6 +5891,8 @@ export const trashedTopicRecordCodec: MessageCodec<TrashedTopicRecord> = defineC
       const configs: readonly TrashedTopicRecordTrashedConfig[] = readTrashedTopicRecordTrashedConfigList(r, v, r.compactArrayCount(3))
       const partitions: readonly TrashedTopicRecordTrashedPartition[] = readTrashedTopicRecordTrashedPartitionList(r, v, r.compactArrayCount(13))
       let readRules: readonly TrashedTopicRecordTrashedReadRule[] = []
+      let describeRules: readonly TrashedTopicRecordTrashedDescribeRule[] = []
+      let deleteRules: readonly TrashedTopicRecordTrashedDeleteRule[] = []
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -5881,15 +5901,42 @@ export const trashedTopicRecordCodec: MessageCodec<TrashedTopicRecord> = defineC
           case 0:
             readRules = readTrashedTopicRecordTrashedReadRuleList(r, v, r.compactArrayCount(4))
             break
+          case 1:
+            describeRules = readTrashedTopicRecordTrashedDescribeRuleList(r, v, r.compactArrayCount(4))
+            break
+          case 2:
+            deleteRules = readTrashedTopicRecordTrashedDeleteRuleList(r, v, r.compactArrayCount(4))
+            break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
         }
         r.finishTag(end)
       }
       if (unknownTags !== undefined) {
-        return { topicId, name, deletedAtMs, expiresAtMs, configs, partitions, readRules, unknownTags }
+        return {
+          topicId,
+          name,
+          deletedAtMs,
+          expiresAtMs,
+          configs,
+          partitions,
+          readRules,
+          describeRules,
+          deleteRules,
+          unknownTags,
+        }
       }
-      return { topicId, name, deletedAtMs, expiresAtMs, configs, partitions, readRules }
+      return {
+        topicId,
+        name,
+        deletedAtMs,
+        expiresAtMs,
+        configs,
+        partitions,
+        readRules,
+        describeRules,
+        deleteRules,
+      }
     }
 
     function writeTrashedTopicRecord(w: Writer, x: Encodable<TrashedTopicRecord>, v: number): void {
@@ -5908,9 +5955,13 @@ export const trashedTopicRecordCodec: MessageCodec<TrashedTopicRecord> = defineC
       w.unsignedVarint(partitions.length + 1)
       writeTrashedTopicRecordTrashedPartitionList(w, partitions, v)
       const readRules = x.readRules ?? []
+      const describeRules = x.describeRules ?? []
+      const deleteRules = x.deleteRules ?? []
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (readRules.length !== 0) tags++
+      if (describeRules.length !== 0) tags++
+      if (deleteRules.length !== 0) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -5918,6 +5969,20 @@ export const trashedTopicRecordCodec: MessageCodec<TrashedTopicRecord> = defineC
         const start = w.beginTag(0)
         w.unsignedVarint(readRules.length + 1)
         writeTrashedTopicRecordTrashedReadRuleList(w, readRules, v)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 1)
+      if (describeRules.length !== 0) {
+        const start = w.beginTag(1)
+        w.unsignedVarint(describeRules.length + 1)
+        writeTrashedTopicRecordTrashedDescribeRuleList(w, describeRules, v)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 2)
+      if (deleteRules.length !== 0) {
+        const start = w.beginTag(2)
+        w.unsignedVarint(deleteRules.length + 1)
+        writeTrashedTopicRecordTrashedDeleteRuleList(w, deleteRules, v)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
@@ -6032,6 +6097,68 @@ export const trashedTopicRecordCodec: MessageCodec<TrashedTopicRecord> = defineC
 
     function writeTrashedTopicRecordTrashedReadRuleList(w: Writer, list: readonly Encodable<TrashedTopicRecordTrashedReadRule>[], v: number): void {
       for (const item of list) writeTrashedTopicRecordTrashedReadRule(w, item, v)
+    }
+
+    function readTrashedTopicRecordTrashedDescribeRule(r: Reader, _v: number): TrashedTopicRecordTrashedDescribeRule {
+      const principal: string = r.compactString()
+      const host: string = r.compactString()
+      const isDenied: boolean = r.bool()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { principal, host, isDenied, unknownTags }
+      }
+      return { principal, host, isDenied }
+    }
+
+    function readTrashedTopicRecordTrashedDescribeRuleList(r: Reader, v: number, count: number): TrashedTopicRecordTrashedDescribeRule[] {
+      const list: TrashedTopicRecordTrashedDescribeRule[] = []
+      for (let i = 0; i < count; i++) list.push(readTrashedTopicRecordTrashedDescribeRule(r, v))
+      return list
+    }
+
+    function writeTrashedTopicRecordTrashedDescribeRule(w: Writer, x: Encodable<TrashedTopicRecordTrashedDescribeRule>, _v: number): void {
+      const principal = x.principal ?? ''
+      w.compactString(principal)
+      const host = x.host ?? ''
+      w.compactString(host)
+      const isDenied = x.isDenied ?? false
+      w.bool(isDenied)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeTrashedTopicRecordTrashedDescribeRuleList(w: Writer, list: readonly Encodable<TrashedTopicRecordTrashedDescribeRule>[], v: number): void {
+      for (const item of list) writeTrashedTopicRecordTrashedDescribeRule(w, item, v)
+    }
+
+    function readTrashedTopicRecordTrashedDeleteRule(r: Reader, _v: number): TrashedTopicRecordTrashedDeleteRule {
+      const principal: string = r.compactString()
+      const host: string = r.compactString()
+      const isDenied: boolean = r.bool()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { principal, host, isDenied, unknownTags }
+      }
+      return { principal, host, isDenied }
+    }
+
+    function readTrashedTopicRecordTrashedDeleteRuleList(r: Reader, v: number, count: number): TrashedTopicRecordTrashedDeleteRule[] {
+      const list: TrashedTopicRecordTrashedDeleteRule[] = []
+      for (let i = 0; i < count; i++) list.push(readTrashedTopicRecordTrashedDeleteRule(r, v))
+      return list
+    }
+
+    function writeTrashedTopicRecordTrashedDeleteRule(w: Writer, x: Encodable<TrashedTopicRecordTrashedDeleteRule>, _v: number): void {
+      const principal = x.principal ?? ''
+      w.compactString(principal)
+      const host = x.host ?? ''
+      w.compactString(host)
+      const isDenied = x.isDenied ?? false
+      w.bool(isDenied)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeTrashedTopicRecordTrashedDeleteRuleList(w: Writer, list: readonly Encodable<TrashedTopicRecordTrashedDeleteRule>[], v: number): void {
+      for (const item of list) writeTrashedTopicRecordTrashedDeleteRule(w, item, v)
     }
 
     return { read: readTrashedTopicRecord, write: writeTrashedTopicRecord, defaults: defaultTrashedTopicRecord }

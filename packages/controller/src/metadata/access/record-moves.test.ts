@@ -11,6 +11,8 @@ import { decodePartRecord, encodePartRecord } from '../part-records.ts'
 
 const DENIED = 'TOPIC_AUTHORIZATION_FAILED'
 const ADMIN = 'User:ANONYMOUS'
+/** As in the records of 0.7.0. */
+const WITHOUT_RULES = { readRules: [], describeRules: [], deleteRules: [] }
 
 interface AclOptions {
   readonly type?: AclResourceType
@@ -63,7 +65,7 @@ class SecuredCluster extends TestCluster {
   }
 
   /** Replays the entry from its stored form, with the given changes. */
-  delete(change: { readonly readRules?: [] } = {}): this {
+  delete(change: Partial<typeof WITHOUT_RULES> = {}): this {
     this.request(ApiKey.DeleteTopics, 5, { topicNames: ['orders'], topics: [], timeoutMs: 0 })
     const { topic } = this.image.trash.get(this.#topicId)!
     this.commit([decodePartRecord(encodePartRecord({ ...topic, ...change, kind: 'trashed-topic' }))])
@@ -87,6 +89,12 @@ class SecuredCluster extends TestCluster {
     return this.trashRequest(user, ApiKey.RestoreTopic, { name, allowDataLoss: false })
   }
 
+  /** Whether the user can list, restore and purge the deleted topic. */
+  trashAccess(user: string): readonly boolean[] {
+    const { topics } = this.as<ListTrashResponse>(`User:${user}`, ApiKey.ListTrash, {})
+    return [topics.length > 0, this.restore(user) !== DENIED, this.trashRequest(user, ApiKey.PurgeTopic) !== DENIED]
+  }
+
   configure(
     principal: string,
     settings: Record<string, string>,
@@ -103,11 +111,40 @@ class SecuredCluster extends TestCluster {
   }
 }
 
+describe('a deleted topic', () => {
+  test.each<[string, (cluster: SecuredCluster) => SecuredCluster]>([
+    ["the former owner's ACLs remain", (cluster) => cluster.delete()],
+    ["the former owner's ACLs are gone", (cluster) => cluster.delete().revoke('payroll')],
+    ['an earlier release deleted it', (cluster) => cluster.delete(WITHOUT_RULES)],
+    [
+      'a DENY applied at the deletion',
+      (cluster) =>
+        cluster.acl('*', ['All'], '*').acl('eve', ['All'], 'orders', { isDenied: true }).delete().revoke('eve'),
+    ],
+  ])('is out of reach for the next owner of its name if %s', (_name, remove) => {
+    const cluster = remove(new SecuredCluster().acl('payroll', ['All'], 'orders'))
+    expect(cluster.acl('eve', ['Create', 'Delete'], 'orders').trashAccess('eve')).toEqual([false, false, false])
+    expect(cluster.acl('eve', ['All'], 'ord', { isPrefix: true }).trashAccess('eve')).toEqual([false, false, false])
+    expect(cluster.trashAccess('ANONYMOUS')).toEqual([true, true, true])
+  })
+
+  test('is only visible to a former reader that owns the name now', () => {
+    const cluster = new SecuredCluster().acl('eve', ['Read'], 'orders').delete().acl('eve', ['All'], 'orders')
+    expect(cluster.trashAccess('eve')).toEqual([true, false, false])
+  })
+
+  test('stays with its owner, even if the ACLs are created again', () => {
+    const cluster = new SecuredCluster().acl('payroll', ['All'], 'orders').delete().revoke('payroll')
+    expect(cluster.trashAccess('payroll')).toEqual([false, false, false])
+    expect(cluster.acl('payroll', ['All'], 'orders').trashAccess('payroll')).toEqual([true, true, true])
+  })
+})
+
 describe('a restore from the trash', () => {
   test('needs Delete and Create, and under another name also Read', () => {
     const cluster = new SecuredCluster()
       .acl('eve', ['All'], 'mine')
-      .acl('eve', ['Read'], 'orders')
+      .acl('eve', ['Read', 'Delete'], 'orders')
       .delete()
       .revoke('eve')
     cluster.acl('eve', ['All'], 'mine')
@@ -139,7 +176,7 @@ describe('a restore from the trash', () => {
     ['*', '*', {}],
     ['eve', 'ord', { isPrefix: true, host: '10.0.0.0/16' }],
   ])('may add readers if %s had Read on %s', (user, name, options) => {
-    const cluster = new SecuredCluster().acl(user, ['Read'], name, options).delete().revoke(user)
+    const cluster = new SecuredCluster().acl(user, ['Read', 'Delete'], name, options).delete().revoke(user)
     expect(cluster.acl('eve', ['All'], 'orders').acl('ann', ['Read'], 'orders').restore('eve')).toBe('NONE')
   })
 
@@ -154,7 +191,7 @@ describe('a restore from the trash', () => {
   test.each<[string, (cluster: SecuredCluster) => SecuredCluster]>([
     ['the name has no reader', (cluster) => cluster.delete()],
     ['a reader of all topics remains', (cluster) => cluster.acl('audit', ['Read'], '*').delete()],
-    ['an earlier release deleted the topic', (cluster) => cluster.delete({ readRules: [] })],
+    ['an earlier release deleted the topic', (cluster) => cluster.delete(WITHOUT_RULES)],
   ])('is denied to a next owner that has no Read yet, if %s', (_name, remove) => {
     const cluster = remove(new SecuredCluster().acl('payroll', ['All'], 'orders')).revoke('payroll')
     cluster.acl('eve', ['Create', 'Delete'], 'orders')
@@ -172,7 +209,7 @@ describe('a restore from the trash', () => {
   })
 
   test('needs an administrator if an earlier release deleted the topic, or if it had too many ACLs', () => {
-    const earlier = new SecuredCluster().acl('eve', ['All'], 'orders').delete({ readRules: [] })
+    const earlier = new SecuredCluster().acl('eve', ['All'], 'orders').delete(WITHOUT_RULES)
     const crowded = new SecuredCluster().acl('eve', ['All'], 'orders')
     for (let user = 0; user < 40; user++) crowded.acl(`${user}`.padEnd(1_000, 'x'), ['Read'], 'orders')
     for (const cluster of [earlier, crowded.delete()])

@@ -141,7 +141,8 @@ export function* patternsFor({ byPattern, prefixLengths }: Acls, { type, name }:
   }
 }
 
-function ruleOf(entries: readonly AccessControlEntry[] | undefined, operation: number): Rule {
+/** What the ACLs of one principal and host say about an operation. */
+export function ruleOf(entries: readonly AccessControlEntry[] | undefined, operation: number): Rule {
   let rule: Rule = 'none'
   for (const entry of entries ?? []) {
     if (entry.permissionType === PERMISSION_DENY) {

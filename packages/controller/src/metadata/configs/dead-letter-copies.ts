@@ -9,7 +9,8 @@ import { groupConfigValue } from '@kavka/kernel'
 import { ConfigResourceType } from '@kavka/protocol'
 import { authorizerOf, permissionsOf } from '../access/permissions.ts'
 import type { AccessConfig } from '../access/permissions.ts'
-import { mayMoveRecords, readRulesOf } from '../access/record-moves.ts'
+import { mayMoveRecords } from '../access/record-moves.ts'
+import { topicRulesOf } from '../access/topic-rules.ts'
 import type { Requester } from '../acls/standard-authorizer.ts'
 import type { DecisionContext, Overrides } from '../decision.ts'
 import { resourceKey } from '../image.ts'
@@ -39,8 +40,8 @@ export function mayCopyDeadLetters(image: MetadataImage, config: AccessConfig, c
   const stored = storedOwner(image, copy.groupId)
   const owner = stored === null ? null : (JSON.parse(stored) as CopyOwner)
   return mayMoveRecords(
-    [...readRulesOf(acls, copy.sourceTopic, config)],
-    [...readRulesOf(acls, copy.deadLetterTopic, config)],
+    [...topicRulesOf(acls, 'Read', copy.sourceTopic, config)],
+    [...topicRulesOf(acls, 'Read', copy.deadLetterTopic, config)],
     owner?.deadLetterTopic === copy.deadLetterTopic ? permissionsOf(authorizer, acls, owner) : null,
   )
 }

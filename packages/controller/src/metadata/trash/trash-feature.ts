@@ -1,22 +1,16 @@
 import { ApiKey } from '@kavka/protocol'
 import type { ControllerFeature } from '../controller-feature.ts'
 import { trashEvents } from './trash-events.ts'
-import {
-  decideListTrash,
-  decidePurgeTopic,
-  decideRestoreTopic,
-  decideUpdateTrash,
-  trashPermissions,
-} from './trash-requests.ts'
+import { decideListTrash, decidePurgeTopic, decideRestoreTopic, decideUpdateTrash } from './trash-requests.ts'
 import { trashUpkeep } from './trash-upkeep.ts'
 import { newClusterTrashRecord, trashRecords } from './trashed-topics.ts'
 
 export const trashFeature: ControllerFeature = {
   nodeApis: { [ApiKey.UpdateTrash]: decideUpdateTrash },
   clientApis: {
-    [ApiKey.ListTrash]: (context, body, caller) => decideListTrash(context, body, trashPermissions(caller)),
+    [ApiKey.ListTrash]: decideListTrash,
     [ApiKey.RestoreTopic]: decideRestoreTopic,
-    [ApiKey.PurgeTopic]: (context, body, caller) => decidePurgeTopic(context, body, trashPermissions(caller)),
+    [ApiKey.PurgeTopic]: decidePurgeTopic,
   },
   bootstrapRecords: [newClusterTrashRecord],
   recordsBeforeDeletion: trashRecords,

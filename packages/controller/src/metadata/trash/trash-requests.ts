@@ -4,7 +4,8 @@
  * ACLs apply to the topic's name at the time of its deletion. Listing needs Describe, and purging needs Delete.
  * Restoring needs Delete, and Create on the target name. Another name can have more readers, so restoring under another
  * name needs what copying the topic would need: Read and DescribeConfigs on the old name, and Write on the new name.
- * The name can have a new owner, so `mayRestoreRecords` also compares the target's readers with those at the deletion.
+ * The name can have a new owner, so Describe and Delete must also have applied at the deletion, and `mayRestoreRecords`
+ * compares the target's readers with those at the deletion.
  */
 import { ErrorCode } from '@kavka/protocol'
 import type {
@@ -19,7 +20,8 @@ import type {
 } from '@kavka/protocol'
 import { topicOf } from '../access/api-access.ts'
 import type { Permissions } from '../access/permissions.ts'
-import { mayRestoreRecords, readRulesOf } from '../access/record-moves.ts'
+import { mayRestoreRecords } from '../access/record-moves.ts'
+import { rulesAllow, topicRulesOf } from '../access/topic-rules.ts'
 import { CLUSTER_RESOURCE } from '../acls/operations.ts'
 import type { AclOperation } from '../acls/operations.ts'
 import { apiError, decided, decidedInParts } from '../decision.ts'
@@ -38,15 +40,30 @@ import { checkRestoreIsSupported, isCoordinatorTopic, restorableTopic, trashRete
 
 const DONE = apiError(ErrorCode.NONE)
 const NOT_IN_TRASH = apiError(ErrorCode.UNKNOWN_TOPIC_ID, 'The trash has no topic with this ID.')
-
-type May = (operation: AclOperation, topic: string) => boolean
+const NEEDS_DELETE =
+  'needs the Delete permission on its former name, both now and when it was deleted, or the Delete permission on the cluster.'
 
 /** `permissions` is null if authorization is disabled. */
-export function trashPermissions(permissions: Permissions | null): May {
+function trashPermissions(permissions: Permissions | null): (operation: AclOperation, topic: string) => boolean {
   return (operation, topic) => {
     if (permissions === null || permissions.may(operation, topicOf(topic))) return true
     return (operation === 'Create' || operation === 'Delete') && permissions.may(operation, CLUSTER_RESOURCE)
   }
+}
+
+/** An ACL that is newer than the deletion can be meant for a later topic of that name, so it is not enough. */
+function mayUseDeleted(
+  permissions: Permissions | null,
+  operation: 'Describe' | 'Delete',
+  { topic }: TrashEntry,
+): boolean {
+  if (permissions === null) return true
+  if (!trashPermissions(permissions)(operation, topic.name)) return false
+  return (
+    rulesAllow(operation === 'Delete' ? topic.deleteRules : topic.describeRules, permissions.requester) ||
+    permissions.may('Delete', CLUSTER_RESOURCE) ||
+    permissions.may('Alter', CLUSTER_RESOURCE)
+  )
 }
 
 /** Appends a broker's reports and transaction outcomes, except those that are obsolete. */
@@ -74,20 +91,24 @@ export function decideUpdateTrash(
 export function decideListTrash(
   context: DecisionContext,
   _request: object,
-  may: May,
+  permissions: Permissions | null,
 ): Decision<Encodable<ListTrashResponse>> {
   const { image } = context
   const topics = [...image.trash.keys()]
     .flatMap((topicId) => restorableTopic(image, topicId) ?? [])
-    .filter(({ topic }) => may('Describe', topic.name))
+    .filter((entry) => mayUseDeleted(permissions, 'Describe', entry))
     .map((entry) => summaryOf(context, entry))
     .toSorted((one, other) => other.deletedAtMs - one.deletedAtMs)
   const outdatedNodeId = nodeThatCannotRead(image, 'trash') ?? -1
   return decided([], { ...DONE, retentionMs: trashRetentionMs(context), outdatedNodeId, topics })
 }
 
-export function decidePurgeTopic(context: DecisionContext, request: PurgeTopicRequest, may: May): Decision<unknown> {
-  return decisionOf(purge(context, request, may))
+export function decidePurgeTopic(
+  context: DecisionContext,
+  request: PurgeTopicRequest,
+  permissions: Permissions | null,
+): Decision<unknown> {
+  return decisionOf(purge(context, request, permissions))
 }
 
 export function decideRestoreTopic(
@@ -124,11 +145,11 @@ function summaryOf(context: DecisionContext, entry: TrashEntry): TrashedTopicSum
 function purge(
   { image, settings }: DecisionContext,
   { topicId }: PurgeTopicRequest,
-  may: May,
+  permissions: Permissions | null,
 ): MetadataRecord[] | ApiError {
   const entry = image.trash.get(topicId)
   if (entry === undefined || image.topics.byId.has(topicId)) return NOT_IN_TRASH
-  if (!may('Delete', entry.topic.name)) return denied('Purging a topic needs the Delete permission on it.')
+  if (!mayUseDeleted(permissions, 'Delete', entry)) return denied(`Purging a topic ${NEEDS_DELETE}`)
   if (!settings.config.deleteTopicEnable)
     return apiError(ErrorCode.TOPIC_DELETION_DISABLED, 'Topic deletion is disabled (delete.topic.enable=false).')
   return entry.state === 'purged' ? [] : [trashStateRecord(entry, { state: 'purged' })]
@@ -148,12 +169,12 @@ function restore(
   const entry = restorableTopic(image, topicId)
   if (entry === null) return NOT_IN_TRASH
   const former = entry.topic.name
-  if (!may('Delete', former)) return denied('Restoring a topic needs the Delete permission on its former name.')
+  if (!mayUseDeleted(permissions, 'Delete', entry)) return denied(`Restoring a topic ${NEEDS_DELETE}`)
   if (name !== former && !(may('Read', former) && may('DescribeConfigs', former) && may('Write', name)))
     return denied(
       'Restoring a topic under another name needs the Read and DescribeConfigs permissions on its former name, and the Write permission on the new name.',
     )
-  const readers = [...readRulesOf(image.acls, name, settings.config)]
+  const readers = [...topicRulesOf(image.acls, 'Read', name, settings.config)]
   if (permissions !== null && !mayRestoreRecords(entry.topic.readRules, readers, permissions))
     return denied(
       `Restoring the topic could show its records to principals that could not read ${former} when it was deleted. The restore needs a principal that had the Read permission then, or the Alter permission on the cluster.`,

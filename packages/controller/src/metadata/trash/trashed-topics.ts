@@ -7,8 +7,9 @@ import {
   TRANSACTION_STATE_TOPIC,
 } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
-import { readRulesOf } from '../access/record-moves.ts'
-import type { ReadRule } from '../access/record-moves.ts'
+import { topicRulesOf } from '../access/topic-rules.ts'
+import type { TopicRule } from '../access/topic-rules.ts'
+import type { AclOperation } from '../acls/operations.ts'
 import { apiError } from '../decision.ts'
 import type { ApiError, DecisionContext } from '../decision.ts'
 import { clusterOverrides, topicOverrides } from '../effective-configs.ts'
@@ -25,8 +26,8 @@ const TRASH_RETENTION = 'kavka.topic.trash.retention.ms'
 const NEW_CLUSTER_RETENTION_MS = 24 * 60 * 60 * 1000
 /** A restore creates all partitions in one atomic batch, which must fit into one entry of the metadata log. */
 const TRASHED_PARTITIONS_MAX = 10_000
-/** Every node keeps the rules of every topic in the trash in memory. This is enough for about 1,000 ACLs. */
-const READ_RULES_LENGTH_MAX = 32_768
+/** Every node keeps the rules of every topic in the trash in memory. This is about 1,000 ACLs per operation. */
+const RULES_LENGTH_MAX = 32_768
 const COORDINATOR_TOPICS: readonly string[] = [GROUP_METADATA_TOPIC, TRANSACTION_STATE_TOPIC, SHARE_GROUP_STATE_TOPIC]
 
 /**
@@ -65,7 +66,9 @@ export function trashRecords(context: DecisionContext, topic: TopicImage, nowMs:
       name: topic.name,
       deletedAtMs: nowMs,
       expiresAtMs: Math.min(nowMs + retentionMs, Number.MAX_SAFE_INTEGER),
-      readRules: storedReadRules(context, topic.name),
+      readRules: storedRules(context, 'Read', topic.name),
+      describeRules: storedRules(context, 'Describe', topic.name),
+      deleteRules: storedRules(context, 'Delete', topic.name),
       // A restore cancels a reassignment, so its throttles are obsolete.
       configs: Array.from(topicOverrides(context.image, topic.name), ([name, value]) => ({ name, value })).filter(
         ({ name }) => !name.endsWith('.replication.throttled.replicas'),
@@ -82,13 +85,17 @@ export function trashRecords(context: DecisionContext, topic: TopicImage, nowMs:
   ]
 }
 
-/** Without rules, the topic counts as readable by administrators only. A part of the rules could lack a DENY. */
-function storedReadRules({ image, settings }: DecisionContext, name: string): readonly ReadRule[] {
-  const rules: ReadRule[] = []
+/** Without rules, only administrators have the permission. A part of the rules could lack a DENY. */
+function storedRules(
+  { image, settings }: DecisionContext,
+  operation: AclOperation,
+  name: string,
+): readonly TopicRule[] {
+  const rules: TopicRule[] = []
   let length = 0
-  for (const rule of readRulesOf(image.acls, name, settings.config)) {
+  for (const rule of topicRulesOf(image.acls, operation, name, settings.config)) {
     length += rule.principal.length + rule.host.length
-    if (length > READ_RULES_LENGTH_MAX) return []
+    if (length > RULES_LENGTH_MAX) return []
     rules.push(rule)
   }
   return rules
