@@ -85,6 +85,9 @@ test(
     expect(await json(`topic describe secured`)).toMatchObject([{ partitions: [{ end: 1 }] }])
     expect(await json('acl delete ada --operation create --dry-run')).toHaveLength(1)
     expect(await json('acl list --topic secured')).toHaveLength(3)
+    expect(await errorOf(`consume secured --group billing ${asAda('second')}`)).toMatch(
+      /^kavka: billing: .*\nUser:ada lacks a permission on group billing/,
+    )
     await run('acl delete ada')
     expect(await json('acl list')).toEqual([])
     expect(await json('user list')).toMatchObject([

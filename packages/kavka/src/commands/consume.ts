@@ -6,7 +6,8 @@ import { isOutputPiped, print } from '../output/print.ts'
 import { formatterOf } from '../output/record-format.ts'
 import { appendedPartition, clientCommand, wholeNumber } from '../session/client-options.ts'
 import { clientPropertiesOf } from '../session/client-properties.ts'
-import { asUsageError } from '../session/failures.ts'
+import { withRemedy } from '../session/denials.ts'
+import { asUsageError, isGroupDenial } from '../session/failures.ts'
 import { reach } from '../session/reach.ts'
 import { addRegistryOption } from '../session/registry-options.ts'
 import type { RegistryOptions } from '../session/registry-options.ts'
@@ -104,7 +105,8 @@ async function consume(topics: readonly string[], options: ConsumeOptions): Prom
     if (failure !== null) throw failure as Error
   } catch (error) {
     if (stop.signal.aborted && !hasBegun) return
-    throw asUsageError(error, topics.join(', '))
+    const about = isGroupDenial(error) ? options.group : topics.join(', ')
+    throw withRemedy(asUsageError(error, about), consumer.client.config)
   } finally {
     consumer.abort()
   }

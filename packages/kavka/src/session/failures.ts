@@ -2,7 +2,7 @@
 import { BrokerError, ClientError, DeadlineError } from '@kavka/client'
 import type { Outcome } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
-import { UsageError } from '../usage-error.ts'
+import { requestError } from './denials.ts'
 
 /** Messages for common errors. Other errors use Kafka's text. */
 const ERROR_MESSAGES: Readonly<Record<number, string>> = {
@@ -20,7 +20,17 @@ const ERROR_MESSAGES: Readonly<Record<number, string>> = {
 export function asUsageError(error: unknown, about: string | null = null): unknown {
   if (!(error instanceof ClientError)) return error
   const subject = about === null ? '' : `${about}: `
-  return new UsageError(`kavka: ${subject}${errorMessageOf(error)}`)
+  return requestError(`kavka: ${subject}${errorMessageOf(error)}`, codeOf(error), about)
+}
+
+/** For a command that uses both a group and topics, so that its error names the resource that was denied. */
+export function isGroupDenial(error: unknown): boolean {
+  return codeOf(error) === ErrorCode.GROUP_AUTHORIZATION_FAILED
+}
+
+function codeOf(error: unknown): number | null {
+  if (error instanceof DeadlineError) return codeOf(error.cause)
+  return error instanceof BrokerError ? error.code : null
 }
 
 export function errorMessageOf(error: Error): string {
@@ -57,8 +67,10 @@ export function throwIfAnyFailed(outcomes: readonly NamedOutcome[], done: string
       `${about}: ${errorMessageOf(new BrokerError(errorCode, errorMessage)).replace(/\.$/, '')}`,
   )
   const others = outcomes.filter((outcome) => !refused.includes(outcome)).map(({ about }) => about)
-  throw new UsageError(
+  throw requestError(
     `kavka: ${[...sentences, ...(others.length === 0 ? [] : [`successfully ${done}: ${others.join(', ')}`])].join('; ')}`,
+    refused[0]!.errorCode,
+    refused[0]!.about,
   )
 }
 

@@ -5,6 +5,7 @@ import { print } from '../output/print.ts'
 import { UsageError } from '../usage-error.ts'
 import type { ClientOptions } from './client-options.ts'
 import { clientPropertiesOf } from './client-properties.ts'
+import { withRemedy } from './denials.ts'
 import { asUsageError } from './failures.ts'
 import { reach } from './reach.ts'
 import { RETRY_NOTICES } from './retry-notices.ts'
@@ -45,7 +46,7 @@ async function watch(
   while (result === null || (await print(frameOf(result)))) {
     await client.pause(interval)
     result = await work(client).catch((error: unknown) => {
-      const failure = asUsageError(error)
+      const failure = withRemedy(asUsageError(error), client.config)
       if (!(failure instanceof UsageError)) throw error
       process.stderr.write(`${visibleText(failure.message)}\n`)
       return null
@@ -63,7 +64,7 @@ export async function withClient<Result>(
     await reach(client, properties)
     return await work(client)
   } catch (error) {
-    throw asUsageError(error)
+    throw withRemedy(asUsageError(error), client.config)
   } finally {
     client.close()
   }

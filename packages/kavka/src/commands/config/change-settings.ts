@@ -13,7 +13,9 @@ export async function changeSettings(
 ): Promise<CommandResult> {
   requireRunning(client, resource)
   const { errorCode, errorMessage } = await outcomeOf(alterConfigs(client, resource, Object.entries(changes)))
-  const about = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION ? resource.name : Object.keys(changes).join(', ')
+  const isAboutResource =
+    errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || errorCode === ErrorCode.GROUP_AUTHORIZATION_FAILED
+  const about = isAboutResource ? resource.name : Object.keys(changes).join(', ')
   throwIfFailed(errorCode, errorMessage, about)
   return {
     json: changes,

@@ -2,12 +2,14 @@ import type { Command } from 'commander'
 import { Consumer, Producer } from '@kavka/client'
 import { redrive, RedriveError, redriveSummary } from '@kavka/coordinator'
 import type { Redriven, RedriveOptions } from '@kavka/coordinator'
+import { redriveGroupOf } from '@kavka/protocol'
 import { confirm } from '../../output/confirm.ts'
 import type { ConfirmOptions } from '../../output/confirm.ts'
 import { clientCommand, wholeNumber } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { clientPropertiesOf } from '../../session/client-properties.ts'
-import { asUsageError } from '../../session/failures.ts'
+import { withRemedy } from '../../session/denials.ts'
+import { asUsageError, isGroupDenial } from '../../session/failures.ts'
 import { reach } from '../../session/reach.ts'
 import { existingTopics } from '../topic/existing-topics.ts'
 import { waitForLeaders } from '../wait-for-leaders.ts'
@@ -50,7 +52,9 @@ export function addRedriveCommand(parent: Command): void {
           options.json === true ? `${JSON.stringify(jsonOf(redriven), null, 2)}\n` : redriveSummary(redriven),
         )
       } catch (error) {
-        throw asUsageError(error, error instanceof RedriveError ? null : topic)
+        const about = isGroupDenial(error) ? redriveGroupOf(topic) : topic
+        const failure = asUsageError(error, error instanceof RedriveError ? null : about)
+        throw consumers[0] === undefined ? failure : withRemedy(failure, consumers[0].client.config)
       } finally {
         for (const consumer of consumers) consumer.abort()
       }
