@@ -123,6 +123,7 @@ async function bringUp(
   if (world.fs.restrictDirectory !== undefined)
     for (const directory of [...layout.dataDirectories, layout.metadataDirectory])
       await world.fs.restrictDirectory(directory, DATA_ENTRY_NAMES)
+  deps.storedKeys.startWriting()
   // This must finish before any port is bound. A failed startup closes the listeners, and no listener may bind a port
   // after that.
   await limits.prepare()
@@ -180,7 +181,8 @@ interface SharedServices extends NodeDependencies, SecuredNode {
 interface NodeState extends Pick<NodeParts, 'metadata' | 'broker' | 'failed'> {
   /** The configured settings, with the cluster ID that the node has found. */
   readonly settings: NodeSettings
-  readonly deps: SharedServices & { readonly keptMetadataLogs: () => readonly string[] }
+  readonly deps: SharedServices &
+    Pick<SecuredNode, 'storedKeys'> & { readonly keptMetadataLogs: () => readonly string[] }
 }
 
 interface Endpoints extends NodeListeners, HttpPort {

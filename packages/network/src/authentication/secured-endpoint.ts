@@ -20,6 +20,7 @@ import type { StoredCredentials, TokenLogins } from './mechanisms/scram.ts'
 import { parsePrincipalRules } from './principal-rules.ts'
 import type { PrincipalRules } from './principal-rules.ts'
 import type { PublicKeys } from './tokens/public-keys.ts'
+import type { StoredKeys } from './tokens/stored-keys.ts'
 
 /** The listener name under which the metrics and health port is configured. */
 export const HTTP_ENDPOINT = 'kavka.http'
@@ -31,6 +32,7 @@ export interface SecuredEndpointDeps {
   readonly net: Pick<Net, 'terminateTls' | 'fetchText'>
   readonly stored: StoredCredentials
   readonly tokens: TokenLogins
+  readonly storedKeys?: StoredKeys
   /** See `saltKeyOf`. */
   readonly saltKey: Buffer
   readonly guesses: FailedAttempts

@@ -5,7 +5,7 @@ import { authorizerOf, CLUSTER_RESOURCE, SCRAM_SHA_256, SCRAM_SHA_512, tokenKeys
 import type { VoterDirectory } from '@kavka/controller'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
 import type { NodeAddress } from '@kavka/transport'
-import { HTTP_ENDPOINT, NodeSecurity, NodeTrust, FailedAttempts, principalNamesOf } from '@kavka/network'
+import { HTTP_ENDPOINT, NodeSecurity, NodeTrust, FailedAttempts, principalNamesOf, StoredKeys } from '@kavka/network'
 import type { NodeTrustDeps, StaticCredentialsDeps, TokenLogins } from '@kavka/network'
 import type { DynamicConfig } from '@kavka/broker'
 import type { World } from '../world/world.ts'
@@ -20,6 +20,7 @@ export interface SecuredNode {
   readonly nodeSecurity: NodeSecurity
   readonly trust: NodeTrust
   readonly guesses: FailedAttempts
+  readonly storedKeys: StoredKeys
 }
 
 const USER = 'User:'
@@ -95,6 +96,7 @@ export async function secureNode(
   if (!trust.ok) return failure(trust.error)
   const http = config.kavkaHttpTls ? [{ name: HTTP_ENDPOINT, securityProtocol: 'SSL' as const }] : []
   const guesses = new FailedAttempts()
+  const storedKeys = new StoredKeys(layout.metadataDirectory, { fs: deps.fs, logger })
   const nodeSecurity = await NodeSecurity.open([...layout.listeners, ...http], {
     ...deps,
     logger,
@@ -104,8 +106,9 @@ export async function secureNode(
     saltKey: trust.value.saltKey,
     guesses,
     stored,
+    storedKeys,
   })
   if (!nodeSecurity.ok) return failure(nodeSecurity.error)
   for (const warning of trust.value.warnings) logger.warn(warning)
-  return success({ nodeSecurity: nodeSecurity.value, trust: trust.value, guesses })
+  return success({ nodeSecurity: nodeSecurity.value, trust: trust.value, guesses, storedKeys })
 }

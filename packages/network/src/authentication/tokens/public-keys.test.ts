@@ -1,9 +1,11 @@
 /** Tests a listener with OAUTHBEARER while its identity provider is down or unresponsive. */
-import { loadBrokerConfig, silentLogger } from '@kavka/kernel'
+import { hash } from 'node:crypto'
+import { loadBrokerConfig, makeDirectoryDurably, silentLogger } from '@kavka/kernel'
 import { MemoryFileSystem, VirtualScheduler } from '@kavka/testkit'
 import { exportJWK, generateKeyPair, SignJWT } from 'jose'
 import { FailedAttempts } from '../brute-force/failed-attempts-core.ts'
 import { NodeSecurity } from '../node-security.ts'
+import { StoredKeys } from './stored-keys.ts'
 
 const HOUR_MS = 3_600_000
 const URL_KEY = 'sasl.oauthbearer.jwks.endpoint.url'
@@ -16,8 +18,15 @@ async function issued(kid: string) {
   return { token, key: { ...(await exportJWK(publicKey)), kid } }
 }
 
-async function started(state: 'up' | 'down' | 'silent') {
-  const { token, key } = await issued('one')
+async function newHost() {
+  const fs = new MemoryFileSystem({}, { scheduler: new VirtualScheduler() })
+  makeDirectoryDurably(fs, '/data')
+  return { fs, ...(await issued('one')) }
+}
+
+async function started(state: 'up' | 'down' | 'silent', host?: Awaited<ReturnType<typeof newHost>>) {
+  const { fs, token, key } = host ?? (await newHost())
+  const storedKeys = new StoredKeys('/data', { fs, logger: silentLogger })
   const provider = { state, keys: [key] }
   const scheduler = new VirtualScheduler()
   const warnings: string[] = []
@@ -40,7 +49,8 @@ async function started(state: 'up' | 'down' | 'silent') {
     scheduler,
     logger: { ...silentLogger, warn: (text: unknown) => void warnings.push(String(text)) },
     net: { fetchText },
-    fs: new MemoryFileSystem({}, { scheduler }),
+    fs,
+    storedKeys,
     configOf: () => config,
     stored: () => null,
     tokens: () => null,
@@ -51,6 +61,7 @@ async function started(state: 'up' | 'down' | 'silent') {
   if (!opened.ok) throw new Error(opened.error)
   const security = opened.value
   await scheduler.advance(1)
+  storedKeys.startWriting()
   return {
     provider,
     scheduler,
@@ -81,7 +92,36 @@ test.each(['down', 'silent'] as const)('a valid token is accepted while the prov
   expect(await logIn()).toBe('accepted')
 })
 
-test('a node that starts during an outage lets clients retry, warns once, and loads the keys later', async () => {
+test.each(['down', 'silent'] as const)(
+  'a restart keeps the keys of the same URL while the provider is %s',
+  async (state) => {
+    const host = await newHost()
+    await started('up', host)
+    const { provider, logIn, reload } = await started(state, host)
+    expect(await logIn()).toBe('accepted')
+    provider.state = 'down'
+    await reload({ [URL_KEY]: 'http://other.test/keys' })
+    expect(await logIn()).toMatch(/^closed/)
+  },
+)
+
+test("the provider's response replaces the stored keys", async () => {
+  const host = await newHost()
+  await started('up', host)
+  const next = { ...host, ...(await issued('two')) }
+  expect(await (await started('up', next)).logIn(host.token)).toBe('rejected')
+  const { logIn } = await started('down', next)
+  expect([await logIn(), await logIn(host.token)]).toEqual(['accepted', expect.stringMatching(/^closed/)])
+})
+
+test('corrupt stored keys are ignored and replaced', async () => {
+  const host = await newHost()
+  host.fs.writeFile(`/data/jwks-${hash('sha256', 'http://issuer.test/keys')}.json`, '{"ke')
+  expect((await started('up', host)).warnings).toEqual([expect.stringContaining('Ignoring the stored JWKS')])
+  expect(await (await started('down', host)).logIn()).toBe('accepted')
+})
+
+test('a node that first starts during an outage lets clients retry, warns once, and loads the keys later', async () => {
   const { provider, scheduler, warnings, logIn } = await started('down')
   await scheduler.advance(60_000)
   expect(await logIn()).toBe('closed: Failed to load the JWKS from http://issuer.test/keys: connection refused')

@@ -5,6 +5,7 @@ import type { Clock, FileSystem, Logger } from '@kavka/kernel'
 import { issuerFailureText, issuerTlsOf } from '@kavka/security'
 import type { JSONWebKeySet, JWK } from 'jose'
 import type { Net } from '../../sockets/net.ts'
+import type { StoredKeys } from './stored-keys.ts'
 
 export interface PublicKeysOptions {
   /** `sasl.oauthbearer.jwks.endpoint.url` */
@@ -22,6 +23,7 @@ export interface PublicKeysDeps {
   readonly logger: Logger
   readonly fs: Pick<FileSystem, 'readFile'>
   readonly net: Pick<Net, 'fetchText'>
+  readonly storedKeys?: StoredKeys
 }
 
 /** Rate-limits downloads that are triggered by tokens with unknown keys. */
@@ -32,7 +34,7 @@ const RETRY_MS_MIN = 1_000
 export class PublicKeys {
   readonly #options: Omit<PublicKeysOptions, 'previous'>
   readonly #deps: PublicKeysDeps
-  /** The keys of the last successful download, or null before the first. A failed download never removes them. */
+  /** The keys of the last successful download, even from before a restart. A failed download never removes them. */
   #set: JSONWebKeySet | null
   #problem: string | null = null
   /** The download in flight. It never rejects. */
@@ -42,7 +44,7 @@ export class PublicKeys {
   constructor({ previous, ...options }: PublicKeysOptions, deps: PublicKeysDeps) {
     this.#options = options
     this.#deps = deps
-    this.#set = previous !== undefined && previous.#options.url === options.url ? previous.#set : null
+    this.#set = previous !== undefined && previous.#options.url === options.url ? previous.#set : this.#readStored()
   }
 
   /** Why the last download failed, or null if it succeeded. */
@@ -83,6 +85,8 @@ export class PublicKeys {
     const { logger } = this.#deps
     try {
       this.#set = keySetOf(await this.#read())
+      // A key file is local already, and its removal must take effect at the next start.
+      if (!url.startsWith('file:')) this.#deps.storedKeys?.write(url, JSON.stringify(this.#set))
       if (this.#problem !== null) logger.info(`Loaded the JWKS from ${url}`)
       this.#problem = null
     } catch (error) {
@@ -90,6 +94,17 @@ export class PublicKeys {
       const effect = this.#set === null ? 'OAUTHBEARER clients cannot connect yet' : 'The previous keys stay in use'
       if (problem !== this.#problem) logger.warn(`${problem}. ${effect}; retrying`)
       this.#problem = problem
+    }
+  }
+
+  #readStored(): JSONWebKeySet | null {
+    const { url } = this.#options
+    const document = this.#deps.storedKeys?.read(url) ?? null
+    try {
+      return document === null ? null : keySetOf(document)
+    } catch (error) {
+      this.#deps.logger.warn(`Ignoring the stored JWKS of ${url}, which is corrupt: ${(error as Error).message}`)
+      return null
     }
   }
 
