@@ -9,6 +9,7 @@ import {
 } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
+import { asUsageError } from '../../session/failures.ts'
 
 type PartitionOffset = TopicPartition & { readonly offset: number; readonly metadata?: string }
 
@@ -21,6 +22,17 @@ export interface GroupOffsets {
 
 /** A group that does not exist is treated as a consumer group. */
 export async function groupOffsets(client: KafkaClient, group: string): Promise<GroupOffsets> {
+  const requests = await requestsFor(client, group)
+  const withGroupName = (error: unknown): never => {
+    throw asUsageError(error, group)
+  }
+  return {
+    read: (partitions) => requests.read(partitions).catch(withGroupName),
+    write: (offsets) => requests.write(offsets).catch(withGroupName),
+  }
+}
+
+async function requestsFor(client: KafkaClient, group: string): Promise<GroupOffsets> {
   if (!(await isShareGroup(client, group))) {
     return {
       read: (partitions) => fetchCommitted(client, group, partitions),

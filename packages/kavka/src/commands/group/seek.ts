@@ -7,7 +7,6 @@ import type { ConfirmOptions } from '../../output/confirm.ts'
 import { table } from '../../output/table.ts'
 import { appended, appendedPartition, clientCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
-import { asUsageError } from '../../session/failures.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { UsageError } from '../../usage-error.ts'
 import { offsetsOf, parsePosition } from '../positions.ts'
@@ -60,18 +59,14 @@ export function addSeekGroupCommand(group: Command): void {
           process.stderr.write('Dry run: no offsets were changed.\n')
         } else {
           await confirm(`Reset the offsets of ${name} to ${options.to} in ${rows.length} partitions?`, options)
-          await stored
-            .write(
-              rows.map(({ topic, partition, after }) => ({
-                topic,
-                partition,
-                offset: after,
-                ...metadataOf({ topic, partition }),
-              })),
-            )
-            .catch((error: unknown) => {
-              throw asUsageError(error, name)
-            })
+          await stored.write(
+            rows.map(({ topic, partition, after }) => ({
+              topic,
+              partition,
+              offset: after,
+              ...metadataOf({ topic, partition }),
+            })),
+          )
         }
         return {
           json: rows,
