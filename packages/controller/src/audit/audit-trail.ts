@@ -29,12 +29,12 @@ export interface AuditedRequest {
 
 export class AuditTrail {
   readonly #logger: Logger
-  readonly #refusals: RejectionLog
-  readonly #lacked = new WeakMap<object, string[]>()
+  readonly #denialLog: RejectionLog
+  readonly #denials = new WeakMap<object, string[]>()
 
   constructor({ logger, clock }: { readonly logger: Logger; readonly clock: Pick<Clock, 'monotonicMs'> }) {
     this.#logger = logger
-    this.#refusals = new RejectionLog({ logger, clock })
+    this.#denialLog = new RejectionLog({ logger, clock })
   }
 
   changed(request: AuditedRequest, things: readonly string[]): void {
@@ -51,7 +51,7 @@ export class AuditTrail {
 
   /** Records a failed authorization check. `request` is any object that identifies the request until it completes. */
   denied(request: object, operation: AclOperation, { type, name }: AclResource): void {
-    const lacked = this.#lacked.getOrInsert(request, [])
+    const lacked = this.#denials.getOrInsert(request, [])
     if (lacked.length < DENIALS_MAX) lacked.push(`${operation} ${type} ${name}`)
   }
 
@@ -60,10 +60,10 @@ export class AuditTrail {
    * tested which permissions the client has.
    */
   answered(request: object, factsOf: () => AuditedRequest, errorCodes: Iterable<number>): void {
-    const lacked = this.#lacked.get(request)
+    const lacked = this.#denials.get(request)
     if (lacked === undefined) return
     for (const code of errorCodes) {
-      if (authorizationErrors.has(code)) return this.#refusals.write({ ...described(factsOf()), lacked }, 'refused')
+      if (authorizationErrors.has(code)) return this.#denialLog.write({ ...described(factsOf()), lacked }, 'refused')
     }
   }
 }
