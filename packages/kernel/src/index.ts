@@ -75,6 +75,7 @@ export {
   validateGroupConfig,
   keysWithoutEffect,
   layoutOf,
+  servesHttps,
   listenerConfig,
   listenerKeyName,
   listenerKeyOf,

@@ -1,6 +1,7 @@
 import { get } from 'node:http'
 import { get as getSecurely } from 'node:https'
 import type { Command } from 'commander'
+import { servesHttps } from '@kavka/kernel'
 import { readNodeSettings } from '../node/node-settings.ts'
 import { UsageError } from '../usage-error.ts'
 
@@ -24,7 +25,7 @@ export function addHealthcheckCommand(program: Command): void {
       const answer = await readinessAt({
         host: ANY_HOSTS.has(host) ? 'localhost' : host,
         port,
-        isSecured: config.kavkaHttpTls,
+        isSecured: servesHttps({ config, layout }),
         auth: user === undefined ? null : `${user.name}:${user.password}`,
       })
       if (answer !== null) throw new UsageError(`kavka: not ready: ${answer}`)

@@ -2,7 +2,7 @@
 import { isLoopbackHost, parseProperties, readTextFile } from '@kavka/kernel'
 import type { NodeSettings } from '@kavka/node'
 import type { ClusterMember } from '../cluster/cluster-directory.ts'
-import { httpHostLines } from './http-host.ts'
+import { AUTO_TLS } from './protections.ts'
 import type { NodeProtections } from './protections.ts'
 import type { User } from './secured-lines.ts'
 
@@ -23,7 +23,10 @@ export function httpLines(member: ClusterMember, choices: HttpChoices): Readonly
   const hasTls = tls === 'enforced' || tls === 'pending'
   return new Map([
     ...(hasConsole(member.settings, choices) ? [[CONSOLE, 'true'] as const] : []),
-    ...httpHostLines(member, tls),
+    // The node decides at its start, because the address can change after this run.
+    ...(!hasTls && isLoopbackHost(member.settings.layout.http.host)
+      ? [[AUTO_TLS, String(tls !== 'off')] as const]
+      : []),
     ...(hasTls ? [['kavka.http.tls', 'true'] as const] : []),
     ['kavka.http.tls.transition', tls === 'pending' ? 'true' : null],
     // While this is pending, the node ignores the credentials that Prometheus already sends.

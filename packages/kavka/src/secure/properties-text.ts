@@ -4,8 +4,15 @@
  */
 import { assert, parseProperties } from '@kavka/kernel'
 
-const BEGIN = '# --- From here to the end mark written by `kavka secure`, which writes it anew when it runs again.'
-const END = '# --- end mark of `kavka secure`'
+const MARKERS = {
+  begin: '# --- BEGIN kavka secure: the command overwrites this block each time it runs.',
+  end: '# --- END kavka secure',
+}
+/** A file keeps these markers of release 0.7.0, so that its commands still find the block after a rollback. */
+const EARLIER_MARKERS = {
+  begin: '# --- From here to the end mark written by `kavka secure`, which writes it anew when it runs again.',
+  end: '# --- end mark of `kavka secure`',
+}
 const KEY = /^\s*([^\s=:#!][^\s=:]*)/
 
 /**
@@ -18,18 +25,20 @@ export function withSecuredLines(
   remarks: readonly string[] = [],
 ): string {
   const kept = commentedOut(withoutSecuredLines(text), (key) => lines.has(key))
-  return `${kept.trimEnd()}\n\n${[BEGIN, ...remarks, ...linesOf(lines), END].join('\n')}\n`
+  const { begin, end } = markersOf(text)
+  return `${kept.trimEnd()}\n\n${[begin, ...remarks, ...linesOf(lines), end].join('\n')}\n`
 }
 
 /** Changes settings inside the marked block. Null removes a setting. */
 export function withSecuredValues(text: string, values: ReadonlyMap<string, string | null>): string {
   const { before, block, after } = partsOf(text)
   assert(block !== '', 'the file has a block of `kavka secure`')
-  const kept = logicalLines(block.slice(0, block.indexOf(END)).trimEnd()).filter(
+  const { end } = markersOf(text)
+  const kept = logicalLines(block.slice(0, block.indexOf(end)).trimEnd()).filter(
     (physical) => !values.has(keyOf(physical)),
   )
   const outside = (part: string): string => commentedOut(part, (key) => values.has(key))
-  return `${outside(before)}${[...kept.flat(), ...linesOf(values), END].join('\n')}\n${outside(after)}`
+  return `${outside(before)}${[...kept.flat(), ...linesOf(values), end].join('\n')}\n${outside(after)}`
 }
 
 /** Changes settings outside the marked block. Null removes a setting. A setting with the right value stays as it is. */
@@ -52,11 +61,16 @@ export function withoutSecuredLines(text: string): string {
   return before + after
 }
 
+function markersOf(text: string): typeof MARKERS {
+  return text.includes(EARLIER_MARKERS.begin) ? EARLIER_MARKERS : MARKERS
+}
+
 function partsOf(text: string): Readonly<Record<'before' | 'block' | 'after', string>> {
-  const start = text.indexOf(BEGIN)
-  const end = text.indexOf(END, start)
+  const markers = markersOf(text)
+  const start = text.indexOf(markers.begin)
+  const end = text.indexOf(markers.end, start)
   if (start < 0 || end < 0) return { before: text, block: '', after: '' }
-  const next = end + END.length + 1
+  const next = end + markers.end.length + 1
   return { before: text.slice(0, start), block: text.slice(start, next), after: text.slice(next) }
 }
 

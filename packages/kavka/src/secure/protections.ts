@@ -2,8 +2,8 @@
  * Decides which protections a node gets in addition to TLS and SASL. A first run enables all of them. A later run keeps
  * the earlier choices, so that a certificate renewal never locks out clients, and it never disables what is enforced.
  */
-import { isLoopbackHost, readTextFile } from '@kavka/kernel'
-import type { BrokerConfig } from '@kavka/kernel'
+import { isLoopbackHost, readTextFile, servesHttps } from '@kavka/kernel'
+import type { NodeSettings } from '@kavka/node'
 import type { ClusterMember } from '../cluster/cluster-directory.ts'
 import { UsageError } from '../usage-error.ts'
 import { hasSecuredLines } from './properties-text.ts'
@@ -13,8 +13,8 @@ export const PROTECTIONS = ['acls', 'http-tls', 'metrics-auth'] as const
 export type Protection = (typeof PROTECTIONS)[number]
 
 /**
- * `pending`: clients can prepare, and the next run without `--transition` enforces it. `unneeded`: the HTTP port is
- * disabled, or TLS is not needed on its loopback address. `off`: the user's choice.
+ * `pending`: clients can prepare, and the next run without `--transition` enforces it. `unneeded`: the HTTP ports
+ * bind the loopback, and the node enables TLS if that changes. `off`: the user's choice.
  */
 export type ProtectionState = 'enforced' | 'pending' | 'unneeded' | 'off'
 
@@ -33,26 +33,31 @@ interface Declaration {
   readonly setting: string
   /** Records a choice that no setting shows yet. It is matched literally in users' files, so it must not change. */
   readonly remark: string
-  readonly isEnforced: (config: BrokerConfig) => boolean
+  readonly isEnforced: (node: NodeSettings) => boolean
 }
 
 const DECLARATIONS: Readonly<Record<Protection, Declaration>> = {
   acls: {
     setting: 'authorizer.class.name',
-    remark: '# Access control lists hold from when `kavka secure` runs without --transition.',
-    isEnforced: (config) => config.authorizerClassName !== '',
+    remark: '# ACLs are enforced after the next run of `kavka secure` without --transition.',
+    isEnforced: ({ config }) => config.authorizerClassName !== '',
   },
   'http-tls': {
     setting: 'kavka.http.tls',
-    remark: '# --http-tls applies without --transition, if other hosts can reach the HTTP port.',
-    isEnforced: (config) => config.kavkaHttpTls && !config.kavkaHttpTlsTransition,
+    remark: '# The HTTP ports require TLS after the next run of `kavka secure` without --transition.',
+    isEnforced: (node) => servesHttps(node) && !node.config.kavkaHttpTlsTransition,
   },
   'metrics-auth': {
     setting: 'kavka.http.users',
-    remark: '# --metrics-auth applies without --transition, if the HTTP port is enabled.',
-    isEnforced: (config) => config.kavkaHttpUsers.length > 0,
+    remark: '# The metrics require authentication after the next run of `kavka secure` without --transition.',
+    isEnforced: ({ config }) => config.kavkaHttpUsers.length > 0,
   },
 }
+
+/** Release 0.7.0 wrote this remark for ACLs. */
+const EARLIER_ACLS_REMARK = '# Access control lists hold from when `kavka secure` runs without --transition.'
+
+export const AUTO_TLS = 'kavka.http.tls.auto'
 
 /** Written with `--transition`, for commands that must leave the phase as it is. */
 const IN_TRANSITION = '# --transition'
@@ -67,9 +72,9 @@ export function protectionsOf(
   // A node added to a secured cluster inherits the choices of the others.
   const models = secured.includes(member) ? [member] : secured
   const { http, isBroker } = member.settings.layout
-  const stateOf = (name: Protection, deciding: readonly ClusterMember[], isNeeded: boolean): ProtectionState => {
+  const stateOf = (name: Protection, deciding: readonly ClusterMember[], isNeeded = true): ProtectionState => {
     const { setting, remark, isEnforced } = DECLARATIONS[name]
-    const enforcing = [member, ...deciding].find(({ settings }) => isEnforced(settings.config))
+    const enforcing = [member, ...deciding].find(({ settings }) => isEnforced(settings))
     if (enforcing !== undefined && protections[name] === false) {
       throw new UsageError(
         `kavka: --no-${name} would weaken ${enforcing.file}, which sets ${setting}. ` +
@@ -77,28 +82,31 @@ export function protectionsOf(
       )
     }
     if (enforcing !== undefined) return 'enforced'
-    const isWanted = protections[name] ?? (deciding.length === 0 || deciding.some((one) => hasRemark(one, remark)))
-    // An unneeded protection is recorded as wanted, so that it applies if the port is opened later.
+    const hasChosen = (one: ClusterMember): boolean =>
+      hasRemark(one, remark) || (name === 'http-tls' && one.settings.config.kavkaHttpTlsAuto)
+    const isWanted = protections[name] ?? (deciding.length === 0 || deciding.some(hasChosen))
     if (!isNeeded) return 'unneeded'
     if (!isWanted) return 'off'
     return phase === 'transition' ? 'pending' : 'enforced'
   }
   const acceptsPlaintext = models.length === 0 || models.some(({ settings }) => settings.config.kavkaSecurityTransition)
-  const hasPort = http.port >= 0
-  const hasConsoleTls = hasConsole === true && isBroker && hasPort && protections['http-tls'] !== false
-  const needsTls = hasPort && !isLoopbackHost(http.host)
+  const hasConsoleTls = hasConsole === true && isBroker && http.port >= 0 && protections['http-tls'] !== false
+  const isTlsWanted =
+    protections['http-tls'] ?? !models.some(({ settings }) => settings.explicit.get(AUTO_TLS) === 'false')
+  // `kavka.http.port=-1` does not matter, because a service can have a port of its own.
+  const isTlsDeferred = isTlsWanted && isLoopbackHost(http.host)
   return {
     listeners: phase === 'transition' && acceptsPlaintext ? 'pending' : 'enforced',
     // One node without ACLs would expose the whole cluster.
-    acls: stateOf('acls', secured, true),
-    'http-tls': hasConsoleTls ? 'enforced' : stateOf('http-tls', models, needsTls),
-    'metrics-auth': stateOf('metrics-auth', models, hasPort),
+    acls: stateOf('acls', secured),
+    'http-tls': hasConsoleTls ? 'enforced' : stateOf('http-tls', models, !isTlsDeferred),
+    'metrics-auth': stateOf('metrics-auth', models),
   }
 }
 
 /** The comments from which `protectionsOf` and `phaseOf` learn the choices of this run. */
 export function protectionRemarks(states: NodeProtections): readonly string[] {
-  const deferred = PROTECTIONS.filter((name) => states[name] === 'pending' || states[name] === 'unneeded')
+  const deferred = PROTECTIONS.filter((name) => states[name] === 'pending')
   return [
     ...(Object.values(states).includes('pending') ? [IN_TRANSITION] : []),
     ...deferred.map((name) => DECLARATIONS[name].remark),
@@ -110,5 +118,5 @@ export function phaseOf(member: ClusterMember): ProtectionOptions['phase'] {
 }
 
 function hasRemark({ file }: ClusterMember, remark: string): boolean {
-  return readTextFile(file).split(/\r?\n/).includes(remark)
+  return readTextFile(file).replace(EARLIER_ACLS_REMARK, DECLARATIONS.acls.remark).split(/\r?\n/).includes(remark)
 }

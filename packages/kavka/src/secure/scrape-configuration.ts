@@ -3,7 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { addressText } from '@kavka/client'
-import { readTextFile } from '@kavka/kernel'
+import { readTextFile, servesHttps } from '@kavka/kernel'
 import type { NodeSettings } from '@kavka/node'
 import { AUTHORITY_FILE } from './certificates.ts'
 import { httpHostOf } from './http-ports.ts'
@@ -31,7 +31,7 @@ export function writeScrapeConfiguration(
 ): string | null {
   const scraped = nodes.filter(({ layout }) => layout.http.port > 0)
   if (scraped.length === 0) return null
-  const byScheme = Map.groupBy(scraped, ({ config }) => (config.kavkaHttpTls ? 'https' : 'http'))
+  const byScheme = Map.groupBy(scraped, (node) => (servesHttps(node) ? 'https' : 'http'))
   const groups = Array.from(byScheme, ([scheme, group]) => {
     const targets = group.map((node) => addressText({ host: httpHostOf(node), port: node.layout.http.port }))
     return `      - targets: ${JSON.stringify(targets)}\n        labels: {__scheme__: ${scheme}}\n`

@@ -3,8 +3,10 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { readPropertiesFile } from '@kavka/client'
-import { parseProperties } from '@kavka/kernel'
+import { parseProperties, servesHttps } from '@kavka/kernel'
 import { loadAuthority } from '@kavka/security'
+import { settingsOf } from '../node/node-settings.ts'
+import { readSettingsFile } from '../node/properties-files.ts'
 import { securedText } from './connecting.ts'
 import { secureDirectory } from './secure-directory.ts'
 import type { SecuredCluster } from './secure-directory.ts'
@@ -150,21 +152,58 @@ test('a loopback HTTP port gets HTTPS when it is opened to other hosts', async (
 const edit = (from: string, to: string): void =>
   writeFileSync(fileOf(1), readFileSync(fileOf(1), 'utf8').replace(from, to))
 
+const hasHttps = (): boolean => servesHttps(settingsOf(readSettingsFile(fileOf(1))))
+
 test.each([
-  ['listeners change', 'PLAINTEXT://localhost', 'PLAINTEXT://', 'localhost', undefined],
-  ['a host is set above the block', 'node.id', 'kavka.http.host=0.0.0.0\nnode.id', 'localhost', '0.0.0.0'],
-  ['the pinned host is edited', 'http.host=localhost', 'http.host=0.0.0.0', '0.0.0.0', '0.0.0.0'],
-])(
-  'plain HTTP is pinned to the loopback, and a run opens it with HTTPS after %s',
-  async (_, from, to, before, after) => {
-    await secure()
-    await secure()
-    edit(from, to)
-    expect(settingOf(1, 'kavka.http.host')).toBe(before)
-    await secure()
-    expect([settingOf(1, 'kavka.http.host'), protectionKeysOf()]).toEqual([after, ENFORCED])
-  },
-)
+  ['listeners change', () => edit('PLAINTEXT://localhost', 'PLAINTEXT://')],
+  ['a host is set above the block', () => edit('node.id', 'kavka.http.host=0.0.0.0\nnode.id')],
+  ['a host is set below the block', () => exposeHttp()],
+])('a loopback node gets HTTPS without another run after %s', async (_, open) => {
+  await secure()
+  await secure()
+  expect(hasHttps()).toBe(false)
+  open()
+  expect(hasHttps()).toBe(true)
+  await secure({ phase: 'transition' })
+  expect(protectionKeysOf()).toEqual(ENFORCED)
+})
+
+test('a node that other hosts reach gets HTTPS when it joins loopback nodes', async () => {
+  await secure()
+  addNode(2)
+  exposeHttp(2)
+  await secure()
+  expect(protectionKeysOf(2)).toEqual(ENFORCED)
+})
+
+test('--no-http-tls on a loopback node still applies when the port is opened', async () => {
+  await secure({ protections: { 'http-tls': false } })
+  await secure()
+  exposeHttp()
+  expect(hasHttps()).toBe(false)
+})
+
+test('without the HTTP port, the port of a service gets HTTPS, and the metrics get a credential', async () => {
+  exposeHttp()
+  appendFileSync(fileOf(1), 'kavka.http.port=-1\nkavka.schema.registry.enable=true\nkavka.schema.registry.port=8081\n')
+  await secure()
+  expect(protectionKeysOf()).toEqual(ENFORCED)
+})
+
+test('a block of release 0.7.0 keeps its markers, its plain HTTP and its pending ACLs', async () => {
+  exposeHttp()
+  await secure({ phase: 'transition', protections: { ...NONE, acls: true } })
+  const begin = '# --- From here to the end mark written by `kavka secure`, which writes it anew when it runs again.'
+  const end = '# --- end mark of `kavka secure`'
+  const earlier = readFileSync(fileOf(1), 'utf8')
+    .replace(/# --- BEGIN.*/, begin)
+    .replace(/# --- END.*/, end)
+    .replace(/# ACLs are.*/, '# Access control lists hold from when `kavka secure` runs without --transition.')
+  writeFileSync(fileOf(1), earlier)
+  await secure()
+  expect([protectionKeysOf(), hasHttps()]).toEqual([['authorizer.class.name'], false])
+  expect(readFileSync(fileOf(1), 'utf8').match(/^#( --- | ACLs| Access).*/gm)).toEqual([begin, end])
+})
 
 test("the user's own loopback HTTP address stays when the listeners change", async () => {
   appendFileSync(fileOf(1), 'kavka.http.host=127.0.0.1\n')
@@ -268,7 +307,7 @@ describe('the console', () => {
   test('is enabled on a loopback address, and stays enabled after a renewal', async () => {
     await secure()
     expect(await secure()).toMatchObject({ consoleUrl: 'http://localhost:8102' })
-    expect(consoleSettings()).toEqual(['kavka.console.enable=true'])
+    expect(consoleSettings()).toEqual(['kavka.console.enable=true', 'kavka.http.tls.auto=true'])
   })
 
   test('uses HTTPS on other addresses', async () => {
@@ -295,7 +334,7 @@ describe('the console', () => {
     await secure()
     writeFileSync(file(), readFileSync(file(), 'utf8').replace('kavka.console.enable=true\n', ''))
     await secure()
-    expect(consoleSettings()).toEqual([])
+    expect(consoleSettings()).toEqual(['kavka.http.tls.auto=true'])
   })
 })
 

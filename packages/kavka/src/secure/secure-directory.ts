@@ -4,7 +4,7 @@
  */
 import { basename, join } from 'node:path'
 import { addressText } from '@kavka/client'
-import { makeDirectory, parseProperties, readTextFile } from '@kavka/kernel'
+import { makeDirectory, parseProperties, readTextFile, servesHttps } from '@kavka/kernel'
 import type { NodeSettings } from '@kavka/node'
 import type { KeyGenerator } from '@kavka/security'
 import { readClusterDirectory } from '../cluster/cluster-directory.ts'
@@ -14,7 +14,6 @@ import { settingsOf } from '../node/node-settings.ts'
 import { readSettingsFile } from '../node/properties-files.ts'
 import { AUTHORITY_FILE, authorityIn, certificateFileOf, ownHostName, renewCertificate } from './certificates.ts'
 import { administratorIn, isSecured, remarksOf, userIn, withEarlierChoices } from './earlier-choices.ts'
-import { withoutPinnedHost } from './http-host.ts'
 import { httpLines } from './http-lines.ts'
 import { httpHostOf, httpPortsOf } from './http-ports.ts'
 import { withSecuredLines } from './properties-text.ts'
@@ -51,7 +50,7 @@ export async function secureDirectory(
   given: SecureOptions,
   newKey?: KeyGenerator,
 ): Promise<SecuredCluster> {
-  const members = readClusterDirectory(directory).map(withoutPinnedHost)
+  const members = readClusterDirectory(directory)
   for (const { settings } of members) refuseUnreachableNode(settings.layout, settings.givenKeys)
   const here = securityDirectoryIn(directory)
   const options = withEarlierChoices(given, members, here)
@@ -126,7 +125,7 @@ function consoleUrlOf(nodes: readonly NodeSettings[]): string | null {
   const node = nodes.find(({ config, layout }) => config.kavkaConsoleEnable && layout.isBroker)
   if (node === undefined) return null
   const address = addressText({ host: httpHostOf(node), port: node.layout.http.port })
-  return `${node.config.kavkaHttpTls ? 'https' : 'http'}://${address}`
+  return `${servesHttps(node) ? 'https' : 'http'}://${address}`
 }
 
 /** Returns the secrets of an already secured node, or generates new ones. */

@@ -30,6 +30,7 @@ export type { ListenerAddress, QuorumVoter, SecurityProtocol } from './listeners
 export { loadBrokerConfig } from './load-broker-config.ts'
 export { misspelledKeys } from './misspelled-keys.ts'
 export type { LoadedBrokerConfig } from './load-broker-config.ts'
+export { servesHttps } from './http-tls.ts'
 export { layoutOf, quorumVotersOf, UNKNOWN_CLUSTER_ID } from './node-layout.ts'
 export type { ListenerLayout, NodeLayout } from './node-layout.ts'
 export { FIRST_USERS_FILE, formatFirstUsers, parseFirstUsers } from './first-users.ts'

@@ -120,6 +120,10 @@ export const networkKeys = {
     default: false,
     doc: 'Enables HTTPS on kavka.http.port, with the certificate from ssl.keystore.location or listener.name.kavka.http.ssl.keystore.location.',
   }),
+  kavkaHttpTlsAuto: boolean('kavka.http.tls.auto', {
+    default: false,
+    doc: 'Enables HTTPS, like kavka.http.tls, whenever the HTTP ports bind an address other than the loopback. `kavka secure` sets it.',
+  }),
   kavkaHttpTlsTransition: boolean('kavka.http.tls.transition', {
     default: false,
     doc: 'Enable this temporarily, with kavka.http.tls, while the HTTP clients of a running cluster switch to HTTPS. The HTTP ports then also accept plain HTTP.',

@@ -1,7 +1,7 @@
 /** Assembles the web console and the HTTP services. Their code is loaded only on a broker that enables them. */
 import type { DynamicConfig } from '@kavka/broker'
 import type { ApiMetrics, ServiceApi, ServiceApiDeps } from '@kavka/http'
-import { isLoopbackHost, success } from '@kavka/kernel'
+import { isLoopbackHost, servesHttps, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import { HTTP_ENDPOINT, NODE_ITSELF, UserAuthenticator } from '@kavka/network'
 import type { SiteOptions } from '@kavka/network'
@@ -193,7 +193,7 @@ function accessOf(feature: HttpFeature, { config, layout }: NodeSettings, deps: 
   const { listener, certificateListener, isAnonymous } = access.value
   const logger = deps.loggers.get('kavka.Console')
   const title = feature.title.replace(/^./, (first) => first.toUpperCase())
-  if (!isAnonymous && !config.kavkaHttpTls && !isLoopbackHost(layout.http.host))
+  if (!isAnonymous && !servesHttps({ config, layout }) && !isLoopbackHost(layout.http.host))
     logger.warn(`${title} passwords are sent unencrypted: set kavka.http.tls=true, unless a proxy terminates TLS`)
   const users = new UserAuthenticator(
     { failureDelayMs: config.connectionFailedAuthenticationDelayMs },

@@ -1,5 +1,5 @@
 /** Sets up a node's client authentication and inter-node authentication. */
-import { failure, success } from '@kavka/kernel'
+import { failure, servesHttps, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import { authorizerOf, CLUSTER_RESOURCE, SCRAM_SHA_256, SCRAM_SHA_512, tokenKeysOf } from '@kavka/controller'
 import type { VoterDirectory } from '@kavka/controller'
@@ -94,7 +94,7 @@ export async function secureNode(
     hasClusterAction: clusterActionCheckOf(config, dynamicConfig),
   })
   if (!trust.ok) return failure(trust.error)
-  const http = config.kavkaHttpTls ? [{ name: HTTP_ENDPOINT, securityProtocol: 'SSL' as const }] : []
+  const http = servesHttps({ config, layout }) ? [{ name: HTTP_ENDPOINT, securityProtocol: 'SSL' as const }] : []
   const guesses = new FailedAttempts()
   const storedKeys = new StoredKeys(layout.metadataDirectory, { fs: deps.fs, logger })
   const nodeSecurity = await NodeSecurity.open([...layout.listeners, ...http], {

@@ -1,4 +1,5 @@
 /** Formats the addresses that a node advertises. */
+import { servesHttps } from '@kavka/kernel'
 import type { ListenerLayout, NodeLayout } from '@kavka/kernel'
 import type { NodeDependencies } from './node-parts.ts'
 import type { NodeSettings } from './node-settings.ts'
@@ -27,8 +28,9 @@ export function clientAddressOf(listeners: readonly ListenerLayout[]): string | 
   return listener === undefined ? null : `${inUrl(listener.advertisedHost)}:${listener.advertisedPort}`
 }
 
-export function httpUrlOf({ config, layout: { http } }: NodeSettings, port: number): string {
-  return `${config.kavkaHttpTls ? 'https' : 'http'}://${http.host === '' ? 'localhost' : inUrl(http.host)}:${port}`
+export function httpUrlOf(settings: NodeSettings, port: number): string {
+  const { http } = settings.layout
+  return `${servesHttps(settings) ? 'https' : 'http'}://${http.host === '' ? 'localhost' : inUrl(http.host)}:${port}`
 }
 
 /** A secured listener may have any name, even PLAINTEXT, so its security protocol follows the address. */

@@ -1,5 +1,5 @@
 /** Decides from the settings how the users of the console or of another HTTP API authenticate. */
-import { failure, listenerKeyName, success } from '@kavka/kernel'
+import { failure, listenerKeyName, servesHttps, success } from '@kavka/kernel'
 import type { BrokerConfig, ListenerLayout, NodeLayout, Result } from '@kavka/kernel'
 import { HTTP_ENDPOINT } from '@kavka/network'
 
@@ -50,7 +50,8 @@ export function consoleAccessOf(
   }
   if (!authenticates(listener)) return anonymousAccess(config, listener, feature)
   const certificateListener = [listener, ...listeners].find(
-    (one) => usesMtls(one) && config.kavkaHttpTls && verifiesAlike(configOf(HTTP_ENDPOINT), configOf(one.name)),
+    (one) =>
+      usesMtls(one) && servesHttps({ config, layout }) && verifiesAlike(configOf(HTTP_ENDPOINT), configOf(one.name)),
   )
   if (usesMtls(listener) && certificateListener !== listener)
     return failure(

@@ -181,8 +181,20 @@ describe('client certificates', () => {
     expect(anonymous.status).toBe(403)
   })
 
+  test('kavka.http.tls.auto enables HTTPS on an address that other hosts can reach', async () => {
+    const single = new TestNodes({ ...settings, 'kavka.http.tls.auto': 'true', 'kavka.http.host': '0.0.0.0' })
+    await single.startAll(1)
+    const port = single.nodes.get(1)!.node.httpPort
+    const { key, certificate: cert } = testCertificates.ada
+    const secured = await call('/session', { port, key, cert })
+    const plain = await fetch(`http://127.0.0.1:${port}/healthz`).catch(() => null)
+    await single.clear()
+    expect([secured.status, plain?.ok ?? false]).toEqual([200, false])
+  })
+
   test.each([
     ['without HTTPS', {}],
+    ['with automatic HTTPS on the loopback', { 'kavka.http.tls.auto': 'true' }],
     [
       'with another truststore',
       {
