@@ -1,6 +1,7 @@
 /** Scripted scenarios of a tiered topic that is restored from the trash. */
 import { dirname } from 'node:path/posix'
 import type { NodeId } from '@kavka/protocol'
+import type { MemoryFileSystem } from '@kavka/testkit'
 import { Commands } from '../operator/commands.ts'
 import { filesIn } from '../operator/disk-copies.ts'
 import { TASK_INTERVAL_MS, TIERED, withTieredCluster } from './tiered-cluster.ts'
@@ -81,6 +82,29 @@ test.each([
     for (const path of strays) disk.removeDirectory(dirname(path))
     await cluster.until(() => cluster.bucket.keys().length === 0)
   }),
+)
+
+test.each([
+  ['a bad block', (disk, path) => disk.makeUnreadable(path, 0)],
+  ['read errors', (disk, path) => disk.inject({ operation: 'read', code: 'EIO', pathIncludes: path })],
+  [
+    'a failed disk',
+    (disk, path) => disk.inject({ operation: 'read', code: 'EIO', pathIncludes: `${dirname(dirname(path))}/` }),
+  ],
+] satisfies [string, (disk: MemoryFileSystem, path: string) => unknown][])(
+  'older metadata keeps a restored tier if the topic ID of its stray log is hidden by %s',
+  (_, hide) =>
+    withTieredCluster(OPTIONS, async (cluster) => {
+      const expireInBackup = await deleteAndBackUp(cluster, 1)
+      cluster.bucket.faults.outage = true
+      await kavka(cluster, 'topic restore orders --as archive')
+      await expireInBackup()
+      const { disk } = cluster.cluster.machine(NODE)
+      for (const path of filesIn(disk)) if (path.endsWith('-stray/partition.metadata')) hide(disk, path)
+      cluster.bucket.faults.outage = false
+      await cluster.sleep(RETENTION_MS)
+      expect(cluster.chunkOffsets()).toEqual([0])
+    }),
 )
 
 test('a tier is erased when its trash entry expires', () =>

@@ -45,7 +45,7 @@ async function setUp(place: 'stray' | 'trash', leaderEpoch = 0, retentionMs: num
     const names = fs.list(logs.directories[0]!.path).filter((name) => name.startsWith(topicPartition.topic))
     return names.map((name) => name.split('-').at(-1)!)
   }
-  return { topicId, publish, skipHours: (hours: number) => void (skippedMs += hours * 3_600_000) }
+  return { fixture, topicId, publish, skipHours: (hours: number) => void (skippedMs += hours * 3_600_000) }
 }
 
 /** The deleted topic had its only replica on another broker. */
@@ -63,6 +63,13 @@ test.each(['stray', 'trash'] as const)(
     expect(await publish(imageWith(topicId, 'purged'))).toEqual([])
   },
 )
+
+test('a purge keeps a stray directory whose topic ID is unreadable', async () => {
+  const { fixture, topicId, publish } = await setUp('stray')
+  fixture.fs.makeUnreadable(`${fixture.manager.trash.strayLogs()[0]!.path}/partition.metadata`, 0)
+  expect(fixture.manager.trash.strayLogs()).toMatchObject([{ topicId: null }])
+  expect(await publish(imageWith(topicId, 'purged'))).toEqual(['stray'])
+})
 
 test('without the trash, a deletion erases a stray directory, but a snapshot that lacks the topic does not', async () => {
   const { topicId, publish } = await setUp('stray')

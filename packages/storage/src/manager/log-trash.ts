@@ -16,7 +16,7 @@ import { inspectLog } from '../log/recovery/log-inspection.ts'
 import type { InspectedLog } from '../log/recovery/log-inspection.ts'
 import type { HeldLog } from './held-logs.ts'
 import { inactiveLogs } from './inactive-logs.ts'
-import type { InactiveLog } from './inactive-logs.ts'
+import type { InactiveLog, UnidentifiedLog } from './inactive-logs.ts'
 import type { PartitionLogs } from './partition-logs.ts'
 import type { TrashBin } from './trash-bin.ts'
 import { TrashEvictor } from './trash-evictor.ts'
@@ -240,7 +240,7 @@ export class LogTrash {
     for (const bin of this.#bins) bin.guarded(() => bin.eraseInactive(kinds, isMeant))
   }
 
-  strayLogs(): InactiveLog[] {
+  strayLogs(): (InactiveLog | UnidentifiedLog)[] {
     return this.#bins.flatMap((bin) => bin.guarded(() => inactiveLogs(this.#deps.fs, bin.path, ['stray'])) ?? [])
   }
 

@@ -177,7 +177,7 @@ export class TrashBin {
   eraseInactive(kinds: readonly InactiveLog['kind'][], isMeant: (log: InactiveLog) => boolean): void {
     const { fs, removals, strandedMoves } = this.#deps
     const logs = inactiveLogs(fs, this.path, kinds, strandedMoves()).filter(
-      (log) => !this.#erasing.has(log.path) && isMeant(log),
+      (log) => log.topicId !== null && !this.#erasing.has(log.path) && isMeant(log),
     )
     for (const { path, kind } of logs) {
       if (kind === 'delete') removals.directory(path, 0)
