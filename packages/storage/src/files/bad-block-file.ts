@@ -7,6 +7,7 @@
 import { dirname } from 'node:path'
 import { isDiskError } from '@kavka/kernel'
 import type { File, FileSystem } from '@kavka/kernel'
+import { parsePartitionDirectory } from './log-directory-names.ts'
 import { readFileIfExists } from './read-file-if-exists.ts'
 
 const BLOCK_BYTES = 4096
@@ -20,6 +21,8 @@ const FILLER = 0xff
 const READ_ERRORS = ['EIO', 'ENODATA', 'EBADMSG', 'EILSEQ']
 const PROBED_FILES_MAX = 4
 const PROBED_DIRECTORIES_MAX = 100
+/** The lock files and `meta.properties` are always in the page cache, and the files that reserve inodes are empty. */
+const NEVER_PROBED = /lock$|^meta\.properties$|-reserve\.\d+$/
 
 export function isReadError(error: unknown): error is NodeJS.ErrnoException {
   return isDiskError(error) && READ_ERRORS.includes(error.code!)
@@ -219,10 +222,7 @@ function tryReadInBackground(file: File, target: Buffer, position: number): Prom
   })
 }
 
-/**
- * Yields the other non-empty files of the log directory, of the file's own directory, and of the other partitions. The
- * lock files and `meta.properties` are always in the page cache.
- */
+/** Yields the other non-empty files of the log directory, of the file's own directory, and of the other partitions. */
 function* filesNear(fs: FileSystem, path: string): Generator<string> {
   const own = dirname(path)
   const root = fs.exists(`${own}/meta.properties`) ? own : dirname(own)
@@ -231,9 +231,9 @@ function* filesNear(fs: FileSystem, path: string): Generator<string> {
   for (const directory of new Set(fs.exists(`${root}/meta.properties`) ? [root, own, ...others] : [own])) {
     for (const name of fs.isDirectory(directory) ? fs.list(directory) : []) {
       const other = `${directory}/${name}`
-      if (other === path || /lock$|^meta\.properties$/.test(name) || !fs.exists(other) || fs.isDirectory(other))
-        continue
-      if (fs.sizeBytes(other) > 0) yield other
+      // Names come first, because an append can wait for this, and a log directory can have thousands of entries.
+      if (other === path || NEVER_PROBED.test(name) || parsePartitionDirectory(name) !== null) continue
+      if (fs.exists(other) && !fs.isDirectory(other) && fs.sizeBytes(other) > 0) yield other
     }
   }
 }

@@ -1,6 +1,7 @@
 import { silentLogger } from '@kavka/kernel'
 import { buildBatch } from '@kavka/protocol'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
+import { isDiskReadable } from '../files/bad-block-file.ts'
 import { formatOffsetRanges } from '../files/checkpoint-text.ts'
 import { LOG_DIR, LogFixture, PARTITION, TOPIC_ID } from '../testing/log-fixture.ts'
 
@@ -234,4 +235,19 @@ test.each(['all files', 'all files but meta.properties'])('a disk that cannot re
   for (const path of paths) fixture.fs.makeUnreadable(path, 0)
   expect(await fixture.tryOpen()).toMatchObject({ error: { kind: 'failed', message: expect.stringContaining('EIO') } })
   expect(paths.map((path) => fixture.fs.peek(path))).toEqual(contents)
+})
+
+test.each([
+  ['partitions', (index: number) => `-topic-${index}`, 'directory'],
+  ['stray logs', (index: number) => `-topic-${index}.${'0'.repeat(32)}-stray`, 'directory'],
+  ['reserved inodes', (index: number) => `.space-reserve.${index}`, 'file'],
+])('the probe of a disk after a read error does not visit all %s', async (_, nameOf, kind) => {
+  const { fs } = (await written()).fixture
+  for (let index = 0; index < 500; index++) {
+    if (kind === 'file') fs.writeFile(`${LOG_DIR}/${nameOf(index)}`, '')
+    else fs.makeDirectory(`${LOG_DIR}/${nameOf(index)}`)
+  }
+  const exists = jest.spyOn(fs, 'exists')
+  expect(isDiskReadable(fs, `${LOG_DIR}/golden-0/${'0'.repeat(20)}.log`)).toBe(true)
+  expect(exists.mock.calls.length).toBeLessThan(10)
 })
