@@ -191,6 +191,16 @@ test('an idle leader whose heartbeats have stopped too is left to fencing', () =
   expect(after(1_000, { 1: misses({ 2: 2_500 }), 2: 'silent' })).toBe('')
 })
 
+test.each<[string, Reports]>([
+  ['both are silent', { 2: 'silent', 3: 'silent' }],
+  ['one is silent and the other has a hung disk', { 2: 'silent', 3: HUNG }],
+  ['one is silent and the other keeps up', { 1: stalls({ 2: 5_000, 3: 0 }), 2: 'silent' }],
+])('stalled followers do not demote their leader if %s', (_, reports) => {
+  const { after } = watched(5)
+  after(3_000, { ...reports, 1: {} })
+  expect(after(6_000, { 1: stalls({ 2: 5_000, 3: 5_000 }), ...reports })).not.toMatch(/^1 /)
+})
+
 test('neither of two brokers is a minority', () => {
   expect(watched(2).after(4_000, { 2: HUNG })).toBe('2 disk-hung')
 })

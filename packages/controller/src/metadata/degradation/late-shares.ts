@@ -23,7 +23,10 @@ export function* lateShares(brokers: readonly ObservedBroker[], stallMsMin: numb
   const explained = new Set(brokers.filter(({ vitals }) => causeOfLateness(vitals, stallMsMin) !== null))
   const share = (link: Omit<LateShare, 'causes'>): LateShare => {
     const { leader, replica, suspect } = link
-    return { ...link, causes: explained.has(suspect) || leader === replica ? [suspect] : [leader, replica] }
+    // A follower that does not report to the controller either says nothing about its leader.
+    const isSilentFollower = suspect === replica && replica.vitals === null
+    const isClear = explained.has(suspect) || isSilentFollower || leader === replica
+    return { ...link, causes: isClear ? [suspect] : [leader, replica] }
   }
   for (const reporter of brokers) {
     const { replicas = [], followers = [], leaders = [] } = reporter.vitals ?? {}
