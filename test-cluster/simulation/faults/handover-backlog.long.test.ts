@@ -1,13 +1,13 @@
 /** Planned leader changes in which the leader has acknowledged far more than its successor has. */
+import { isDemoted } from '@kavka/controller'
 import { ApiKey } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import { Position, withTieredCluster } from '../tiering/tiered-cluster.ts'
 import type { TieredCluster } from '../tiering/tiered-cluster.ts'
 import { DiskQueue } from '../world/disk-queue.ts'
+import { makeSick } from './sick-node.ts'
 
 const [A, B, C] = [2, 3, 4] as [NodeId, NodeId, NodeId]
-/** A demotion would take a lagging follower out of the ISR before the handover is late. */
-const NO_DEMOTION = { 'kavka.broker.demotion.enable': 'false' }
 
 /** Node 1 is the controller, and A leads. */
 function withTopic(properties: Record<string, string>, scenario: (test: TieredCluster) => Promise<void>) {
@@ -41,8 +41,12 @@ const MOVES = {
 }
 
 describe.each(Object.entries(MOVES))('%s', (_, move) => {
-  test('elects a follower that has caught up if the successor is late', () =>
-    withTopic(NO_DEMOTION, async (test) => {
+  test.each([
+    ['by default', {}],
+    // The successor then stays in the ISR, so only the timeout of the handover can skip it.
+    ['with kavka.broker.demotion.enable=false', { 'kavka.broker.demotion.enable': 'false' }],
+  ])('elects a follower that has caught up if the successor is late, %s', (_when, properties) =>
+    withTopic(properties, async (test) => {
       test.cluster.network.block(A, B, 'stalled')
       await test.produce('t', 10, { acks: 1 })
       await move(test)
@@ -50,7 +54,8 @@ describe.each(Object.entries(MOVES))('%s', (_, move) => {
       expect(test.leaderOf('t')).toBe(C)
       test.cluster.network.unblock(A, B)
       await expectEnd(test, 11)
-    }))
+    }),
+  )
 })
 
 // A slow disk syncs the whole backlog at once, so a stopping leader would see no progress here.
@@ -58,7 +63,7 @@ describe.each(['maintenance', 'a reassignment'] as const)('%s', (name) => {
   const move = MOVES[name]
 
   test('waits for followers that are catching up', () =>
-    withTopic(NO_DEMOTION, async (test) => {
+    withTopic({}, async (test) => {
       for (const id of [B, C])
         test.cluster.machine(id).diskQueue = new DiskQueue({ syncMs: 1, bytesPerSecond: 4e6 }, test.world.scheduler)
       await test.produce('t', 60, { acks: 1, valueBytes: 800_000 })
@@ -74,18 +79,26 @@ describe('with stalled followers', () => {
     await test.produce('t', 10, { acks: 1 })
   }
 
-  test('a leader in maintenance keeps its partition until they recover', () =>
-    withTopic(NO_DEMOTION, async (test) => {
+  test('a leader in maintenance that none of them reaches is demoted and replaced', () =>
+    withTopic({}, async (test) => {
       await stallFollowers(test)
       await MOVES.maintenance(test)
+      expect([isDemoted(test.hosts.image, A), test.leaderOf('t')]).toEqual([true, B])
+    }))
+
+  test('a leader in maintenance keeps its partition until their disks recover', () =>
+    withTopic({}, async (test) => {
+      const cures = [B, C].map((id) => makeSick(test.cluster, 'hung-disk', id, A))
+      await test.produce('t', 10, { acks: 1 })
+      await Promise.all([MOVES.maintenance(test), test.sleep(7_000)])
       expect(test.leaderOf('t')).toBe(A)
-      for (const id of [B, C]) test.cluster.network.unblock(A, id)
+      for (const cure of cures) cure()
       await test.until(() => test.leaderOf('t') !== A)
       await expectEnd(test, 11)
     }))
 
   test('a controlled shutdown times out', () =>
-    withTopic(NO_DEMOTION, async (test) => {
+    withTopic({}, async (test) => {
       await stallFollowers(test)
       expect((await test.timed(test.hosts.stop(A, 'clean'))).elapsedMs).toBeLessThan(6_000)
     }))

@@ -4,6 +4,7 @@ import { produce } from '../clients/produce.ts'
 import { shadowBatchesOf } from '../node/shadow-log.ts'
 import { Position, withTieredCluster } from '../tiering/tiered-cluster.ts'
 import type { TieredCluster } from '../tiering/tiered-cluster.ts'
+import { DiskQueue } from '../world/disk-queue.ts'
 import { makeSick } from './sick-node.ts'
 
 const [A, B, C] = [2, 3, 4] as [NodeId, NodeId, NodeId]
@@ -179,13 +180,15 @@ describe('no record with acks=1 is lost', () => {
 })
 
 test('a preferred election is cancelled if its successor does not catch up, and acks=1 stops waiting', () =>
-  withTieredCluster({ nodeCount: 3, properties: { 'kavka.broker.demotion.enable': 'false' } }, async (test) => {
+  withTieredCluster({ nodeCount: 3 }, async (test) => {
     await test.createTopic('forward', {}, [A, B])
     await reassign(test, [B, A])
-    test.cluster.network.block(A, B, 'stalled')
-    await test.produce('forward', 1, { acks: 1 })
+    // The disk is busy, so its broker is not demoted, and the handover runs into its timeout.
+    test.cluster.machine(B).diskQueue = new DiskQueue({ syncMs: 1, bytesPerSecond: 4e6 }, test.world.scheduler)
+    await test.produce('forward', 36, { acks: 1, valueBytes: 800_000 })
     const { result, elapsedMs } = await test.timed(electPreferred(test))
     expect([result, test.leaderOf('forward')]).toEqual([ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, A])
+    expect(elapsedMs).toBeGreaterThan(4_500)
     expect(elapsedMs).toBeLessThan(5_500)
     expect((await test.timed(test.produce('forward', 1, { acks: 1 }))).elapsedMs).toBeLessThan(100)
   }))
