@@ -1,5 +1,5 @@
 /** One simulation run: starts a cluster, injects the planned faults under load, heals it, and checks the invariants. */
-import type { Logger, Random } from '@kavka/kernel'
+import type { Logger } from '@kavka/kernel'
 import { GROUP_METADATA_TOPIC } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import { applicationTopics } from './applications/application-load.ts'
@@ -17,7 +17,7 @@ import { startOffsetKeeper, startOffsetReader } from './clients/offset-keeper.ts
 import { PASSING_TOPICS, startTopicAdmin, startTopicWatcher } from './clients/topic-admin.ts'
 import { Cluster } from './cluster.ts'
 import { FaultInjector } from './faults/fault-injector.ts'
-import { planFaults } from './faults/fault-plan.ts'
+import { addReadErrors, planFaults } from './faults/fault-plan.ts'
 import type { Plan, PlannedFault } from './faults/fault-plan.ts'
 import { unhealthy } from './invariants/cluster-health.ts'
 import { judgeCleanedLogs } from './invariants/storage/cleaned-logs.ts'
@@ -85,9 +85,12 @@ export async function simulate(options: RunOptions): Promise<RunResult> {
   return await run.toTheEnd()
 }
 
-function planOf(swarm: SwarmOptions, random: Random): Plan {
+function planOf(swarm: SwarmOptions, world: World): Plan {
+  const random = world.random('faults')
   if (swarm.link !== null) return planLink(swarm, random)
-  return swarm.operator === null ? planFaults(swarm, random, FAULTS_FROM_MS) : planSteps(swarm.operator, random)
+  if (swarm.operator !== null) return planSteps(swarm.operator, random)
+  const plan = planFaults(swarm, random, FAULTS_FROM_MS)
+  return addReadErrors(plan, swarm.extraReadErrors ?? 0, world.random('read-error plan'))
 }
 
 class Run {
@@ -113,8 +116,7 @@ class Run {
     this.#options = options
     this.#world = new World({ seed: options.seed })
     const swarm = { ...swarmOf(options.seed), ...options.swarm }
-    const random = this.#world.random('faults')
-    this.#plan = options.plan ?? planOf(swarm, random)
+    this.#plan = options.plan ?? planOf(swarm, this.#world)
     this.#cluster = new Cluster(
       { swarm, ...(options.logger === undefined ? {} : { logger: options.logger }) },
       this.#world,

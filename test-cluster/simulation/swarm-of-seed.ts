@@ -18,7 +18,13 @@ export function swarmOf(seed: number): SwarmOptions {
   const swarm = seed % 3 === 0 ? withOperator(chosen, random) : chosen
   const withBucket = withBackup({ ...swarm, tiering: chooseTiering(random) }, random)
   const loaded = withStreams(withApplications(withBucket, world.random('applications')), world.random('streams'))
-  return withOverload(loaded, world.random('overload'))
+  return withReadErrors(withOverload(loaded, world.random('overload')), world.random('read-errors'))
+}
+
+/** A read error can stop a node and cost its page cache, so the seed must sync before it acknowledges. */
+function withReadErrors(swarm: SwarmOptions, random: Random): SwarmOptions {
+  const isPossible = swarm.operator === null && swarm.durability === 'synced'
+  return isPossible && random.below(2) === 0 ? { ...swarm, extraReadErrors: 2 + random.below(4) } : swarm
 }
 
 function withDrive(swarm: SwarmOptions, random: Random): SwarmOptions {

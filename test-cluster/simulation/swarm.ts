@@ -81,6 +81,8 @@ export interface SwarmOptions {
   readonly trashRetentionMs: number | null
   readonly faultKinds: readonly FaultKind[]
   readonly faultEveryMs: number
+  /** The number of `read-error` faults that are added to the plan. */
+  readonly extraReadErrors?: number
   readonly faultyMs: number
   readonly tempo: Tempo
   /** The workload of short-lived topics. If null, only admin clients and faults create and delete topics. */
@@ -216,6 +218,7 @@ export type Trouble =
 export function hasChosen(
   {
     faultKinds: chosen,
+    extraReadErrors,
     passing,
     transactions,
     consumerGroup,
@@ -236,6 +239,7 @@ export function hasChosen(
   if (trouble === 'tiering') return tiering !== null && backup?.hasTiers !== false
   if (trouble === 'backup') return backup !== null
   if (operator !== null) return trouble === 'operator' || operator.steps.some((step) => step === trouble)
+  if (trouble === 'read-error' && extraReadErrors !== undefined) return true
   if (trouble === 'compression') return compresses
   if (trouble === 'voter-changes') return changesVoters
   if (trouble === 'small-memory-pools') return memoryPoolBytes !== null

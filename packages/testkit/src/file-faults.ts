@@ -32,7 +32,7 @@ export interface FileFault {
   /** The number of times the fault triggers. Unlimited by default. */
   readonly times?: number
   /** Evaluated for each operation. The fault is skipped if it returns false. */
-  readonly appliesWhile?: () => boolean
+  readonly appliesWhile?: (path: string) => boolean
 }
 
 /**
@@ -68,7 +68,7 @@ export class FaultInjector {
     for (const active of this.#faults) {
       const { fault } = active
       if (fault.operation !== operation || !path.includes(fault.pathIncludes ?? '')) continue
-      if (fault.appliesWhile?.() === false) continue
+      if (fault.appliesWhile?.(path) === false) continue
       active.timesLeft--
       if (active.timesLeft <= 0) this.#faults.delete(active)
       return fault.code

@@ -299,10 +299,7 @@ export class DiskDamage {
       disk.corrupt(path, position, before)
       return false
     }
-    if (dice[0]! < 0.4) {
-      disk.makeUnreadable(path, position)
-      this.#cluster.world.probes.hit('unreadable block')
-    }
+    if (dice[0]! < 0.4) disk.makeUnreadable(path, position)
     rottenFiles.add(path)
     this.#cluster.replication.disks.replicaRotted(replica)
     this.#cluster.world.probes.hit('batch corrupted on a running node')

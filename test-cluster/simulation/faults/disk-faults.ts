@@ -1,4 +1,4 @@
-/** Slow disks and I/O errors. A method may return a function that lifts its fault. `DiskDamage` corrupts data. */
+/** Slow disks and failed writes. A method may return a function that lifts its fault. `DiskDamage` corrupts data. */
 import type { NodeId } from '@kavka/protocol'
 import type { Cluster } from '../cluster.ts'
 import { STORE_FAILURE } from '../node/machine.ts'
@@ -20,15 +20,6 @@ export class DiskFaults {
     return () => {
       machine.slowMsMax = 0
     }
-  }
-
-  /** Fails a few reads, or all reads for a period, of the segments or of the whole disk. No record may be lost. */
-  readErrors(id: NodeId, { dice }: PlannedFault): (() => void) | null {
-    if (this.#cluster.node(id) === null) return null
-    this.#cluster.world.probes.hit('read error')
-    const times = dice[2]! < 0.5 ? { times: 1 + Math.floor(dice[3]! * 4) } : {}
-    const pathIncludes = dice[1]! < 0.5 ? '.log' : '/data/'
-    return this.#cluster.machine(id).disk.inject({ operation: 'read', code: 'EIO', pathIncludes, ...times })
   }
 
   fileFault(

@@ -20,6 +20,7 @@ import { electUnheard } from './leader-hears-late.ts'
 import { moveGroupCoordinator } from './group-coordinator-moves.ts'
 import { loseBySuccessor } from './lost-by-successor.ts'
 import { forgetWhileDown } from './forget-while-down.ts'
+import { failReads } from './read-errors.ts'
 import { recreateWhileDown } from './recreate-while-down.ts'
 import { reassign } from './reassign.ts'
 import type { BothSides } from './replaced-in-silence.ts'
@@ -151,7 +152,7 @@ export class FaultInjector {
       case 'store-damage':
         return this.#damage.store(id, fault)
       case 'read-error':
-        return this.#liftAfter(fault.durationMs, this.#disks.readErrors(id, fault))
+        return this.#liftWhenHealing(failReads(this.#cluster, this.#admin, this.#mayStrike, id, fault))
       case 'slow-disk':
         return this.#liftAfter(fault.durationMs, this.#disks.slowDisk(id, fault))
       case 'write-error':

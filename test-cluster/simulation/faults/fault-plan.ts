@@ -51,6 +51,18 @@ export function planFaults(swarm: SwarmOptions, random: Random, fromMs: number):
   return plan
 }
 
+/** Adds faults between the planned ones. The first stays first, because some faults need an undisturbed cluster. */
+export function addReadErrors(plan: readonly PlannedFault[], count: number, random: Random): PlannedFault[] {
+  const fromMs = plan[0]!.atMs + (plan[0]!.kind === 'overload' ? OVERLOAD_MS : 0)
+  const added = Array.from({ length: count }, (): PlannedFault => ({
+    atMs: fromMs + (plan.at(-1)!.atMs - fromMs) * random.unit(),
+    kind: 'read-error',
+    dice: Array.from({ length: DICE }, () => random.unit()),
+    durationMs: 1_000 + 7_000 * random.unit(),
+  }))
+  return [...plan, ...added].toSorted((one, other) => one.atMs - other.atMs)
+}
+
 function stormMs({ tempo }: SwarmOptions, random: Random): number {
   return tempo.restMsMax === 0 ? Infinity : STORM_MS_MIN + (STORM_MS_MAX - STORM_MS_MIN) * random.unit()
 }

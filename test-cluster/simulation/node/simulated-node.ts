@@ -159,11 +159,12 @@ export class SimulatedNode {
       (mistake, message) => {
         if (process.isAlive) world.fail(mistake, `node ${this.id}, ${message}`)
       },
-      ({ event, reason, brokerId }) => {
+      ({ event, reason, brokerId }, message) => {
         if (process.isAlive && event === 'broker-fenced' && (reason === 'host-silent' || reason === 'unresponsive'))
           this.#deps.earlyFencing.fenced(brokerId as NodeId, reason)
         if (event === 'isr-shrink' && reason === 'straggler') world.probes.hit('straggler removed from the ISR')
         if (event === 'broker-isolated') world.probes.hit('isolated broker rejected its clients')
+        if (event === 'log-corrupt' && message.includes(' is unreadable ')) world.probes.hit('unreadable block')
         if (event === 'journal-entries-skipped') this.#deps.journalSkipped()
         if (event === 'journal-corrupt') this.#deps.journalCorrupt()
       },

@@ -17,18 +17,18 @@ const PROGRAMMING_ERRORS: ReadonlySet<string> = new Set([
   'EncodeError',
 ])
 
-/** Forwards all lines to `inner`. Reports programming errors to `found`, and the fields of warnings to `warned`. */
+/** Forwards all lines to `inner`. Reports programming errors to `found`, and warnings to `warned`. */
 export function watchedLogger(
   inner: Logger,
   found: (mistake: Error, message: string) => void,
-  warned: (fields: Readonly<Record<string, unknown>>) => void = () => {},
+  warned: (fields: Readonly<Record<string, unknown>>, message: string) => void = () => {},
 ): Logger {
   const watch = (level: 'warn' | 'error' | 'fatal'): Logger['error'] => {
     const line = inner[level].bind(inner) as Line
     return ((fields: unknown, message = '') => {
       const error = errorIn(fields)
       if (error !== null && isProgrammingError(error)) found(error, message)
-      if (typeof fields === 'object' && fields !== null) warned(fields as Record<string, unknown>)
+      if (typeof fields === 'object' && fields !== null) warned(fields as Record<string, unknown>, message)
       line(fields, message)
     }) as Logger['error']
   }
