@@ -99,6 +99,26 @@ export function buildMachineImage(): string {
   return name
 }
 
+/** Builds an image that starts the Prometheus program with the user and the defaults of prom/prometheus. */
+export function buildPrometheusImage(program: string): string {
+  const name = 'localhost/prometheus:test'
+  inTemporaryDirectory((folder) => {
+    cpSync(program, join(folder, 'prometheus'))
+    build(
+      folder,
+      [
+        'FROM localhost/debian:bookworm',
+        'COPY prometheus /bin/prometheus',
+        'RUN install -d -o nobody /prometheus',
+        'USER nobody',
+        'ENTRYPOINT ["/bin/prometheus"]',
+      ].join('\n'),
+      name,
+    )
+  })
+  return name
+}
+
 function buildNodeImage(): void {
   const root = join(cache, 'debian')
   if (!existsSync(join(root, 'etc/debian_version')))

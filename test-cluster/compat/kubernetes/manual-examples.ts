@@ -6,10 +6,10 @@ import { NAME } from './release.ts'
 import type { Release } from './release.ts'
 
 /** Returns the first code block of that language in the section. */
-export function example(heading: string, language: 'sh' | 'yaml'): string {
-  const sections = readFileSync(join(repository, 'docs/start/kubernetes.md'), 'utf8').split(/^##+ /m)
+export function example(heading: string, language: 'sh' | 'yaml', page = 'kubernetes.md'): string {
+  const sections = readFileSync(join(repository, 'docs/start', page), 'utf8').split(/^##+ /m)
   const block = sections.find((one) => one.startsWith(`${heading}\n`))?.split(`\`\`\`${language}\n`)[1]
-  if (block === undefined) throw new Error(`kubernetes.md has no ${language} example under "${heading}"`)
+  if (block === undefined) throw new Error(`${page} has no ${language} example under "${heading}"`)
   return block.split('\n```')[0]!
 }
 

@@ -10,12 +10,15 @@ import { eventually } from '../../support/process/eventually.ts'
 
 export const ENGINES = ['docker', 'podman'] as const
 const PROJECT = 'kavka'
+const VOLUMES = [...OUR_BROKERS, 'prometheus', 'security', 'scrape']
 
 export interface ComposeCluster {
   readonly engine: (typeof ENGINES)[number]
   /** Contains compose.yaml. */
   readonly cwd: string
   readonly env: NodeJS.ProcessEnv
+  /** The brokers' ports on the host. */
+  readonly ports: readonly number[]
 }
 
 export async function withComposeCluster(
@@ -30,7 +33,8 @@ export async function withComposeCluster(
   const service = engine === 'docker' ? spawn('podman', serve, { env, stdio: 'ignore' }) : null
   try {
     removeProject()
-    writeFileSync(join(cwd, 'compose.yaml'), ourComposeFile(await freePorts(3)))
+    const ports = await freePorts(3)
+    writeFileSync(join(cwd, 'compose.yaml'), ourComposeFile(ports))
     if (service !== null) await eventually(() => existsSync(socket), { what: 'Podman serves its API' })
     const compose = engine === 'docker' ? dockerCompose() : 'podman-compose'
     execFileSync(compose, ['-p', PROJECT, '-f', 'compose.yaml', 'up', '--detach', ...OUR_BROKERS], {
@@ -39,7 +43,7 @@ export async function withComposeCluster(
       stdio: 'pipe',
     })
     for (const id of containerIds()) await untilHealthy(id)
-    await check({ engine, cwd, env })
+    await check({ engine, cwd, env, ports })
   } finally {
     removeProject()
     service?.kill()
@@ -53,11 +57,11 @@ export function containerIds(): string[] {
 
 function removeProject(): void {
   ask('podman', 'rm', '--force', '--time', '0', ...containerIds())
-  ask('podman', 'volume', 'rm', '--force', ...OUR_BROKERS.map((name) => `${PROJECT}_${name}`))
+  ask('podman', 'volume', 'rm', '--force', ...VOLUMES.map((name) => `${PROJECT}_${name}`))
   ask('podman', 'network', 'rm', `${PROJECT}_default`)
 }
 
-function dockerCompose(): string {
+export function dockerCompose(): string {
   const prefix = join(cache, 'docker-compose')
   const program = join(prefix, 'bin/docker-compose')
   if (!existsSync(program))
