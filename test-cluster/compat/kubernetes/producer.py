@@ -10,6 +10,7 @@ import time
 from confluent_kafka import OFFSET_BEGINNING, Consumer, Producer, TopicPartition, libversion
 
 bootstrap, topic, partitions = sys.argv[1], sys.argv[2], int(sys.argv[3])
+connection = {"bootstrap.servers": bootstrap, **json.loads(sys.argv[4])}
 RECORDS_PER_SECOND = 100
 acknowledged = {}
 failures = []
@@ -29,7 +30,7 @@ def on_delivery(sent_at):
     return delivered
 
 
-producer = Producer({"bootstrap.servers": bootstrap})
+producer = Producer(connection)
 sent = 0
 while not select.select([sys.stdin], [], [], 1 / RECORDS_PER_SECOND)[0]:
     producer.produce(topic, str(sent).encode(), partition=sent % partitions, on_delivery=on_delivery(time.monotonic()))
@@ -37,7 +38,7 @@ while not select.select([sys.stdin], [], [], 1 / RECORDS_PER_SECOND)[0]:
     sent += 1
 unanswered = producer.flush(60)
 
-consumer = Consumer({"bootstrap.servers": bootstrap, "group.id": "unused", "enable.auto.commit": False})
+consumer = Consumer({**connection, "group.id": "unused", "enable.auto.commit": False})
 consumer.assign([TopicPartition(topic, partition, OFFSET_BEGINNING) for partition in range(partitions)])
 missing = dict(acknowledged)
 deadline = time.monotonic() + 60

@@ -155,6 +155,17 @@ export class Release {
     await this.kubectl('delete', 'pod', `${NAME}-${ordinal}`)
   }
 
+  /** kubectl does not wait here, because it can hang if a new pod already has the name of a deleted one. */
+  async replaceAllPods(): Promise<void> {
+    const before = await this.podIds()
+    await this.kubectl('delete', 'pods', '--selector=app.kubernetes.io/name=kavka', '--grace-period=2', '--wait=false')
+    await eventually(async () => (await this.podIds()).every((id) => !before.includes(id)), {
+      what: 'the pods are deleted',
+      everyMs: 500,
+    })
+    for (const ordinal of before.keys()) await this.podReady(ordinal)
+  }
+
   async podReady(ordinal: number): Promise<void> {
     const isIt = (pod: Pod): boolean => pod.metadata.name === `${NAME}-${ordinal}` && isReady(pod)
     await eventually(async () => (await this.pods()).some(isIt), {

@@ -20,6 +20,7 @@ import {
   upgradeLatestRelease,
   upgradeStaticQuorum,
 } from './scaling-checks.ts'
+import { followSecurityGuide, secureRunningRelease } from './security-checks.ts'
 import { installTools } from './tools.ts'
 
 let kubernetes: Kubernetes | null = null
@@ -39,6 +40,8 @@ export const kubernetesSuite: CompatSuite = {
   dispose: async () => await kubernetes?.stop(),
   checks: [
     check('install', 'the chart installs, passes helm test and uninstalls', 3, installAndUninstall),
+    check('guide', "the manual's commands end in a secured cluster", 3, followSecurityGuide),
+    check('transition', 'security.transition secures a running cluster', 3, secureRunningRelease),
     check('restart', 'a rolling restart stalls no write for more than 2 s', 3, rollingRestart),
     check('mistake', 'a mistyped setting fails the upgrade and changes no pod', 3, mistypedSetting),
     check('volume', 'a pod replaces its lost volume', 4, lostVolume),

@@ -19,7 +19,12 @@ interface LoadResult {
 }
 
 /** Runs `change` while producer.py writes. Checks that no write fails or is lost, and returns the longest stall. */
-export async function underLoad(release: Release, title: string, change: () => Promise<unknown>): Promise<number> {
+export async function underLoad(
+  release: Release,
+  title: string,
+  change: () => Promise<unknown>,
+  clientSettings: Record<string, string> = {},
+): Promise<number> {
   const topic = freshName('orders')
   await release.kavka('topic', 'create', topic, '--partitions', PARTITIONS)
   const script = fileURLToPath(new URL('producer.py', import.meta.url))
@@ -29,6 +34,7 @@ export async function underLoad(release: Release, title: string, change: () => P
     release.bootstrap,
     topic,
     PARTITIONS,
+    JSON.stringify(clientSettings),
   ])
   const log = text(producer.stderr)
   const lines = createInterface(producer.stdout)[Symbol.asyncIterator]()

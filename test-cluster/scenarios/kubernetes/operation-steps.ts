@@ -38,8 +38,7 @@ export async function enlargeVolumes(release: Release): Promise<void> {
 
 export async function restartAllPods(release: Release): Promise<void> {
   const verifyRecords = await storeRecords(release)
-  await release.kubectl('delete', 'pods', '--selector=app.kubernetes.io/name=kavka', '--grace-period=2')
-  for (const ordinal of [0, 1, 2]) await release.podReady(ordinal)
+  await release.replaceAllPods()
   await verifyRecords()
 }
 
