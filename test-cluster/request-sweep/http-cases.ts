@@ -112,16 +112,19 @@ function caseOf(method: string, root: string, path: string): SweepCase {
   return {
     name,
     async prepare(state) {
-      const { parameters, body, status, undo } = (await calls[name]?.(state, state.newName())) ?? {}
+      const { parameters, body, status, undo } =
+        (await calls[name.replace('/dry-run', '')]?.(state, state.newName())) ?? {}
       const url = root + path.replaceAll(/\{(\w+)\}/g, (_, key: string) => parameters?.[key] ?? PARAMETERS[key] ?? key)
       return {
         async run() {
           const response = await state.cluster.http(method, url, body ?? (method === 'GET' ? undefined : {}))
-          const hasFailed = status === undefined ? response.status >= 300 : response.status !== status
+          // A dry run returns a refusal as part of its plan.
+          const isExpected = response.status === status || (path.startsWith('/dry-run/') && response.status === 200)
+          const hasFailed = status === undefined ? response.status >= 300 : !isExpected
           if (hasFailed || response.text.includes('event: failure'))
             throw new Error(`The route returned ${response.status}. Give it a call. ${response.text.slice(0, 400)}`)
         },
-        undo,
+        undo: path.startsWith('/dry-run/') ? undefined : undo,
       }
     },
   }

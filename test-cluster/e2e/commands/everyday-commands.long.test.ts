@@ -159,7 +159,7 @@ test('produce and consume handle binary data, unusual line endings, repeated hea
     expect(await run(['topic', 'trim', 'orders', '--before', 'end', '-p', '7'])).toEqual({
       code: 1,
       out: '',
-      err: 'kavka: orders has no partition 7\n',
+      err: 'kavka: Topic orders has no partition 7\n',
     })
     await run(['config', 'set', 'topic', 'orders', 'cleanup.policy=compact'])
     expect((await run(['topic', 'trim', 'orders', '--before', 'end', '-y'])).err).toContain('cleanup.policy=compact,')

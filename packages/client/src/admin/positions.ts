@@ -19,6 +19,7 @@ export interface ResolvedPosition extends TopicPartition {
   readonly offset: number
   /** The offsets from `offset` to `end`, without gaps. */
   readonly remaining: number
+  readonly gaps: ListedOffset['gaps']
 }
 
 /** Smaller numbers are seconds; larger ones are milliseconds. */
@@ -57,7 +58,7 @@ export async function resolvePosition(
     const start = starts[index]!.offset
     const { offset: end, gaps } = ends[index]!
     const offset = Math.min(Math.max(wantedOffset(position, ends[index]!, byTime[index]?.offset ?? -1), start), end)
-    return { topic, partition, start, end, offset, remaining: offsetsBetween(offset, end, gaps) }
+    return { topic, partition, start, end, offset, gaps, remaining: offsetsBetween(offset, end, gaps) }
   })
 }
 

@@ -1,12 +1,14 @@
-import { createPartitions, createTopics, deleteRecords, deleteTopics } from '@kavka/client'
+import { createPartitions, createTopics, deleteTopics } from '@kavka/client'
 import { route } from '@kavka/http'
 import type { Route } from '@kavka/http'
+import { deleteRecordsChange } from '@kavka/operations'
 import { authorizedOperations } from '../authorized-operations.ts'
 import type { ConsoleNode } from '../console-node.ts'
 import * as contract from '../contracts/topics.ts'
 import type { TimelineRecorder } from '../overview/timeline-recorder.ts'
+import { changeRoutes } from './change-routes.ts'
 import { checked } from './checked.ts'
-import { existingTopic, partitionsOf, rejectInternalTopic, resolve, WRITE_TIMEOUT } from './partitions.ts'
+import { existingTopic, rejectInternalTopic, WRITE_TIMEOUT } from './partitions.ts'
 import { describeTopic, groupsOfTopic, producersOfTopic, summarize } from './topic-views.ts'
 
 export function topicRoutes(node: ConsoleNode, recorder: TimelineRecorder): readonly Route[] {
@@ -60,21 +62,12 @@ const writeRoutes = (node: ConsoleNode): readonly Route[] => [
       return checked(await createPartitions(kafka, [{ name, count }], WRITE_TIMEOUT))
     },
   }),
-  route({
+  ...changeRoutes({
     ...contract.deleteRecords,
-    handle: async ({ kafka, params, body }) => {
-      rejectInternalTopic(node, params.topic, 'delete records of')
-      const resolved = await resolve(kafka, await partitionsOf(kafka, params.topic, body.partitions), body.before)
-      const results = await deleteRecords(
-        kafka,
-        resolved.map((one) => ({ ...one, beforeOffset: one.offset })),
-        WRITE_TIMEOUT,
-      )
-      const partitions = results.map(({ item, value, error }) => {
-        if (value === null) throw error!
-        return { partition: item.partition, startOffset: value }
-      })
-      return { partitions }
-    },
+    change: deleteRecordsChange,
+    inputOf: ({ params: { topic }, body }) => ({ topic, ...body, isInternal: node.isInternalTopic(topic) }),
+    responseOf: (starts) => ({
+      partitions: starts.map(({ partition, offset }) => ({ partition, startOffset: offset })),
+    }),
   }),
 ]

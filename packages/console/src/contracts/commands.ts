@@ -152,7 +152,7 @@ export const commands = {
     ),
   deleteTopic: (topic: string) => kavka('topic delete', [topic]),
   addPartitions: (topic: string, { add }: NewPartitions) => kavka('topic add-partitions', [topic], ['--num', add]),
-  deleteRecords: (topic: string, { before, partitions = [] }: RecordDeletion) =>
+  deleteRecords: (topic: string, { before, partitions = [] }: RecordDeletion & { readonly before: string }) =>
     kavka('topic trim', [topic], ['--before', before, ...option('--partition', ...partitions)]),
   alterConfigs: (type: 'topic' | 'broker' | 'group', name: Word, { configs }: ConfigChanges) =>
     Object.entries({ set: pairs(Object.entries(configs)), unset: removedKeys(configs) })

@@ -6,6 +6,7 @@ import {
   count,
   done,
   int32,
+  offset,
   position,
   resourceName,
 } from './fields.ts'
@@ -79,7 +80,10 @@ const newTopic = z.object({
   configs: z.record(resourceName, z.string()).optional(),
 })
 const newPartitions = z.object({ add: int32.min(1) })
-const recordDeletion = z.object({ before: position, partitions: z.array(int32).min(1).optional() })
+const recordDeletion = z.object({
+  before: z.union([position, z.array(z.object({ partition: int32, offset })).min(1)]),
+  partitions: z.array(int32).min(1).optional(),
+})
 const deletedRecords = z.object({ partitions: z.array(z.object({ partition: z.number(), startOffset: z.number() })) })
 
 const params = topicParams

@@ -80,6 +80,25 @@ test('topics are listed, described, changed and deleted', async () => {
   await eventually(async () => expect((await api.call('GET', '/topics/scratch')).status).toBe(404))
 })
 
+test('applies exactly the plan that a dry run showed, and only to the same topic', async () => {
+  const path = '/topics/planned/delete-records'
+  await create('planned')
+  await api.send('POST', '/topics/planned/records', { value: 'shown' })
+  expect(await api.call('POST', path, { before: '5000' })).toMatchObject({ status: 400 })
+  const plan = await api.send<Api.Plan>('POST', `/dry-run${path}`, { before: 'end' })
+  expect(plan).toMatchObject({ isDestructive: true, effects: [{ kind: 'erases', count: 1 }], refusals: [] })
+  await api.send('POST', '/topics/planned/records', { value: 'later' })
+  expect(await api.call('POST', `${path}?plan=${plan.id}`, { before: 'end' })).toMatchObject({ status: 409 })
+  await api.send('POST', `${path}?plan=${plan.id}`, plan.pinned as object)
+  await matches('/topics/planned', { records: 1 })
+
+  await api.send('DELETE', '/topics/planned')
+  await create('planned')
+  await api.send('POST', '/topics/planned/records', { value: 'of another topic' })
+  expect(await api.call('POST', `${path}?plan=${plan.id}`, plan.pinned as object)).toMatchObject({ status: 409 })
+  await api.send('DELETE', '/topics/planned')
+})
+
 test.each(['newest', 'start'])('pages from %s return every record once, in time order', async (from) => {
   const ids: number[] = []
   for (let cursor: string | null = ''; cursor !== null;) {

@@ -8,7 +8,7 @@ import { Notice } from '../notice.tsx'
 import { TextField } from '../text-field.tsx'
 import { Dialog } from './dialog.tsx'
 
-interface Props<Result> {
+export interface ActionDialogProps<Result> {
   readonly title: string
   readonly submitLabel: string
   /** The command line that does the same. */
@@ -25,7 +25,7 @@ interface Props<Result> {
   readonly children?: ReactNode
 }
 
-export function ActionDialog<Result>(props: Props<Result>) {
+export function ActionDialog<Result>(props: ActionDialogProps<Result>) {
   const { title, submitLabel, command, confirmName, describeResult, onClose } = props
   const [typedName, setTypedName] = useState('')
   const action = useMutation({
@@ -39,7 +39,7 @@ export function ActionDialog<Result>(props: Props<Result>) {
   const isDestructive = confirmName !== undefined
   const isBlocked = props.disabled === true || action.isPending || (isDestructive && typedName !== confirmName)
   return (
-    <Dialog title={title} wide={props.wide} onClose={onClose}>
+    <Dialog title={title} wide={props.wide} isLocked={action.isPending} onClose={onClose}>
       {action.isSuccess && describeResult !== undefined ? (
         <div className="stack">
           <Notice tone="good" role="status" title={describeResult(action.data)} />
@@ -68,7 +68,7 @@ export function ActionDialog<Result>(props: Props<Result>) {
           </div>
           {action.isError && <ErrorNotice error={action.error} />}
           <footer className="row">
-            <button type="button" className="button" onClick={onClose}>
+            <button type="button" className="button" disabled={action.isPending} onClick={onClose}>
               Cancel
             </button>
             <button className={isDestructive ? 'button destructive' : 'button primary'} disabled={isBlocked}>

@@ -11,11 +11,14 @@ import { IconButton } from '../icon-button.tsx'
 export function Dialog({
   title,
   wide,
+  isLocked = false,
   onClose,
   children,
 }: {
   title: string
   wide?: boolean | undefined
+  /** Closing the dialog would not stop its action. */
+  isLocked?: boolean
   onClose: () => void
   children: ReactNode
 }) {
@@ -33,11 +36,12 @@ export function Dialog({
       ref={element}
       className={wide ? 'wide' : undefined}
       aria-labelledby={titleId}
+      closedby={isLocked ? 'none' : 'closerequest'}
       onClose={(event) => event.target === element.current && onClose()}
     >
       <header>
         <h2 id={titleId}>{title}</h2>
-        <IconButton icon={X} label="Close" onClick={onClose} />
+        {!isLocked && <IconButton icon={X} label="Close" onClick={onClose} />}
       </header>
       {children}
     </dialog>,

@@ -1,8 +1,8 @@
 import { useState } from 'react'
 import { commands } from '../../api/contracts.ts'
-import type { RecordDeletion, TopicDetail } from '../../api/contracts.ts'
-import { path, request } from '../../api/request.ts'
-import { ActionDialog } from '../../components/dialog/action-dialog.tsx'
+import type { TopicDetail } from '../../api/contracts.ts'
+import { path } from '../../api/request.ts'
+import { ChangeDialog } from '../../components/dialog/change-dialog.tsx'
 import { PositionField } from '../../components/position-field.tsx'
 import { PartitionField } from './partition-field.tsx'
 
@@ -15,24 +15,22 @@ export function DeleteRecordsDialog({
 }) {
   const [before, setBefore] = useState('end')
   const [partition, setPartition] = useState('')
-  const deletion: RecordDeletion = { before, partitions: partition === '' ? undefined : [Number(partition)] }
+  const deletion = { before, partitions: partition === '' ? undefined : [Number(partition)] }
   return (
-    <ActionDialog
+    <ChangeDialog
       title={`Delete records of ${name}`}
       submitLabel="Delete"
       confirmName={name}
       command={commands.deleteRecords(name, deletion)}
-      run={() => request('POST', path`/topics/${name}/delete-records`, deletion)}
+      method="POST"
+      resource={path`/topics/${name}/delete-records`}
+      body={before === '' ? null : deletion}
       onClose={onClose}
     >
-      <p>
-        {before === 'end' ? 'This deletes all records.' : 'This deletes the records before the position.'} It cannot be
-        undone.
-      </p>
       <div className="fields">
         <PositionField label="Delete before" kinds={['end', 'offset', 'time']} initial={before} onChange={setBefore} />
         <PartitionField count={partitions} none="All" value={partition} onChange={setPartition} />
       </div>
-    </ActionDialog>
+    </ChangeDialog>
   )
 }

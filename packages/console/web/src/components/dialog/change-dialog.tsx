@@ -1,0 +1,39 @@
+import type { Plan } from '../../api/contracts.ts'
+import { queryClient } from '../../api/query-client.ts'
+import { request, withQuery } from '../../api/request.ts'
+import type { Method } from '../../api/request.ts'
+import { usePreview } from '../../api/use-preview.ts'
+import { ErrorNotice } from '../error-notice.tsx'
+import { ActionDialog } from './action-dialog.tsx'
+import type { ActionDialogProps } from './action-dialog.tsx'
+import { PlanNotice } from './plan-notice.tsx'
+
+interface Props<Result> extends Omit<ActionDialogProps<Result>, 'run'> {
+  readonly method: Exclude<Method, 'GET'>
+  readonly resource: string
+  /** Null while the form is incomplete. */
+  readonly body?: object | null
+}
+
+/** Shows the plan of a change while the user fills in the form, and applies exactly that plan. */
+export function ChangeDialog<Result>({ method, resource, body, children, ...dialog }: Props<Result>) {
+  const preview = usePreview<Plan>(`/dry-run${resource}`, body, method)
+  const plan = preview.isSuccess && !preview.isFetching ? preview.data : null
+  const run = async (): Promise<Result> => {
+    const pinned = plan!.pinned as object | undefined
+    try {
+      return await request<Result>(method, withQuery(resource, { plan: plan!.id }), body && { ...body, ...pinned })
+    } catch (error) {
+      void queryClient.invalidateQueries({ queryKey: ['preview'] })
+      throw error
+    }
+  }
+  return (
+    <ActionDialog {...dialog} disabled={dialog.disabled === true || plan?.refusals.length !== 0} run={run}>
+      {children}
+      {plan !== null && <PlanNotice plan={plan} />}
+      {preview.isError && <ErrorNotice error={preview.error} />}
+      {body !== null && plan === null && !preview.isError && <p className="muted">Planning…</p>}
+    </ActionDialog>
+  )
+}

@@ -1,0 +1,45 @@
+import { deleteRecordsChange } from './delete-records.ts'
+import type { RecordDeletionEvidence } from './delete-records.ts'
+
+function planOf(wanted: readonly [number, number], more: Partial<RecordDeletionEvidence> = {}, topic = 'orders') {
+  return deleteRecordsChange.plan(
+    { topic, before: 'end' },
+    {
+      target: { type: 'topic', name: topic, id: 'id' },
+      ranges: [
+        { partition: 0, start: 100, end: 1_000, wanted: wanted[0], gaps: [{ endOffset: 200, nextOffset: 600 }] },
+        { partition: 1, start: 0, end: 10, wanted: wanted[1] },
+      ],
+      readers: [{ topic, group: 'billing', type: 'classic', lag: null }],
+      unknown: [],
+      isInFuture: false,
+      link: null,
+      isCompactedOnly: false,
+      ...more,
+    },
+  )
+}
+
+test('counts the erased records without offset gaps, names the groups and pins the offsets', () => {
+  const { effects, refusals, steps, pinned } = planOf([700, 0])
+  expect(effects.map(({ text }) => text)).toEqual([
+    'Erases 200 of 510 records in 1 partition. The trash does not keep them.',
+    'Topic orders is read by 1 group: billing (lag unknown).',
+  ])
+  expect([refusals, pinned?.before]).toEqual([[], steps])
+})
+
+test('a position below the log start has no effect', () => {
+  expect(planOf([50, 0])).toMatchObject({ effects: [], refusals: [] })
+})
+
+test.each([
+  ['an offset past the end of all partitions', planOf([5_000, 5_000]), 'OFFSET_OUT_OF_RANGE'],
+  ['an offset past the end of the shorter partition', planOf([11, 11]), 'OFFSET_OUT_OF_RANGE'],
+  ['a time in the future', planOf([1_000, 10], { isInFuture: true }), 'OFFSET_OUT_OF_RANGE'],
+  ['a linked topic', planOf([0, 0], { link: 'east' }), 'POLICY_VIOLATION'],
+  ['a compacted topic', planOf([0, 0], { isCompactedOnly: true }), 'POLICY_VIOLATION'],
+  ['an internal topic', planOf([0, 0], {}, '__consumer_offsets'), 'INVALID_TOPIC_EXCEPTION'],
+])('refuses %s', (_, plan, code) => {
+  expect(plan).toMatchObject({ effects: [], refusals: [{ code }] })
+})

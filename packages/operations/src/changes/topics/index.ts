@@ -1,0 +1,5 @@
+export { deleteRecordsChange, parsedPosition } from './delete-records.ts'
+export type { PartitionOffset, RecordDeletion } from './delete-records.ts'
+export { chosenPartitions, existingTopics, topicTarget } from './existing-topics.ts'
+export { NO_READERS, readerEffects, topicReaders } from './topic-readers.ts'
+export type { TopicReader, TopicReaders } from './topic-readers.ts'

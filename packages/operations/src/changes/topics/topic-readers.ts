@@ -1,0 +1,57 @@
+/** The groups that a change of topics affects. */
+import { ClientError } from '@kavka/client'
+import type { KafkaClient } from '@kavka/client'
+import { brokerReport } from '../../admin/broker-report.ts'
+import { counted, listed, numbered } from '../../diagnosis/wording.ts'
+import type { Effect } from '../plan.ts'
+
+export interface TopicReader {
+  readonly topic: string
+  readonly group: string
+  readonly type: string
+  readonly lag: number | null
+}
+
+export interface TopicReaders {
+  readonly readers: readonly TopicReader[]
+  /** For the plan's `unknown`. */
+  readonly unknown: readonly string[]
+}
+
+export const NO_READERS: TopicReaders = { readers: [], unknown: [] }
+
+/** Finds only the groups that the principal may describe. Apache Kafka has no such report. */
+export async function topicReaders(client: KafkaClient, topics: readonly string[]): Promise<TopicReaders> {
+  const { brokers } = await client.refresh([])
+  const reports = await Promise.all(
+    brokers.map(({ nodeId }) =>
+      brokerReport(client, nodeId, 'groups', 'totals').catch((error: unknown) => {
+        if (error instanceof ClientError) return null
+        throw error
+      }),
+    ),
+  )
+  const wanted = new Set(topics)
+  const readers = reports
+    .flatMap((report) => report ?? [])
+    .flatMap(({ id: group, type, topics: read }) =>
+      read.filter(({ topic }) => wanted.has(topic)).map(({ topic, lag }) => ({ topic, group, type, lag })),
+    )
+    .toSorted((one, other) => (one.group < other.group ? -1 : 1))
+  const silent = brokers.filter((_, index) => reports[index] === null).map(({ nodeId }) => nodeId)
+  const unknown = `More groups may be affected: ${numbered('broker', silent)} did not report any.`
+  return { readers, unknown: silent.length === 0 ? [] : [unknown] }
+}
+
+/** Names the groups and streams applications that read the topic, with their lag. */
+export function readerEffects({ readers }: TopicReaders, topic: string): readonly Effect[] {
+  const names = readers
+    .filter((reader) => reader.topic === topic)
+    .map(({ group, type, lag }) => {
+      const kind = type.toLowerCase() === 'streams' ? 'streams application, ' : ''
+      return `${group} (${kind}lag ${lag ?? 'unknown'})`
+    })
+  if (names.length === 0) return []
+  const text = `Topic ${topic} is read by ${counted(names.length, 'group')}: ${listed(names)}.`
+  return [{ kind: 'affects', text, count: names.length }]
+}
