@@ -38,7 +38,7 @@ export function isLateFromLoad(broker: ObservedBroker, all: readonly ObservedBro
   if (own === null) return false
   const delayMs = (vitals: Vitals): number => causeOfLateness(vitals, stallMsMin)?.value ?? 0
   // A saturated event loop would do more if it could, so only a peer that does clearly more is stronger.
-  const isSaturated = own.work?.isSaturated === true && LATE_LOOP.isBusy(own)
+  const isSaturated = broker.wasSaturated && LATE_LOOP.isBusy(own)
   const cpuShare = isSaturated ? 1 / SAME_WORK.cpu : isOverloaded(own, LATE_LOOP) ? SAME_WORK.cpu : 0
   const diskShare = isOverloaded(own, SLOW_DISK) ? SAME_WORK.disk : 0
   const carriesLoad = (peer: Vitals): boolean =>

@@ -201,6 +201,16 @@ test.each<[string, Reports]>([
   expect(after(6_000, { 1: stalls({ 2: 5_000, 3: 5_000 }), ...reports })).not.toMatch(/^1 /)
 })
 
+test('a burst of work explains the late share for as long as the share shows it', () => {
+  const { after } = watched()
+  const worked = { cpuMsPerSecond: 600 }
+  const saturated = { ...worked, ...work({ isSaturated: true }) }
+  expect(after(6_000, agreed([0, 60, 0], { 1: saturated, 2: saturated, 3: saturated }))).toBe('')
+  const afterwards = agreed([0, 40, 0], { 1: worked, 2: worked, 3: worked })
+  expect(after(7_000, afterwards)).toBe('')
+  expect(after(5_000, afterwards)).toBe('2 replication demoted')
+})
+
 test('neither of two brokers is a minority', () => {
   expect(watched(2).after(4_000, { 2: HUNG })).toBe('2 disk-hung')
 })

@@ -26,6 +26,7 @@ interface Watched {
   readonly history: BrokerHistory
   vitals: Vitals | null
   reportedMs: number
+  saturatedMs: number
 }
 
 export class DegradedBrokers {
@@ -46,7 +47,8 @@ export class DegradedBrokers {
   }
 
   report(image: MetadataImage, id: NodeId, vitals: Vitals | null, nowMs: number): void {
-    Object.assign(this.#watchedOf(image, id, nowMs), { vitals, reportedMs: nowMs })
+    const watched = Object.assign(this.#watchedOf(image, id, nowMs), { vitals, reportedMs: nowMs })
+    if (vitals?.work?.isSaturated === true) watched.saturatedMs = nowMs
   }
 
   /** A silent host is fenced before its streams count as stalled, and would be waited for again after each return. */
@@ -132,17 +134,18 @@ export class DegradedBrokers {
   }
 
   #observed(image: MetadataImage, id: NodeId, nowMs: number): ObservedBroker {
-    const { vitals, reportedMs, history } = this.#watchedOf(image, id, nowMs)
+    const { vitals, reportedMs, saturatedMs, history } = this.#watchedOf(image, id, nowMs)
     const silentMs = nowMs - reportedMs
     const facts = { host: hostOf(image, id), isDemoted: history.isDemoted, isController: id === this.#nodeId }
-    return { ...facts, id, vitals: silentMs > this.#roundMs ? null : vitals, silentMs }
+    const wasSaturated = nowMs - saturatedMs < WINDOW_MS
+    return { ...facts, id, vitals: silentMs > this.#roundMs ? null : vitals, silentMs, wasSaturated }
   }
 
   #watchedOf(image: MetadataImage, id: NodeId, nowMs: number): Watched {
     const brokerEpoch = image.brokers.get(id)!.epoch
     if (this.#watched.get(id)?.brokerEpoch !== brokerEpoch) {
       const history = new BrokerHistory(degradationOf(image, id), nowMs)
-      this.#watched.set(id, { brokerEpoch, history, vitals: null, reportedMs: nowMs })
+      this.#watched.set(id, { brokerEpoch, history, vitals: null, reportedMs: nowMs, saturatedMs: -Infinity })
     }
     return this.#watched.get(id)!
   }
