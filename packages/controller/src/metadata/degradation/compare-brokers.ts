@@ -39,6 +39,8 @@ export function isLateFromLoad(broker: ObservedBroker, all: readonly ObservedBro
   const delayMs = (vitals: Vitals): number => causeOfLateness(vitals, stallMsMin)?.value ?? 0
   // A saturated event loop would do more if it could, so only a peer that does clearly more is stronger.
   const isSaturated = broker.wasSaturated && LATE_LOOP.isBusy(own)
+  // Its lateness is then a queue of work, and the CPU shares of a burst differ by chance.
+  if (isSaturated && delayMs(own) === 0) return true
   const cpuShare = isSaturated ? 1 / SAME_WORK.cpu : isOverloaded(own, LATE_LOOP) ? SAME_WORK.cpu : 0
   const diskShare = isOverloaded(own, SLOW_DISK) ? SAME_WORK.disk : 0
   const carriesLoad = (peer: Vitals): boolean =>

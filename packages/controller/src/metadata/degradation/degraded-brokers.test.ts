@@ -205,7 +205,9 @@ test('a burst of work explains the late share for as long as the share shows it'
   const { after } = watched()
   const worked = { cpuMsPerSecond: 600 }
   const saturated = { ...worked, ...work({ isSaturated: true }) }
-  expect(after(6_000, agreed([0, 60, 0], { 1: saturated, 2: saturated, 3: saturated }))).toBe('')
+  expect(
+    after(6_000, agreed([0, 60, 0], { 1: saturated, 2: { ...saturated, cpuMsPerSecond: 400 }, 3: saturated })),
+  ).toBe('')
   const afterwards = agreed([0, 40, 0], { 1: worked, 2: worked, 3: worked })
   expect(after(7_000, afterwards)).toBe('')
   expect(after(5_000, afterwards)).toBe('2 replication demoted')
