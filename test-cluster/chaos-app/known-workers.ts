@@ -37,8 +37,18 @@ function worker(program: keyof typeof PROGRAMS, variant: string, bug: KnownWorke
   return { name: `${program}/${variant}`, command: () => [...PROGRAMS[program](), variant], flags, bug }
 }
 
+function example(page: string, heading: string, flags: readonly string[]): KnownWorker {
+  const command = () => [process.execPath, file('manual-example.mjs'), page, heading]
+  return { name: `manual/${heading}`, command, flags, bug: null }
+}
+
 export const KNOWN_WORKERS: readonly KnownWorker[] = [
   worker('example', 'correct', null),
+  example('typescript-client', 'Produce', ['--exactly-once']),
+  example('typescript-client', 'Consume', CHECK),
+  example('typescript-client', 'Use transactions', [...TOPICS, '--exactly-once']),
+  example('typescript-client', 'Consume from a queue', CHECK),
+  example('stream-processing', 'Count words', ['--input', 'lines', '--output', 'word-counts', '--exactly-once']),
   worker('kafkajs', 'correct', null),
   worker('kafkajs', 'commits-first', ['kill-after-commit', 'early-commit']),
   worker('kafkajs', 'acks-1', ['isolate-leader', 'weak-acks']),

@@ -9,7 +9,7 @@ const named = (name: string) => KNOWN_WORKERS.find((worker) => worker.name === n
 test('the example order service survives every experiment', async () => {
   const { exitCode, experiments } = await judgeWorker(named('example/correct'))
   expect(experiments.filter(({ outcome }) => outcome !== 'passed')).toEqual([])
-  expect(experiments.filter(({ fault }) => fault !== null)).toHaveLength(9)
+  expect(experiments.filter(({ fault }) => fault !== null)).toHaveLength(11)
   const { findings } = experiments.find(({ name }) => name === 'kill-before-commit')!
   expect(findings).toMatchObject([{ kind: 'duplicated', cause: 'redelivery', fails: false }])
   expect(exitCode).toBe(0)

@@ -1,5 +1,5 @@
 /** Each experiment injects one fault while the request that it harms most is waiting at a broker. */
-import { assert } from '@kavka/kernel'
+import { assert, sleep } from '@kavka/kernel'
 import type { AppOptions } from './app-options.ts'
 import { ConsumerWorkload } from './consumer-workload.ts'
 import { killAfterCommit } from './kill-after-commit.ts'
@@ -16,6 +16,8 @@ export interface Experiment {
   readonly run: (trial: Trial, workload: Workload, baseline: Baseline) => Promise<string | void>
 }
 
+/** Long enough to use up retries that have no backoff. */
+const OUTAGE_MS = 5_000
 const MALFORMED_VALUE = '{"malformed'
 
 export const APP_EXPERIMENTS: readonly Experiment[] = [
@@ -40,6 +42,12 @@ export const APP_EXPERIMENTS: readonly Experiment[] = [
   { name: 'kill-leader', description: 'kill a leader before it stores a write', run: killLeader },
   { name: 'isolate-leader', description: 'isolate a leader before it replicates a write', run: isolateLeader },
   {
+    name: 'freeze-leader',
+    description: 'freeze a leader with its connections open',
+    isOptional: true,
+    run: freezeLeader,
+  },
+  {
     name: 'move-coordinator',
     description: 'move the coordinator during a commit',
     needs: 'commits',
@@ -47,6 +55,13 @@ export const APP_EXPERIMENTS: readonly Experiment[] = [
   },
   { name: 'drop-request', description: 'drop a write before it is stored', needs: 'writes', run: dropRequest },
   { name: 'drop-response', description: 'store a write and drop its response', needs: 'writes', run: dropResponse },
+  {
+    name: 'reject-writes',
+    description: 'reject the output for 5 s, so that the handler fails',
+    isOptional: true,
+    needs: 'writes',
+    run: rejectWrites,
+  },
   {
     name: 'malformed-record',
     description: 'feed a record that cannot be parsed',
@@ -142,6 +157,21 @@ function isolateLeader(trial: Trial, workload: Workload, baseline: Baseline): Pr
   })
 }
 
+function freezeLeader(trial: Trial, workload: Workload, baseline: Baseline): Promise<void> {
+  noteUnwatchedWrites(trial, baseline)
+  return workload.at(leaderMoment(baseline), async (request) => {
+    const { nodeId, description } = request
+    const node = trial.cluster.node(nodeId)
+    trial.noteFault(`Froze broker ${nodeId} when it received ${description}.`)
+    node.pause()
+    await trial.cluster.failedOver(nodeId)
+    await sleep(trial.deps.scheduler, OUTAGE_MS)
+    node.resume()
+    void request.respond()
+    trial.note(`Resumed broker ${nodeId} ${OUTAGE_MS / 1_000} s after the failover.`)
+  })
+}
+
 function moveCoordinator(trial: Trial, workload: Workload): Promise<void> {
   return workload.at('commit', async (commit) => {
     const { nodeId, description } = commit
@@ -167,6 +197,19 @@ function dropResponse(trial: Trial, workload: Workload): Promise<void> {
     trial.noteFault(`Broker ${write.nodeId} stored ${write.description} and closed the connection without a response.`)
     await write.execute()
     write.close()
+  })
+}
+
+/** No client retries this error, so it reaches the program. */
+function rejectWrites(trial: Trial, workload: Workload): Promise<void> {
+  return workload.at('write', async (write) => {
+    const { topic } = write.writes[0]!
+    const error = 'TOPIC_AUTHORIZATION_FAILED'
+    trial.noteFault(`Rejected all writes to ${topic} with ${error} for ${OUTAGE_MS / 1_000} s.`)
+    const fault = trial.cluster.answer('Produce', { error, topic, times: Infinity })
+    write.close()
+    await sleep(trial.deps.scheduler, OUTAGE_MS)
+    fault.cancel()
   })
 }
 

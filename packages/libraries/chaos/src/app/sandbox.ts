@@ -37,6 +37,8 @@ interface SandboxNode {
   kill(): Promise<void>
   stop(): Promise<void>
   start(): Promise<void>
+  pause(): void
+  resume(): void
   isolate(): void
   rejoin(): void
 }
@@ -48,6 +50,11 @@ export interface Sandbox {
   node(id: number): SandboxNode
   /** Resolves when the node leads no partition. Skips the broker session timeout of an isolated node. */
   failedOver(id: number): Promise<void>
+  /** Rejects the matching requests without executing them, until the fault is cancelled. */
+  answer(
+    api: 'Produce',
+    fault: { error: 'TOPIC_AUTHORIZATION_FAILED'; topic: string; times: number },
+  ): { cancel(): void }
   createTopic(name: string, options: { partitions: number }): Promise<void>
   /** Moves the start of each empty partition to its offset, as if retention had deleted earlier records. */
   startLogsAt(topic: string, offsets: readonly number[]): Promise<void>
