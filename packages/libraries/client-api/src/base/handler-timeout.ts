@@ -4,6 +4,7 @@ import { invalid, isUnset, numberOf } from './arguments.ts'
 /** The default of Kafka's `max.poll.interval.ms`. */
 export const HANDLER_TIMEOUT_MS = 300_000
 export const HANDLER_TIMEOUT_ADVICE = 'Call heartbeat() during long work, or increase handlerTimeout'
+const DOUBLINGS_MAX = 4
 
 export class HandlerTimeout {
   ms: number
@@ -16,9 +17,9 @@ export class HandlerTimeout {
     if (this.ms === 0) throw invalid('Invalid handlerTimeout: expected a number above 0, or Infinity for no limit')
   }
 
-  /** A share group archives a record after a few deliveries, which may all go to different members. */
+  /** The deliveries of a slow record may all go to different members. Their number has no limit, but the time has. */
   msFor(deliveryCount: number): number {
-    return this.#isDefault ? this.ms * 2 ** (deliveryCount - 1) : this.ms
+    return this.#isDefault ? this.ms * 2 ** Math.min(deliveryCount - 1, DOUBLINGS_MAX) : this.ms
   }
 
   /** Called when a handler returns after its deadline. */

@@ -13,6 +13,8 @@ export interface Work {
   readonly concurrency: number
   /** The limit for records that wait for a handler. */
   readonly prefetchMax: number
+  /** The time for which a record is held after its first failed delivery. */
+  readonly failureBackoffMs: number
 }
 
 /** The interval of sending acknowledgments and checking locks while records are held. */
@@ -23,13 +25,17 @@ const PREFETCH_MS = 100
 const DURATION_WEIGHT = 0.2
 /** Leaves time for a renewal that waits behind a fetch. */
 const RENEW_AT_FRACTION = 1 / 3
+/** Covers the default delivery limit. Without a limit the broker backs off, and held records would block new ones. */
+const BACKOFF_DELIVERIES_MAX = 4
 
 export class DeliveryLoop {
   readonly #core: ShareConsumer
   readonly #work: Work
   readonly #slice: TimeSlicer
-  /** The waiting and running records whose lock is valid, with the time of their last renewal. */
+  /** The waiting, running and failed records whose lock is valid, with the time of their last renewal. */
   readonly #locks = new Map<ShareRecord, number>()
+  /** The failed records that are held, with the time of their release. Invariant: each is in `#locks`. */
+  readonly #failed = new Map<ShareRecord, number>()
   readonly #running: HandlerPool
   #waiting: ShareRecord[] = []
   /** The moving average of the handler's duration, or null before the first record. */
@@ -57,6 +63,7 @@ export class DeliveryLoop {
           this.#waiting.push(record)
         }
         this.#releaseLate()
+        this.#releaseFailed()
         this.#dispatch()
       }
     } finally {
@@ -75,9 +82,16 @@ export class DeliveryLoop {
     if (this.#running.lateCount >= this.#work.concurrency) this.#isStopping = true
   }
 
+  #releaseFailed(): void {
+    const nowMs = this.#nowMs
+    for (const [record, dueMs] of this.#failed)
+      if (this.#isStopping || dueMs <= nowMs) this.#acknowledge(record, AcknowledgeType.RELEASE)
+  }
+
   /** Starts no further handler. */
   stop(): void {
     this.#isStopping = true
+    this.#releaseFailed()
     this.#dispatch()
     this.#core.wakeup()
   }
@@ -86,8 +100,10 @@ export class DeliveryLoop {
   forgetLocks({ topic, partition }: TopicPartition, offsets: readonly number[]): void {
     const lost = new Set(offsets)
     for (const record of this.#locks.keys())
-      if (record.topic === topic && record.partition === partition && lost.has(record.offset))
+      if (record.topic === topic && record.partition === partition && lost.has(record.offset)) {
         this.#locks.delete(record)
+        this.#failed.delete(record)
+      }
     this.#waiting = this.#waiting.filter((record) => this.#locks.has(record))
   }
 
@@ -127,13 +143,22 @@ export class DeliveryLoop {
       const type = this.#isStopping ? AcknowledgeType.RELEASE : await this.#work.handle(record, heartbeat)
       const tookMs = this.#nowMs - startedMs
       this.#durationMs = (this.#durationMs ?? tookMs) * (1 - DURATION_WEIGHT) + tookMs * DURATION_WEIGHT
-      if (this.#running.finish(record, startedMs + tookMs)) this.#acknowledge(record, type)
+      if (this.#running.finish(record, startedMs + tookMs)) this.#finish(record, type)
       this.#dispatch()
       if (this.#waiting.length === 0) this.#core.wakeup()
     })
   }
 
+  #finish(record: ShareRecord, type: AcknowledgeType): void {
+    const { deliveryCount } = record
+    const backsOff = type === AcknowledgeType.RELEASE && deliveryCount <= BACKOFF_DELIVERIES_MAX
+    const backoffMs = backsOff ? this.#work.failureBackoffMs * 2 ** (deliveryCount - 1) : 0
+    if (backoffMs > 0 && !this.#isStopping && this.#locks.has(record)) this.#failed.set(record, this.#nowMs + backoffMs)
+    else this.#acknowledge(record, type)
+  }
+
   #acknowledge(record: ShareRecord, type: AcknowledgeType): void {
+    this.#failed.delete(record)
     this.#locks.delete(record)
     this.#core.acknowledge(record, type)
   }

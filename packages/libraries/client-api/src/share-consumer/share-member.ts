@@ -35,6 +35,7 @@ export const EVENTS: ShareConsumerEvents = {
 
 const INT32_MAX = 2 ** 31 - 1
 const PREFETCH_DEFAULT = 500
+const FAILURE_BACKOFF_MS_DEFAULT = 2_000
 const BYTES_DEFAULT = 10 * 1024 * 1024
 
 interface Active {
@@ -50,6 +51,7 @@ export class ShareMember {
   readonly emitter: Emitter
   readonly #groupId: string
   readonly #prefetchMax: number
+  readonly #failureBackoffMs: number
   readonly #options: OptionNames
   readonly #timeout: HandlerTimeout
   readonly #properties: ClientProperties
@@ -69,6 +71,7 @@ export class ShareMember {
       throw invalid('Share consumer groupId must be a non-empty string')
     this.#groupId = groupId
     this.#prefetchMax = countOf('maxPrefetch', config.maxPrefetch, PREFETCH_DEFAULT, 0)
+    this.#failureBackoffMs = countOf('failureBackoff', config.failureBackoff, FAILURE_BACKOFF_MS_DEFAULT, 0)
     this.#properties = {
       'group.id': groupId,
       'fetch.max.bytes': countOf('maxBytes', config.maxBytes, BYTES_DEFAULT, 1),
@@ -190,7 +193,12 @@ export class ShareMember {
       open: this.#open,
       properties: this.#properties,
       topics: [...this.#topics],
-      work: { ...work, prefetchMax: this.#prefetchMax, timeout: this.#timeout },
+      work: {
+        ...work,
+        prefetchMax: this.#prefetchMax,
+        failureBackoffMs: this.#failureBackoffMs,
+        timeout: this.#timeout,
+      },
       logger: this.logger,
       signal,
       acknowledgmentFailed: (partition, lost, error) => {

@@ -6,7 +6,9 @@ import type { ShareConsumerSubscription } from '../types/share-consumer.ts'
 /** Returns the topic names of a subscription. Share groups have no patterns, so a pattern is matched once. */
 export async function topicsOf(subscription: ShareConsumerSubscription, client: LazyClient): Promise<string[]> {
   if ((subscription as { readonly fromBeginning?: unknown }).fromBeginning)
-    throw invalid('A share consumer has no fromBeginning option. Set share.auto.offset.reset=earliest on the group')
+    throw invalid(
+      'A share consumer has no fromBeginning option. The group setting share.auto.offset.reset (default: earliest) selects where a new group starts',
+    )
   const wanted: unknown = subscription.topics ?? [subscription.topic]
   if (!Array.isArray(wanted) || wanted.length === 0 || !wanted.every(isTopic))
     throw invalid('Invalid topics: expected a non-empty array of topic names or regular expressions')

@@ -24,9 +24,15 @@ export interface ShareConsumerConfig {
   maxBytes?: number
   /**
    * The time for which a handler may run without calling `heartbeat`. Its record is then released. The default is
-   * 300,000 ms, doubles with each delivery, and grows to twice the duration of a handler that returns late.
+   * 300,000 ms, doubles up to the fifth delivery, and grows to twice the duration of a handler that returns late.
    */
   handlerTimeout?: number
+  /**
+   * The time for which a record stays locked after its handler has thrown or called `release`, so that a short outage
+   * does not use up its delivery attempts. It doubles with each delivery, and applies to the first four. Other records
+   * are handled meanwhile. Default: 2,000 ms.
+   */
+  failureBackoff?: number
   rackId?: string
   metadataMaxAge?: number
   /** Applies to `connect` and `subscribe`. A running consumer retries until it is stopped. */
@@ -98,7 +104,7 @@ interface ShareConsumerEventsByType {
 
 export interface ShareConsumer extends AsyncDisposable, AsyncIterable<ShareMessagePayload> {
   connect(options?: { signal?: AbortSignal }): Promise<void>
-  /** Adds topics. The group setting `share.auto.offset.reset` selects where a new group starts. */
+  /** Adds topics. A new group starts at the oldest record, unless its `share.auto.offset.reset` is set. */
   subscribe(subscription: ShareConsumerSubscription): Promise<void>
   /** Resolves at once. The consumer joins the group in the background. */
   run(config: ShareConsumerRunConfig): Promise<void>
