@@ -48,7 +48,6 @@ function check(title: string, body: () => Promise<void>): void {
 async function queue(name: string, values: readonly string[], lockMs = 30_000): Promise<void> {
   await admin.createTopics({ topics: [{ topic: name, numPartitions: 1 }] })
   await alterConfigs(core, { type: ConfigResourceType.GROUP, name }, [
-    ['share.auto.offset.reset', 'earliest'],
     ['share.record.lock.duration.ms', String(lockMs)],
   ])
   const producer = kafkaOf().producer()

@@ -334,7 +334,7 @@ class Run {
       this.#world.judge('G7 EverythingIsRead', isShared, { problem: readers.unshared() })
   }
 
-  /** G11: every record of a share group is eventually accepted or archived. */
+  /** G11: every record of a share group is eventually accepted or rejected. */
   async #settle(): Promise<void> {
     const sharers = this.#sharers
     if (sharers === null || this.#world.violation !== null) return

@@ -18,6 +18,7 @@ export const LAG_CAUSES = [
   'quota',
   'rebalance-loop',
   'stuck-partition',
+  'failing-records',
   'offset-out-of-range',
   'slow-consumers',
   'not-subscribed',
@@ -129,6 +130,17 @@ export interface LeaderPosition {
   /** The first offset that cannot be read because of corruption. */
   readonly corruptOffset?: number | null | undefined
   readonly inFlight: number | null
+  readonly failing?: FailingRecords | undefined
+}
+
+/** The records of a partition that a share group without a delivery limit keeps redelivering. */
+export interface FailingRecords {
+  readonly count: number
+  readonly firstOffset: number
+  /** The deliveries of the first record. */
+  readonly deliveryCount: number
+  /** So many records wait that no new ones are delivered. */
+  readonly blocksNewRecords: boolean
 }
 
 /** An open connection that has fetched a partition. */

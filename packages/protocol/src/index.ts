@@ -136,6 +136,7 @@ export type { OffsetGap } from './offset-gaps.ts'
 export { LAG_CAUSES, reportIn, reportRequest } from './broker-reports.ts'
 export type {
   ClientReport,
+  FailingRecords,
   GroupDetailReport,
   GroupReport,
   LagCause,

@@ -30,6 +30,20 @@ export const acceptedDifferences: readonly AcceptedDifference[] = [
 
   // Safer or clearer behavior.
   {
+    api: '*',
+    field: '*configs/share.auto.offset.reset/*',
+    kafka: '"latest"',
+    kavka: '"earliest"',
+    why: 'A new share group runs the jobs that are already waiting.',
+  },
+  {
+    api: '*',
+    field: '*configs/share.isolation.level/*',
+    kafka: '"read_uncommitted"',
+    kavka: '"read_committed"',
+    why: 'A share group does not run the jobs of aborted transactions.',
+  },
+  {
     api: 'DescribeConfigs',
     caseName: 'the broker',
     field: '*/socket.listen.backlog.size/*',

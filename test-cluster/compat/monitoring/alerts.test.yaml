@@ -303,6 +303,24 @@ tests:
               runbook: docs/runbook.md#kafkadeadletterqueueblocked
       - {alertname: KafkaDeadLetterQueueBlocked, eval_time: 21m, exp_alerts: []}
 
+  - name: records fail briefly in one share group and for long in another
+    interval: 1m
+    input_series:
+      - series: kavka_consumergroup_lag_cause{job="shop", consumergroup="workers", cause="failing-records"}
+        values: 1x20
+      - series: kavka_consumergroup_lag_cause{job="shop", consumergroup="mailers", cause="failing-records"}
+        values: _x10 1x3 stale
+    alert_rule_test:
+      - {alertname: KafkaShareRecordsFailing, eval_time: 9m, exp_alerts: []}
+      - alertname: KafkaShareRecordsFailing
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {job: shop, consumergroup: workers, severity: warning}
+            exp_annotations:
+              summary: "Share group workers of shop keeps failing to process records"
+              description: The broker redelivers them until a member accepts or rejects them. `kavka group describe` names the partitions and offsets.
+              runbook: docs/runbook.md#kafkasharerecordsfailing
+
   - name: one broker blocks tombstone removal on two leaders, and another only during a restart
     interval: 1m
     input_series:

@@ -6,7 +6,6 @@ import { ProcessCluster } from '../../support/process/process-cluster.ts'
 import { same, succeeded } from '../check.ts'
 import { ReportingProgram } from '../reporting-program.ts'
 
-/** Each round is a delivery, so this must stay below `share.delivery.count.limit`. */
 const ROUNDS = 3
 
 export async function acknowledgeAfterShutdown(): Promise<void> {
@@ -23,7 +22,6 @@ export async function acknowledgeAfterShutdown(): Promise<void> {
       { what: `report ${index} of the consumer`, withinMs: 120_000, fatal: () => consumer!.hasExited },
     )
   try {
-    await kavka('config', 'set', 'group', 'workers', 'share.auto.offset.reset=earliest')
     await kavka('produce', 'jobs', 'job', '--create')
     const java = ['java', ...toolFlags, '-cp', kafkaClasspath()]
     const program = new URL('LateAcknowledgment.java', import.meta.url)

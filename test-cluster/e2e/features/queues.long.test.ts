@@ -50,7 +50,7 @@ test.each([
       await kavka('topic create jobs --partitions 2 --replicas 1')
       await kavka('topic create dlq.jobs --replicas 1 --config errors.deadletterqueue.group.enable=true')
       await kavka(
-        `config set group workers share.auto.offset.reset=earliest errors.deadletterqueue.topic.name=dlq.jobs errors.deadletterqueue.copy.record.enable=${copies}`,
+        `config set group workers errors.deadletterqueue.topic.name=dlq.jobs errors.deadletterqueue.copy.record.enable=${copies}`,
       )
       await kavka('produce jobs --key ann --header from=shop mail print')
       const jobs = ['ann mail from=shop', 'ann print from=shop']
@@ -86,9 +86,7 @@ test('cluster health names a blocked DLQ, and a redrive restores large and keyle
   try {
     await kavka('topic create jobs --partitions 1 --replicas 1')
     await kavka('topic create dlq.jobs --replicas 1 --config cleanup.policy=compact')
-    await kavka(
-      'config set group workers share.auto.offset.reset=earliest errors.deadletterqueue.topic.name=dlq.jobs errors.deadletterqueue.copy.record.enable=true',
-    )
+    await kavka('config set group workers errors.deadletterqueue.topic.name=dlq.jobs')
     await producer.send({ topic: 'jobs', value: Buffer.alloc(1_400_000, 'x') })
     await producer.send({ topic: 'jobs', key: Buffer.from('deleted'), value: null })
     await producer.send({ topic: 'jobs', value: Buffer.from('small') })
@@ -127,9 +125,7 @@ test('a share group starts at its configured offset and reads committed transact
     )
   try {
     await kavka('topic create jobs --partitions 1 --replicas 1')
-    await kavka(
-      'config set group careful share.auto.offset.reset=by_duration:PT1H share.isolation.level=read_committed',
-    )
+    await kavka('config set group careful share.auto.offset.reset=by_duration:PT1H')
     await write(plain, 'too old', Date.now() - 2 * HOUR_MS)
     await write(plain, 'young enough', Date.now() - HOUR_MS / 2)
     await transactional.initTransactions()
@@ -146,6 +142,35 @@ test('a share group starts at its configured offset and reads committed transact
     expect(given).toEqual(['young enough', 'committed', 'behind it'])
   } finally {
     for (const producer of [plain, transactional]) producer.abort()
+    await worker.close()
+  }
+}, 60_000)
+
+test('a failing job outlives the default delivery limit and a restart, and group describe names it', async () => {
+  const worker = new ShareConsumer(
+    { 'bootstrap.servers': cluster.bootstrap, 'group.id': 'workers', 'share.acknowledgement.mode': 'explicit' },
+    ['jobs'],
+  )
+  const failUntil = (deliveryCount: number): Promise<unknown> =>
+    eventually(
+      async () => {
+        const records = await worker.poll(200)
+        for (const record of records)
+          worker.acknowledge(record, String(record.value) === 'bad' ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT)
+        await worker.commit()
+        return records.some((record) => record.deliveryCount >= deliveryCount)
+      },
+      { what: `delivery ${deliveryCount} has failed`, withinMs: 30_000 },
+    )
+  try {
+    await kavka('produce jobs good bad --create')
+    await failUntil(5)
+    await cluster.node(1).signal('SIGKILL')
+    await cluster.startAll()
+    await failUntil(6)
+    const reported = /fail to process 1 record of jobs-0[^]*at offset 1 and was delivered \d+ times/
+    await eventually(async () => reported.test(await kavka('group describe workers')), { what: 'the job is reported' })
+  } finally {
     await worker.close()
   }
 }, 60_000)

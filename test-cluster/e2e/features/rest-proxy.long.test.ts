@@ -295,10 +295,6 @@ test('server-sent events hide aborted transactions and resume on another node', 
 }, 30_000)
 
 test('a worker takes jobs through one node and acknowledges them through another', async () => {
-  const configs = [{ name: 'share.auto.offset.reset', configOperation: 0, value: 'earliest' }]
-  await admin.toAnyBroker('IncrementalAlterConfigs', {
-    resources: [{ resourceType: 32, resourceName: 'workers', configs }],
-  })
   await produce(1, 'jobs', range(0, 6))
   const take = async (node: number, count: number, timeout = 10_000): Promise<Row[]> => {
     const reply = await call<{ jobs: Row[] }>(node, 'POST', '/share-groups/workers/jobs', {

@@ -21,6 +21,8 @@ const AWAY_MS_MAX = 4_000
 /** Longer than the record lock duration. */
 const WORK_MS_MAX = 2_500
 const MEANT = ['accept', 'accept', 'accept', 'accept', 'release', 'reject', 'renew', 'forget'] as const
+/** Some records fail more often than the default delivery limit, which must not apply to a group without a DLQ. */
+const POISON = { every: 8, failures: 6, meant: ['release', 'release', 'forget'] } as const
 
 export class ShareConsumer {
   readonly client: Client
@@ -156,10 +158,13 @@ export class ShareConsumer {
     const { client } = this
     if (!this.isStopping) await client.process.sleep(client.random.unit() ** 3 * WORK_MS_MAX)
     const said = records.flatMap((record): AcknowledgedRecord[] => {
-      const type = this.isStopping ? 'accept' : MEANT[client.random.below(MEANT.length)]!
+      const isPoison = record.offset % POISON.every === 1 && record.deliveryCount <= POISON.failures
+      const meant = isPoison ? POISON.meant : MEANT
+      const type = this.isStopping ? 'accept' : meant[client.random.below(meant.length)]!
       return type === 'forget' ? [] : [{ ...record, type }]
     })
     if (said.length === 0) return
+    client.cluster.deliveries.decided(at.topicId, at.partition, said)
     // A renewal must be sent in a request that fetches nothing.
     if (client.random.unit() < 0.5 && this.#untold === null && !said.some(({ type }) => type === 'renew')) {
       if (sessions === this.#sessions) this.#untold = { at, records: said }
@@ -169,6 +174,7 @@ export class ShareConsumer {
     const renewed = said
       .filter(({ type }) => type === 'renew')
       .map((record): AcknowledgedRecord => ({ ...record, type: 'accept' }))
+    client.cluster.deliveries.decided(at.topicId, at.partition, renewed)
     if (renewed.length > 0) await sessions.acknowledge(at, renewed)
   }
 }

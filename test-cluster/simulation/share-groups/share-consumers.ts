@@ -1,6 +1,6 @@
 /** Runs a share group's consumers and producer, and checks that all records are eventually settled. */
 import { batchCrc, buildBatch, ApiKey, ErrorCode, SHARE_GROUP_STATE_TOPIC } from '@kavka/protocol'
-import type { DescribeShareGroupOffsetsResponse, IncrementalAlterConfigsResponse } from '@kavka/protocol'
+import type { DescribeShareGroupOffsetsResponse } from '@kavka/protocol'
 import { Admin } from '../clients/admin.ts'
 import { ask } from '../clients/ask.ts'
 import { Coordinator } from '../clients/coordinator.ts'
@@ -11,7 +11,6 @@ import type { ShareGroupLoad } from './share-group-load.ts'
 import { SHARED_PARTITIONS, SHARED_TOPIC, SHARERS } from './shared-topic.ts'
 
 const TIMEOUT_MS = 1_500
-const GROUP_RESOURCE = 32
 const KEPT = { 'cleanup.policy': 'delete', 'retention.ms': '-1' }
 
 export class ShareConsumers {
@@ -56,7 +55,6 @@ export class ShareConsumers {
     for (const topic of [SHARED_TOPIC, SHARE_GROUP_STATE_TOPIC]) {
       while (!(await this.#admin.createTopic(topic, SHARED_PARTITIONS, KEPT))) await client.process.sleep(200)
     }
-    while (!(await this.#readFromStart())) await client.process.sleep(200)
     for (let index = 0; index < load.memberCount; index++) {
       const consumer = new ShareConsumer(`sharer-${index}`, firstAddress + index, this.#cluster, load)
       consumer.isStopping = this.#isStopping
@@ -66,15 +64,6 @@ export class ShareConsumers {
       await this.#write()
       await client.pause(client.random.unit() * 400)
     }
-  }
-
-  async #readFromStart(): Promise<boolean> {
-    const configs = [{ name: 'share.auto.offset.reset', configOperation: 0, value: 'earliest' }]
-    const body = { resources: [{ resourceType: GROUP_RESOURCE, resourceName: SHARERS, configs }], validateOnly: false }
-    const { client } = this.#admin
-    const request = { apiKey: ApiKey.IncrementalAlterConfigs, apiVersion: 1, body }
-    const answer = await ask<IncrementalAlterConfigsResponse>(client, client.anyNode(), request, TIMEOUT_MS)
-    return answer?.responses[0]?.errorCode === ErrorCode.NONE
   }
 
   async #write(): Promise<void> {
@@ -107,8 +96,12 @@ export class ShareConsumers {
       const answer = await ask<DescribeShareGroupOffsetsResponse>(client, coordinator, request, TIMEOUT_MS)
       const group = answer?.groups[0]
       if (group?.errorCode !== ErrorCode.NONE) this.#coordinator.forget()
-      for (const { partitionIndex, startOffset } of group?.topics[0]?.partitions ?? [])
-        this.#startOffsets.set(partitionIndex, startOffset)
+      for (const { topicId, partitions } of group?.topics ?? []) {
+        for (const { partitionIndex, startOffset } of partitions) {
+          this.#startOffsets.set(partitionIndex, startOffset)
+          this.#cluster.deliveries.passed(topicId, partitionIndex, startOffset)
+        }
+      }
     }
   }
 }

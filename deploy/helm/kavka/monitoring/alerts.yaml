@@ -368,6 +368,16 @@ groups:
           description: The group makes no progress on some partitions. `kavka group describe` gives the evidence and the remedy.
           runbook: docs/runbook.md#kafkagroupblocked
 
+      - alert: KafkaShareRecordsFailing
+        expr: max by (namespace, job, consumergroup) (kavka_consumergroup_lag_cause{cause="failing-records"})
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Share group {{ $labels.consumergroup }} of {{ $labels.job }} keeps failing to process records"
+          description: The broker redelivers them until a member accepts or rejects them. `kavka group describe` names the partitions and offsets.
+          runbook: docs/runbook.md#kafkasharerecordsfailing
+
       - alert: KafkaRemoteStorageFailing
         expr: sum by (namespace, job, cause) (kavka_remote_failing_partitions) > 0
         for: 5m

@@ -54,10 +54,10 @@ export class LeaderReports {
   async positions(queries: readonly PositionQuery[]): Promise<Required<Pick<PositionsReport, 'positions' | 'reads'>>> {
     const { replicas, shareConsumption, scheduler } = this.#deps
     const hasShareGroups = queries.some((query) => query[3] !== null)
-    const inFlight = new Map(
-      Array.from(hasShareGroups ? shareConsumption.partitions.all() : [], ({ key, core }) => [
-        `${key.topicId} ${key.partition} ${key.groupId}`,
-        core,
+    const shared = new Map(
+      Array.from(hasShareGroups ? shareConsumption.partitions.all() : [], (one) => [
+        `${one.key.topicId} ${one.key.partition} ${one.key.groupId}`,
+        one,
       ]),
     )
     const positions: (LeaderPosition | null)[] = queries.map(() => null)
@@ -77,6 +77,7 @@ export class LeaderReports {
       const holder = isBlocked
         ? log.activeProducers.find((one) => one.currentTransactionStartOffset === lastStableOffset)
         : null
+      const sharePartition = shareGroup === null ? undefined : shared.get(`${topicId} ${partition} ${shareGroup}`)
       positions[index] = {
         highWatermark,
         lastStableOffset,
@@ -88,7 +89,8 @@ export class LeaderReports {
         nextRecordOffset: first?.offset ?? null,
         records,
         corruptOffset: corruption === null || corruption.found === 'missing-tail' ? undefined : corruption.offset,
-        inFlight: shareGroup === null ? null : (inFlight.get(`${topicId} ${partition} ${shareGroup}`)?.unsettled ?? 0),
+        inFlight: shareGroup === null ? null : (sharePartition?.core.unsettled ?? 0),
+        failing: sharePartition?.failing ?? undefined,
       }
     })
     return { positions, reads }

@@ -38,7 +38,7 @@ export function topicWith(...partitions: readonly number[]): readonly object[] {
 }
 
 /** Each function in `reads` completes one pending log read. */
-export async function shareBroker() {
+export async function shareBroker({ hasBrokerDeliveryLimit = false } = {}) {
   const scheduler = new VirtualScheduler()
   const store = new MemoryStateStore()
   for (const key of [KEY, OTHER_KEY])
@@ -53,11 +53,13 @@ export async function shareBroker() {
     topicId: TOPIC_ID,
     topicPartition: { topic: 't', partition: 0 },
     highWatermark: 1,
-    log: { logEndOffset: 1 },
+    log: { logEndOffset: 1, lastStableOffset: 1 },
     records,
   }
   const defaults = {
     groupShareDeliveryCountLimit: 5,
+    groupShareMinDeliveryCountLimit: 2,
+    groupShareMaxDeliveryCountLimit: 10,
     groupSharePartitionMaxRecordLocks: 100,
     groupShareRecordLockDurationMs: LOCK_MS,
   }
@@ -91,6 +93,7 @@ export async function shareBroker() {
       scheduler,
       deadLetters,
       losses,
+      hasBrokerDeliveryLimit,
       defaults: () => defaults as never,
       replicas: { partition: () => view, watch } as never,
       image: () => image,
@@ -114,6 +117,9 @@ export async function shareBroker() {
     await scheduler.advance(10)
     reads.shift()?.()
     await scheduler.advance(FETCH.waitMsMax)
+    // A backoff can end while the fetch waits.
+    reads.shift()?.()
+    await scheduler.advance(0)
     return (await fetched).flatMap(({ acquired }) => acquired)
   }
   /** Sends a ShareFetch request through its handler. */

@@ -36,8 +36,8 @@ export const groupConfigKeys = {
   ),
   deadLetterCopyRecordEnable: boolean('errors.deadletterqueue.copy.record.enable', {
     scope: 'group',
-    default: false,
-    doc: 'Whether a dead-letter record contains the key and value of its source record, or only a reference.',
+    default: true,
+    doc: 'Whether a dead-letter record contains its source record, or only a reference. Set it explicitly to allow copies for readers that lack Read on the source topic.',
   }),
   deadLetterTopicName: matching('errors.deadletterqueue.topic.name', (text) => DEAD_LETTER_TOPIC.test(text), {
     default: '',
@@ -60,18 +60,18 @@ export const groupConfigKeys = {
     'A member that sends no heartbeat for this long is fenced.',
   ),
   shareAutoOffsetReset: matching('share.auto.offset.reset', isOffsetReset, {
-    default: 'latest',
+    default: 'earliest',
     allowed: 'earliest, latest or by_duration:PnDTnHnMnS',
     doc: 'Where a share group starts to read a partition.',
   }),
   shareDeliveryCountLimit: inherited(
     'groupShareDeliveryCountLimit',
     ['groupShareMinDeliveryCountLimit', 'groupShareMaxDeliveryCountLimit'],
-    'Maximum number of delivery attempts for a record.',
+    'Maximum number of delivery attempts for a record. There is no limit unless this setting, the broker setting or a DLQ topic is set.',
   ),
   shareIsolationLevel: oneOf('share.isolation.level', ['read_committed', 'read_uncommitted'], {
     scope: 'group',
-    default: 'read_uncommitted',
+    default: 'read_committed',
     doc: 'Whether the group skips the records of aborted transactions.',
   }),
   sharePartitionMaxRecordLocks: inherited(

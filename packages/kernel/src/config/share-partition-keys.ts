@@ -6,7 +6,7 @@ export const sharePartitionKeys = {
     default: 5,
     min: 2,
     max: 10,
-    doc: 'Maximum number of delivery attempts before a share group archives a record.',
+    doc: 'Maximum number of delivery attempts before a share group archives a record. The default applies only to groups with a DLQ topic.',
   }),
   groupShareMinDeliveryCountLimit: int('group.share.min.delivery.count.limit', {
     default: 2,

@@ -3,6 +3,7 @@
  * share partitions.
  */
 import type { MetadataImage } from '@kavka/controller'
+import { brokerConfigKeys } from '@kavka/kernel'
 import { nodeId as brandedNodeId, SHARE_GROUP_STATE_TOPIC } from '@kavka/protocol'
 import type { ReplicaManager } from '@kavka/replication'
 import { EndOffsets } from '@kavka/broker'
@@ -38,7 +39,7 @@ interface ShareSideDependencies extends PartDependencies, Pick<World, 'calendar'
 /** The maximum number of parked share fetches. */
 const PARKED_MAX = 100_000
 
-export function createShareSide({ config }: NodeSettings, deps: ShareSideDependencies): ShareSide {
+export function createShareSide({ config, explicit }: NodeSettings, deps: ShareSideDependencies): ShareSide {
   const { scheduler, calendar, replicas, groups, image, coordinator, topicCreation, meters } = deps
   const nodeId = brandedNodeId(config.nodeId)
   const brokers = deps.channels.channel('share-state')
@@ -75,6 +76,7 @@ export function createShareSide({ config }: NodeSettings, deps: ShareSideDepende
       losses,
       image,
       defaults: deps.shareDefaults,
+      hasBrokerDeliveryLimit: explicit.has(brokerConfigKeys.groupShareDeliveryCountLimit.name),
       onLoaded: meters.sharePartitionLoaded,
       observer: meters.shareFetches,
     },

@@ -32,7 +32,7 @@ test.each([
   const [source, { client }] = await Promise.all([start(), start()])
   const resource = { type: ConfigResourceType.GROUP, name: 'workers' }
   await createTopics(source.client, [{ name: 'jobs', partitions: 1, replicationFactor: 1 }])
-  await alterConfigs(source.client, resource, [['share.auto.offset.reset', 'earliest']])
+  await alterConfigs(source.client, resource, [['share.auto.offset.reset', 'latest']])
   const member = { groupId: 'workers', memberId: 'member', subscribedTopicNames: ['absent'] }
   for (const memberEpoch of memberEpochs)
     await source.client.toCoordinator({ type: 'group', key: 'workers' }, 'ShareGroupHeartbeat', {
@@ -42,7 +42,7 @@ test.each([
   await alterLink(client, 'create', { name, properties: source.properties() })
   await synchronize(client)
   expect(await describeConfigs(client, resource)).toContainEqual(
-    expect.objectContaining({ name: 'share.auto.offset.reset', value: 'earliest' }),
+    expect.objectContaining({ name: 'share.auto.offset.reset', value: 'latest' }),
   )
 })
 
@@ -50,13 +50,13 @@ test('a share group that has not run follows deleted settings, and keeps local o
   const [source, { client }] = await Promise.all([start(), start()])
   const resource = { type: ConfigResourceType.GROUP, name: 'workers' }
   await createTopics(source.client, [{ name: 'jobs', partitions: 1, replicationFactor: 1 }])
-  await alterConfigs(client, resource, [['share.isolation.level', 'read_committed']])
+  await alterConfigs(client, resource, [['share.isolation.level', 'read_uncommitted']])
   await alterLink(client, 'create', { name, properties: source.properties() })
-  for (const reset of ['earliest', null]) {
+  for (const reset of ['latest', null]) {
     await alterConfigs(source.client, resource, [['share.auto.offset.reset', reset]])
     await synchronize(client)
     const values = (await describeConfigs(client, resource)).map(({ value }) => value)
-    expect(values).toEqual(expect.arrayContaining([reset ?? 'latest', 'read_committed']))
+    expect(values).toEqual(expect.arrayContaining([reset ?? 'earliest', 'read_uncommitted']))
   }
 })
 
@@ -66,13 +66,13 @@ test('a share group gets its settings, follows a seek during a pause, and keeps 
   for (const job of ['a', 'b', 'c']) await producer.send({ topic: 'jobs', value: Buffer.from(job) })
   await producer.close()
   const group = { type: ConfigResourceType.GROUP, name: 'workers' }
-  await alterConfigs(source.client, group, [['share.isolation.level', 'read_committed']])
+  await alterConfigs(source.client, group, [['share.isolation.level', 'read_uncommitted']])
   await alterShareGroupOffsets(source.client, 'workers', [{ topic: 'jobs', partition: 0, offset: 2 }])
   await alterLink(client, 'create', { name, properties: source.properties() })
   await synchronize(client)
   expect(await describeShareGroupOffsets(client, 'workers')).toMatchObject([{ topic: 'jobs', startOffset: 2 }])
   expect(await describeConfigs(client, group)).toContainEqual(
-    expect.objectContaining({ name: 'share.isolation.level', value: 'read_committed' }),
+    expect.objectContaining({ name: 'share.isolation.level', value: 'read_uncommitted' }),
   )
   await alterLink(client, 'pause', { name })
   await alterShareGroupOffsets(source.client, 'workers', [{ topic: 'jobs', partition: 0, offset: 1 }])
@@ -161,7 +161,7 @@ test('a share group keeps a local setting, and follows the source after a deleti
   const valuesOf = async ({ client }: typeof east) => (await describeConfigs(client, group)).map(({ value }) => value)
   await createTopics(east.client, [{ name: 'jobs', partitions: 1, replicationFactor: 1 }])
   await alterShareGroupOffsets(east.client, 'workers', [{ topic: 'jobs', partition: 0, offset: 0 }])
-  await alterConfigs(west.client, group, [['share.isolation.level', 'read_committed']])
+  await alterConfigs(west.client, group, [['share.isolation.level', 'read_uncommitted']])
   await alterLink(west.client, 'create', { name, properties: east.properties() })
   expect(await synchronize(west.client)).toEqual([expect.stringContaining('workers (share.isolation.level)')])
 
@@ -169,10 +169,10 @@ test('a share group keeps a local setting, and follows the source after a deleti
   for (const action of ['pause', 'resume'] as const) await alterLink(west.client, action, { name })
   await alterConfigs(east.client, group, [['share.auto.offset.reset', 'by_duration:PT1H']])
   await alterLink(west.client, 'promote', { name, quietMs: 0 })
-  expect(await valuesOf(west)).toEqual(expect.arrayContaining(['by_duration:PT1H', 'read_committed']))
+  expect(await valuesOf(west)).toEqual(expect.arrayContaining(['by_duration:PT1H', 'read_uncommitted']))
 
-  await alterConfigs(west.client, group, [['share.auto.offset.reset', 'earliest']])
+  await alterConfigs(west.client, group, [['share.auto.offset.reset', 'latest']])
   await alterLink(east.client, 'reverse', { name, quietMs: 0, properties: west.properties() })
   expect(await synchronize(east.client)).toEqual([])
-  expect(await valuesOf(east)).toEqual(expect.arrayContaining(['earliest', 'read_committed']))
+  expect(await valuesOf(east)).toEqual(expect.arrayContaining(['latest', 'read_uncommitted']))
 })

@@ -15,6 +15,8 @@ interface History {
   readonly settled: Map<number, 'accept' | 'reject'>
   /** The delivery counts of released records. The next delivery must have a higher count. */
   readonly counts: Map<number, number>
+  /** The records that a member has decided to accept or reject, whether or not a broker has confirmed it. */
+  readonly decided: Set<number>
 }
 
 export class DeliveryChecks {
@@ -52,6 +54,19 @@ export class DeliveryChecks {
     }
   }
 
+  decided(topicId: Uuid, partition: number, records: readonly AcknowledgedRecord[]): void {
+    const { decided } = this.#of(topicId, partition)
+    for (const { offset, type } of records) if (type === 'accept' || type === 'reject') decided.add(offset)
+  }
+
+  /** G11: with default settings, the start offset passes only records that a member has accepted or rejected. */
+  passed(topicId: Uuid, partition: number, startOffset: number): void {
+    const { decided } = this.#of(topicId, partition)
+    let offset = 0
+    while (offset < startOffset && decided.has(offset)) offset++
+    this.#world.judge('G11 EverythingIsSettled', offset >= startOffset, { partition, startOffset, dropped: offset })
+  }
+
   /** Records that a broker confirmed these acknowledgments as stored. */
   acknowledged(topicId: Uuid, partition: number, records: readonly AcknowledgedRecord[]): void {
     const { settled, counts } = this.#of(topicId, partition)
@@ -78,7 +93,7 @@ export class DeliveryChecks {
 
   #of(topicId: Uuid, partition: number): History {
     const key = `${topicId}-${partition}`
-    const known = this.#histories.get(key) ?? { settled: new Map(), counts: new Map() }
+    const known = this.#histories.get(key) ?? { settled: new Map(), counts: new Map(), decided: new Set() }
     this.#histories.set(key, known)
     return known
   }

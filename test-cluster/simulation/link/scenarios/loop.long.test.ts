@@ -49,19 +49,19 @@ test('an opposite link does not bring back the former setting of a share group',
   withTwoClusters({}, async (east, west) => {
     await east.fill('orders', 1)
     await west.fill('refunds', 1)
-    await alterConfigs(east.kafka, group, [[key, 'earliest']])
+    await alterConfigs(east.kafka, group, [[key, 'latest']])
     await west.follow(east, 'orders', { topicPattern: 'orders', ...NO_ACCESS })
     await east.follow(west, 'refunds', { topicPattern: 'refunds', ...NO_ACCESS })
     await east.sleep(SYNC_MS)
     await east.link('pause')
-    await alterConfigs(east.kafka, group, [[key, 'latest']])
-    await west.until(async () => (await valueIn(west)) === 'latest')
-    await west.link('pause')
     await alterConfigs(east.kafka, group, [[key, 'earliest']])
+    await west.until(async () => (await valueIn(west)) === 'earliest')
+    await west.link('pause')
+    await alterConfigs(east.kafka, group, [[key, 'latest']])
     for (const cluster of [east, west]) {
       await cluster.link('resume')
       await cluster.sleep(SYNC_MS)
-      expect(await valueIn(cluster)).toBe('earliest')
+      expect(await valueIn(cluster)).toBe('latest')
     }
   }))
 
@@ -69,7 +69,7 @@ test('a deleted setting does not return from a copy that keeps the offsets of a 
   withTwoClusters({}, async (east, west) => {
     await east.fill('orders', 1)
     await west.fill('refunds', 1)
-    await alterConfigs(east.kafka, group, [[key, 'earliest']])
+    await alterConfigs(east.kafka, group, [[key, 'latest']])
     await alterShareGroupOffsets(east.kafka, group.name, [{ topic: 'orders', partition: 0, offset: 1 }])
     await west.follow(east, 'orders', { topicPattern: 'orders', ...NO_ACCESS })
     await east.follow(west, 'refunds', { topicPattern: 'refunds', ...NO_ACCESS })
@@ -78,13 +78,13 @@ test('a deleted setting does not return from a copy that keeps the offsets of a 
     await deleteGroup(east.kafka, group.name)
     await alterConfigs(east.kafka, group, [[key, null]])
     await east.sleep(2 * SYNC_MS)
-    expect([await valueIn(east), await valueIn(west)]).toEqual(['latest', 'earliest'])
+    expect([await valueIn(east), await valueIn(west)]).toEqual(['earliest', 'latest'])
   }))
 
 describe('after the reversal of one of two topics', () => {
   async function reverseOrders(east: LinkedCluster, west: LinkedCluster): Promise<void> {
     await east.fill('refunds', 1)
-    await alterConfigs(east.kafka, group, [[key, 'earliest']])
+    await alterConfigs(east.kafka, group, [[key, 'latest']])
     await west.follow(east, 'orders')
     await west.link('promote', { topics: ['orders'] })
     await east.link('reverse', { from: west, topicPattern: 'orders', ...NO_ACCESS })
@@ -102,16 +102,16 @@ describe('after the reversal of one of two topics', () => {
       await east.fill('orders', 1)
       await alterShareGroupOffsets(east.kafka, group.name, [{ topic: 'orders', partition: 0, offset: 1 }])
       await reverseOrders(east, west)
-      expect(await copiedValue(west, east, 'latest')).toBe('latest')
+      expect(await copiedValue(west, east, 'earliest')).toBe('earliest')
     }))
 
   test('the settings of another share group follow the first link while it selects the group', () =>
     withTwoClusters({}, async (east, west) => {
       await east.fill('orders', 1)
       await reverseOrders(east, west)
-      expect(await copiedValue(east, west, 'latest')).toBe('latest')
+      expect(await copiedValue(east, west, 'earliest')).toBe('earliest')
       await west.link('set', { groupPattern: 'other' })
       await west.sleep(SYNC_MS)
-      expect(await copiedValue(west, east, 'earliest')).toBe('earliest')
+      expect(await copiedValue(west, east, 'latest')).toBe('latest')
     }))
 })

@@ -28,8 +28,8 @@ function seek({ kafka }: LinkedCluster, partition: number, offset: number): Prom
 
 test('a source that has lost its topics deletes no setting until the operator follows it', () =>
   withLinkedOrders(2, async (source, target) => {
-    await alterConfigs(source.kafka, GROUP, [[ISOLATION, 'read_committed']])
-    await alterConfigs(source.kafka, GROUP, [['share.auto.offset.reset', 'earliest']])
+    await alterConfigs(source.kafka, GROUP, [[ISOLATION, 'read_uncommitted']])
+    await alterConfigs(source.kafka, GROUP, [['share.auto.offset.reset', 'latest']])
     await target.sleep(SYNC_MS)
     await deleteTopics(source.kafka, ['orders'])
     await alterConfigs(source.kafka, GROUP, [['share.auto.offset.reset', null]])
@@ -38,26 +38,26 @@ test('a source that has lost its topics deletes no setting until the operator fo
     await source.fill('orders', 3)
     await target.untilStopped('orders')
     await target.sleep(SYNC_MS)
-    expect(await isolationOf(target)).toBe('read_committed')
+    expect(await isolationOf(target)).toBe('read_uncommitted')
     await target.link('pause')
     expect((await target.link('failover', { validateOnly: true })).warnings.join()).toContain(`deleted ${ISOLATION}`)
     await target.link('resume')
     await target.link('resolve', { choice: 'recopy' })
     await target.sleep(SYNC_MS)
-    expect(await isolationOf(target)).toBe('read_uncommitted')
+    expect(await isolationOf(target)).toBe('read_committed')
   }))
 
 test('a failover names a setting that the link has withheld for only one round', () =>
   withLinkedOrders(2, async (source, target) => {
-    await alterConfigs(source.kafka, GROUP, [[ISOLATION, 'read_uncommitted']])
+    await alterConfigs(source.kafka, GROUP, [[ISOLATION, 'read_committed']])
     await target.sleep(SYNC_MS)
     await deleteTopics(source.kafka, ['orders'])
     await alterConfigs(source.kafka, GROUP, [[ISOLATION, null]])
     await target.sleep(SYNC_MS)
-    await alterConfigs(source.kafka, GROUP, [[ISOLATION, 'read_committed']])
-    await target.until(async () => JSON.stringify(await target.linkStatus()).includes('=read_committed'))
+    await alterConfigs(source.kafka, GROUP, [[ISOLATION, 'read_uncommitted']])
+    await target.until(async () => JSON.stringify(await target.linkStatus()).includes('=read_uncommitted'))
     await target.link('pause')
-    expect((await target.link('failover')).warnings.join()).toContain(`set ${ISOLATION}=read_committed`)
+    expect((await target.link('failover')).warnings.join()).toContain(`set ${ISOLATION}=read_uncommitted`)
   }))
 
 test('a reversal without diverged records rewrites the start offset, which drops the acknowledgments above it', () =>
@@ -74,7 +74,7 @@ test('a reversal without diverged records rewrites the start offset, which drops
 test('a group with another local setting needs a review', () =>
   withLinkedOrders(2, async (source, target) => {
     await seek(source, 0, 1)
-    await alterConfigs(target.kafka, GROUP, [[ISOLATION, 'read_committed']])
+    await alterConfigs(target.kafka, GROUP, [[ISOLATION, 'read_uncommitted']])
     await target.sleep(SYNC_MS)
     expect((await target.linkStatus()).sync).toMatchObject({
       groups: [{ state: 'review' }],
@@ -84,7 +84,7 @@ test('a group with another local setting needs a review', () =>
 
 test('a promotion names settings that were all deleted before the reversal', () =>
   withLinkedOrders(2, async (original, standby) => {
-    await alterConfigs(original.kafka, GROUP, [[ISOLATION, 'read_committed']])
+    await alterConfigs(original.kafka, GROUP, [[ISOLATION, 'read_uncommitted']])
     await standby.link('promote')
     await alterConfigs(standby.kafka, GROUP, [[ISOLATION, null]])
     await original.link('reverse', { from: standby })
@@ -92,17 +92,17 @@ test('a promotion names settings that were all deleted before the reversal', () 
   }))
 
 test.each([
-  ['names and replaces', 'orders', 'read_uncommitted'],
-  ['keeps', 'local', 'read_committed'],
+  ['names and replaces', 'orders', 'read_committed'],
+  ['keeps', 'local', 'read_uncommitted'],
 ])('a reversal %s the setting of a group that reads the topic %s', (_effect, topic, isolation) =>
   withLinkedOrders(2, async (original, standby) => {
     await standby.link('promote')
     await seek(standby, 0, 1)
     await original.fill('local', 1)
     await alterShareGroupOffsets(original.kafka, GROUP.name, [{ topic, partition: 0, offset: 1 }])
-    await alterConfigs(original.kafka, GROUP, [[ISOLATION, 'read_committed']])
+    await alterConfigs(original.kafka, GROUP, [[ISOLATION, 'read_uncommitted']])
     const { warnings } = await original.link('reverse', { from: standby, topicPattern: 'orders' })
-    expect(warnings.join().includes(`workers (${ISOLATION}=read_committed)`)).toBe(topic === 'orders')
+    expect(warnings.join().includes(`workers (${ISOLATION}=read_uncommitted)`)).toBe(topic === 'orders')
     await original.sleep(SYNC_MS)
     expect(await isolationOf(original)).toBe(isolation)
   }),
@@ -111,13 +111,13 @@ test.each([
 test('a group with offsets in a writable topic keeps a setting that the source deletes', () =>
   withLinkedOrders(2, async (source, target) => {
     await seek(source, 0, 1)
-    await alterConfigs(source.kafka, GROUP, [[ISOLATION, 'read_committed']])
+    await alterConfigs(source.kafka, GROUP, [[ISOLATION, 'read_uncommitted']])
     await target.sleep(SYNC_MS)
     await target.fill('local', 1)
     await alterShareGroupOffsets(target.kafka, GROUP.name, [{ topic: 'local', partition: 0, offset: 1 }])
     await alterConfigs(source.kafka, GROUP, [[ISOLATION, null]])
     await target.sleep(SYNC_MS)
-    expect(await isolationOf(target)).toBe('read_committed')
+    expect(await isolationOf(target)).toBe('read_uncommitted')
     expect((await target.link('promote')).warnings).toContainEqual(DIFFERENT)
   }))
 
@@ -136,7 +136,7 @@ test('a start offset that a recreated group lacks needs a review, and a deleted 
     await target.link('pause')
     await deleteGroup(source.kafka, GROUP.name)
     await seek(source, 1, 0)
-    await alterConfigs(source.kafka, GROUP, [[ISOLATION, 'read_committed']])
+    await alterConfigs(source.kafka, GROUP, [[ISOLATION, 'read_uncommitted']])
     await target.link('resume')
     const { obstacles } = await target.link('promote', { validateOnly: true })
     expect(obstacles).toEqual([expect.stringContaining('higher offsets here than in the source: workers')])
@@ -144,7 +144,7 @@ test('a start offset that a recreated group lacks needs a review, and a deleted 
     await deleteShareGroupOffsets(target.kafka, GROUP.name, ['orders'])
     await target.sleep(SYNC_MS)
     expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state: 'ready' }])
-    expect(await isolationOf(target)).toBe('read_committed')
+    expect(await isolationOf(target)).toBe('read_uncommitted')
     await deleteGroup(source.kafka, GROUP.name)
     await target.sleep(2 * SYNC_MS)
     expect((await target.linkStatus()).sync?.groups).toEqual([])
@@ -229,14 +229,14 @@ test('a group that reads the copy from another source keeps a setting that the s
     await source.fill('orders', 2)
     await other.fill('jobs', 1)
     await seek(source, 0, 1)
-    await alterConfigs(source.kafka, GROUP, [[ISOLATION, 'read_committed']])
+    await alterConfigs(source.kafka, GROUP, [[ISOLATION, 'read_uncommitted']])
     await target.follow(source, 'orders')
     await target.link('create', { name: 'other', from: other, groupPattern: '' })
     await target.sleep(SYNC_MS)
     await alterShareGroupOffsets(target.kafka, GROUP.name, [{ topic: 'jobs', partition: 0, offset: 1 }])
     await alterConfigs(source.kafka, GROUP, [[ISOLATION, null]])
     await target.sleep(SYNC_MS)
-    expect(await isolationOf(target)).toBe('read_committed')
+    expect(await isolationOf(target)).toBe('read_uncommitted')
   }))
 
 test('a promotion names a group that has run here and keeps offsets that the source has deleted', () =>

@@ -116,7 +116,7 @@ test.each([
     'group settings',
     (_: LinkedCluster, admin: KafkaClient) =>
       alterConfigs(admin, { type: ConfigResourceType.GROUP, name: 'workers' }, [
-        ['share.isolation.level', 'read_committed'],
+        ['share.isolation.level', 'read_uncommitted'],
       ]),
   ],
 ])(

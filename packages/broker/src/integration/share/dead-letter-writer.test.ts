@@ -29,10 +29,7 @@ function partitionOf(values: readonly (string | Buffer | null)[]) {
 }
 
 function queueWith(...values: readonly (string | Buffer | null)[]) {
-  const group = new Map([
-    ['errors.deadletterqueue.topic.name', 'dlq'],
-    ['errors.deadletterqueue.copy.record.enable', 'true'],
-  ])
+  const group = new Map([['errors.deadletterqueue.topic.name', 'dlq']])
   const dlq = new Map([['errors.deadletterqueue.group.enable', 'true']])
   const configs = new Map([
     [resourceKey(32, 'g'), group],
@@ -118,7 +115,7 @@ test('an oversized record is compressed or replaced by a reference, and the othe
 
 test('references are split into batches that the DLQ topic accepts', async () => {
   const { group, copyAll, headers } = queueWith(...Array.from({ length: 1_200 }, () => 'job'))
-  group.delete('errors.deadletterqueue.copy.record.enable')
+  group.set('errors.deadletterqueue.copy.record.enable', 'false')
   expect([await copyAll(), headers('offset')]).toEqual([
     true,
     Array.from({ length: 1_200 }, (_, index) => String(index)),

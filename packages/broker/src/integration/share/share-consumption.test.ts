@@ -141,7 +141,7 @@ test("a new session cancels the pending fetch of the member's lost connection", 
 })
 
 test('records acquired by a canceled fetch are released immediately and do not count as delivered', async () => {
-  const { scheduler, reads, consumption, defaults, join, take } = await shareBroker()
+  const { scheduler, reads, consumption, defaults, join, take } = await shareBroker({ hasBrokerDeliveryLimit: true })
   defaults.groupShareDeliveryCountLimit = 1
   join('ann')
   const lost = consumption.fetch({ ...FETCH, memberId: 'ann', partitions: [KEY, OTHER_KEY] })

@@ -247,6 +247,14 @@ describe('copies in a DLQ', () => {
     expect(cluster.acl('ops', ['Read'], 'orders').copies()).toBe(true)
   })
 
+  test('add no reader by default, even if an administrator names the DLQ topic', () => {
+    const cluster = withOperator().configure(ADMIN, { [TOPIC_NAME]: 'dlq.ops' })
+    expect(cluster.copies()).toBe(false)
+    expect(cluster.configure(ADMIN, COPIES).copies()).toBe(true)
+    expect(cluster.configure(ADMIN, { [TOPIC_NAME]: 'dlq.ops' }, ApiKey.AlterConfigs).copies()).toBe(false)
+    expect(cluster.acl('ops', ['Read'], 'orders').copies()).toBe(true)
+  })
+
   test('belong to the last principal that named a DLQ setting', () => {
     const cluster = withOperator().configure(ADMIN, COPIES)
     expect(cluster.configure('User:ops', { 'share.auto.offset.reset': 'earliest' }).copies()).toBe(true)

@@ -46,7 +46,10 @@ export function mayCopyDeadLetters(image: MetadataImage, config: AccessConfig, c
   )
 }
 
-/** A request that names a DLQ setting takes the ownership, even if it repeats the value. `after` is its result. */
+/**
+ * A request that names a DLQ setting takes the ownership, even if it repeats the value. `after` is its result. Copies
+ * that are enabled only by default have no owner, so they never give a record an additional reader.
+ */
 export function copyOwnerRecords(
   { image, requester }: DecisionContext,
   groupId: string,
@@ -54,7 +57,8 @@ export function copyOwnerRecords(
   after: Overrides,
 ): ConfigRecord[] {
   const deadLetterTopic = groupConfigValue('deadLetterTopicName', after, {})
-  const copies = deadLetterTopic !== '' && groupConfigValue('deadLetterCopyRecordEnable', after, {})
+  const copies =
+    deadLetterTopic !== '' && after.has(COPY_ENABLE) && groupConfigValue('deadLetterCopyRecordEnable', after, {})
   if (copies && !named.some(({ name }) => name === TOPIC_NAME || name === COPY_ENABLE)) return []
   const owner: CopyOwner | null = copies && requester !== undefined ? { ...requester, deadLetterTopic } : null
   const value = owner && JSON.stringify(owner)

@@ -51,7 +51,7 @@ test('reused offsets start with a delivery count of zero', async () => {
   await store.write(KEY, { ...settled, leaderEpoch: 2, startOffset: 6, batches: [accepted] })
   expect(await store.read(KEY, 3)).toMatchObject({ batches: [accepted] })
   const third = await loadSharePartition(KEY, leader(3, 20), dependencies)
-  expect('core' in third && third.nextOffset(0)).toBe(6)
+  expect('core' in third && third.nextOffset(0, Infinity)).toBe(6)
 })
 
 test('a leader that is replaced while it reads the state does not change it', async () => {
@@ -100,7 +100,7 @@ test('a start offset that follows the log start offset is stored without a deliv
   await store.write(KEY, settled)
   const loaded = await loadSharePartition(KEY, leader(2, 20), { ...dependenciesOn(store), scheduler })
   await scheduler.advance(1)
-  expect('core' in loaded && loaded.nextOffset(20)).toBe(20)
+  expect('core' in loaded && loaded.nextOffset(20, Infinity)).toBe(20)
   await scheduler.advance(1)
   expect(await store.read(KEY, 2)).toMatchObject({ startOffset: 20 })
 })

@@ -3,6 +3,7 @@ import type { Scheduler } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { PartitionView, ReplicaManager } from '@kavka/replication'
 import { lengthOf } from './core/delivery-runs.ts'
+import { nextDeliveryCount } from './core/redelivery.ts'
 import { SharePartitionCore } from './core/share-partition-core.ts'
 import { initialOffset } from './initial-offset.ts'
 import type { ShareGroupConfig } from './share-group-config.ts'
@@ -96,7 +97,7 @@ async function forgetBeyond(
     firstOffset: Math.max(firstOffset, endOffset),
     lastOffset,
     deliveryState: StoredDeliveryState.available,
-    deliveryCount: deliveryCount + 1,
+    deliveryCount: nextDeliveryCount(deliveryCount),
   }))
   const start = startOffset > endOffset ? endOffset : -1
   return store.write(key, {

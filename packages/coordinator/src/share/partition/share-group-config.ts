@@ -4,7 +4,7 @@
  */
 import type { MetadataImage } from '@kavka/controller'
 import type { GroupConfigDefaults } from '@kavka/kernel'
-import { groupSetting } from '../../runtime/group-setting.ts'
+import { groupSetting, hasGroupSetting } from '../../runtime/group-setting.ts'
 import type { ShareSettings } from './core/share-settings.ts'
 
 export interface ShareGroupConfig extends ShareSettings {
@@ -18,13 +18,16 @@ export type ShareGroupDefaults = GroupConfigDefaults<
   'shareDeliveryCountLimit' | 'sharePartitionMaxRecordLocks' | 'shareRecordLockDurationMs'
 >
 
+/** The default delivery limit applies only with `inheritsLimit`, so that records are never dropped by default. */
 export function shareGroupConfig(
   groupId: string,
   image: MetadataImage,
   defaults: ShareGroupDefaults,
+  inheritsLimit: boolean,
 ): ShareGroupConfig {
+  const isLimited = inheritsLimit || hasGroupSetting(image, groupId, 'shareDeliveryCountLimit')
   return {
-    deliveryCountMax: groupSetting(image, groupId, 'shareDeliveryCountLimit', defaults),
+    deliveryCountMax: isLimited ? groupSetting(image, groupId, 'shareDeliveryCountLimit', defaults) : Infinity,
     recordLocksMax: groupSetting(image, groupId, 'sharePartitionMaxRecordLocks', defaults),
     lockDurationMs: groupSetting(image, groupId, 'shareRecordLockDurationMs', defaults),
     autoOffsetReset: groupSetting(image, groupId, 'shareAutoOffsetReset', defaults),

@@ -5,9 +5,11 @@
 import { DeadlineTimer, sleep } from '@kavka/kernel'
 import type { Scheduler, TimerHandle } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
+import type { FailingRecords } from '@kavka/protocol'
 import type { AcknowledgedRange } from './core/acknowledge-type.ts'
 import type { AcquiredRange, AcquireRequest } from './core/acquisition.ts'
-import type { UndeliverableRange, SharePartitionCore } from './core/share-partition-core.ts'
+import { isUnlimited } from './core/redelivery.ts'
+import type { Backoff, UndeliverableRange, SharePartitionCore } from './core/share-partition-core.ts'
 import type { DeadLetters } from './dead-letters/dead-letters.ts'
 import { FetchLock } from './fetching/fetch-lock.ts'
 import type { ShareGroupConfig } from './share-group-config.ts'
@@ -103,9 +105,18 @@ export class SharePartition {
 
   get core(): Pick<
     SharePartitionCore,
-    'startOffset' | 'endOffset' | 'unsettled' | 'delayed' | 'runCount' | 'lockTimeouts'
+    'startOffset' | 'endOffset' | 'unsettled' | 'delayed' | 'runCount' | 'lockTimeouts' | 'backoffs'
   > {
     return this.#core
+  }
+
+  get failing(): FailingRecords | null {
+    return this.#core.failing(this.#dependencies.config())
+  }
+
+  resumeBackoffs(backoffs: readonly Backoff[]): void {
+    this.#core.resumeBackoffs(backoffs)
+    this.#armExpiry()
   }
 
   /** A moving average of the record size, used to size reads. */
@@ -125,11 +136,11 @@ export class SharePartition {
   }
 
   /** Returns the offset for the next fetch, or null while the in-flight limit is reached. */
-  nextOffset(logStartOffset: number): number | null {
+  nextOffset(logStartOffset: number, readableEnd: number): number | null {
     // Without further records, no other change would store the new start offset, and the group would show a lag.
     if (logStartOffset > this.#core.startOffset) this.#requestStore()
     this.#dependencies.losses.deleted(this.key, this.#core.advanceStart(logStartOffset), logStartOffset)
-    return this.#core.nextOffset(this.#dependencies.config())
+    return this.#core.nextOffset(this.#dependencies.config(), readableEnd)
   }
 
   acquire(request: AcquireRequest): readonly AcquiredRange[] {
@@ -176,7 +187,8 @@ export class SharePartition {
 
   /** Releases the records of a departed member. */
   async release(memberId: string): Promise<AcknowledgeResult> {
-    void this.#giveUp(this.#core.release(memberId, this.#dependencies.config()))
+    void this.#giveUp(this.#core.release(memberId, this.#dependencies.config(), this.#calendar.monotonicMs()))
+    this.#armExpiry()
     this.tell()
     return resultOf(await this.#whenStored())
   }
@@ -320,7 +332,10 @@ export class SharePartition {
     timer.cancel()
     if (!mayArchive) this.end(ErrorCode.NOT_LEADER_OR_FOLLOWER)
     if (this.#isOver) return
-    for (const range of ranges) this.#core.archive(range)
+    // If the DLQ was removed meanwhile, nothing may have been written, and the limit that came with it is gone.
+    const isRetried = isUnlimited(this.#dependencies.config())
+    for (const range of ranges)
+      this.#core.archive(range, isRetried && range.reason !== 'rejected' ? 'available' : 'archived')
     this.#requestStore()
     this.tell()
   }

@@ -13,6 +13,7 @@ import type { FetchedBatch } from './fetching/fetched-batches.ts'
 import { noObserver } from './fetching/share-fetch-observer.ts'
 import type { ShareFetchObserver } from './fetching/share-fetch-observer.ts'
 import { GivenPartitions } from './given-partitions.ts'
+import { KeptBackoffs } from './kept-backoffs.ts'
 import { loadSharePartition } from './load-share-partition.ts'
 import type { LoadOutcome } from './load-share-partition.ts'
 import { shareGroupConfig } from './share-group-config.ts'
@@ -31,6 +32,8 @@ export interface SharePartitionsDependencies {
   readonly losses: ShareLosses
   readonly image: () => MetadataImage
   readonly defaults: () => ShareGroupDefaults
+  /** Whether `group.share.delivery.count.limit` is set explicitly. Default: false. */
+  readonly hasBrokerDeliveryLimit?: boolean
   /** Called with the time from the first request for a share partition until it can deliver records. */
   readonly onLoaded?: (elapsedMs: number) => void
   readonly observer?: ShareFetchObserver
@@ -52,6 +55,7 @@ interface Entry {
 export class SharePartitions {
   readonly #dependencies: SharePartitionsDependencies
   readonly #groups = new Map<string, Map<string, Entry>>()
+  readonly #backoffs = new KeptBackoffs()
   readonly given = new GivenPartitions()
   readonly observer: ShareFetchObserver
 
@@ -67,8 +71,8 @@ export class SharePartitions {
   }
 
   configOf(groupId: string): ShareGroupConfig {
-    const { image, defaults } = this.#dependencies
-    return shareGroupConfig(groupId, image(), defaults())
+    const { image, defaults, deadLetters, hasBrokerDeliveryLimit = false } = this.#dependencies
+    return shareGroupConfig(groupId, image(), defaults(), hasBrokerDeliveryLimit || deadLetters.areWanted(groupId))
   }
 
   /** Returns null if the topic has no delayed delivery. */
@@ -117,6 +121,9 @@ export class SharePartitions {
     for (const [name, entry] of entries) {
       void whenIdle(entry).then(() => {
         if (isBack() || entries.get(name) !== entry) return
+        const { outcome } = entry
+        if (outcome !== null && 'core' in outcome)
+          this.#backoffs.keep(outcome.key, outcome.core.backoffs(), this.#nowMs)
         this.#end(entry, ErrorCode.NOT_LEADER_OR_FOLLOWER)
         this.#remove(groupId, entries, name)
       })
@@ -127,6 +134,11 @@ export class SharePartitions {
     for (const entries of this.#groups.values())
       for (const entry of entries.values()) this.#end(entry, ErrorCode.NOT_LEADER_OR_FOLLOWER)
     this.#groups.clear()
+  }
+
+  get #nowMs(): number {
+    const { scheduler, calendar = scheduler } = this.#dependencies
+    return calendar.monotonicMs()
   }
 
   /** Returns an error code if this broker does not lead the partition. */
@@ -161,6 +173,7 @@ export class SharePartitions {
       this.#dependencies.onLoaded?.(scheduler.monotonicMs() - startedMs)
       if (this.#groups.get(key.groupId)?.get(nameOf(key)) !== entry)
         return outcome.end(ErrorCode.NOT_LEADER_OR_FOLLOWER)
+      outcome.resumeBackoffs(this.#backoffs.take(key, this.#nowMs))
       // Drop the partition as soon as the leadership ends. Otherwise expiring locks would send records to the DLQ while
       // the new leader is delivering the same records.
       const partitionChanged = (): void =>

@@ -14,7 +14,7 @@ const POLL_INTERVAL_MS = 500
 /** In addition to the time in which sessions and record locks expire. */
 const SETTLES_MS_MAX = 80_000
 
-/** By default, a share group starts at the latest offset. Null removes the setting, which outlives the group. */
+/** In Apache Kafka, a share group starts at the latest offset. Null removes the setting, which outlives the group. */
 export function setOffsetReset(admin: KafkaClient, group: string, value: 'earliest' | null): Promise<void> {
   return alterConfigs(admin, { type: ConfigResourceType.GROUP, name: group }, [['share.auto.offset.reset', value]])
 }

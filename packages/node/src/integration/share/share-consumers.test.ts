@@ -65,8 +65,9 @@ const valuesOf = (records: readonly { readonly value: string; readonly deliveryC
   records.map(({ value, deliveryCount }) => `${value}${deliveryCount}`)
 const all = (firstOffset: number, lastOffset: number, type: number) => ({ firstOffset, lastOffset, types: [type] })
 
-test('a group starts at the latest offset, members share the records, and a new leader resumes their state', async () => {
+test('a group can start at the latest offset, members share the records, and a new leader resumes their state', async () => {
   const topicId = await createTopic('orders')
+  await configureGroup('g', { 'share.auto.offset.reset': 'latest' })
   await produce('orders', 'old')
   const [ann, bob] = [await member('g', 'ann', topicId), await member('g', 'bob', topicId)]
   await ann.join('orders')
@@ -100,7 +101,7 @@ test('records are redelivered when a member leaves, disconnects or exceeds the l
   expect(valuesOf(await bob.records())).toEqual(['a2', 'b2'])
   await bob.client.close()
   const eve = await member('h', 'eve', topicId)
-  expect(valuesOf(await eve.records())).toEqual(['a3', 'b3'])
+  expect(valuesOf(await eve.records({ maxWaitMs: 5000 }))).toEqual(['a3', 'b3'])
   // The renewed lock is shorter than the lock of the other record, so the other record stays locked even on a slow
   // host.
   await configureGroup('h', { 'share.record.lock.duration.ms': '1000' })
@@ -129,11 +130,7 @@ test('share sessions enforce their epochs and the session limit', async () => {
 test('archived records go to the dead-letter topic with their origin and reason', async () => {
   const topicId = await createTopic('payments')
   const deadId = await createTopic('dlq.payments', [{ name: 'errors.deadletterqueue.group.enable', value: 'true' }])
-  await configureGroup('p', {
-    'errors.deadletterqueue.topic.name': 'dlq.payments',
-    'errors.deadletterqueue.copy.record.enable': 'true',
-    'share.delivery.count.limit': '2',
-  })
+  await configureGroup('p', { 'errors.deadletterqueue.topic.name': 'dlq.payments', 'share.delivery.count.limit': '2' })
   const ann = await member('p', 'ann', topicId)
   await ann.join('payments')
   await ann.records({ maxWaitMs: 100 })

@@ -21,6 +21,7 @@ import {
   stuckBeforeFirstCommit,
   stuckPartition,
 } from './consumer-rules.ts'
+import { failingRecords } from './failing-records.ts'
 import type { GroupEvidence } from './lag-history.ts'
 import { readerAtEnd } from './measurement.ts'
 
@@ -85,6 +86,7 @@ const RULES: readonly Rule[] = [
   unavailablePartition,
   failingCommits,
   openTransaction,
+  failingRecords,
   quota,
   rebalanceLoop,
   stuckPartition,

@@ -295,6 +295,17 @@ const LAGGING: Record<string, readonly [Step, last: Cause, ...earlier: Cause[]]>
     (one) => Object.assign(one.produce(5), { fetched: null, position: { inFlight: 0 }, overrides: { commitMs: null } }),
     'unknown',
   ],
+  'jobs that keep failing in a share group': [
+    (one) => {
+      const failing = { count: 2, firstOffset: 0, deliveryCount: 7, blocksNewRecords: false }
+      Object.assign(one.produce(5), {
+        fetched: null,
+        position: { inFlight: 2, failing },
+        overrides: { commitMs: null },
+      })
+    },
+    'failing-records',
+  ],
   'dead-letter records after a redrive': [
     manual((one, _s, _i, group) => {
       group.id = 'redrive.orders'

@@ -13,6 +13,7 @@ const CAUSES = {
   'open-transaction': 'Open transaction',
   quota: 'Throttled by quota',
   'stuck-partition': 'Stuck partition',
+  'failing-records': 'Failing records',
   'offset-out-of-range': 'Offset out of range',
   'slow-consumers': 'Slow consumers',
   'partition-unavailable': 'Unreadable partition',

@@ -4,6 +4,7 @@ import type { Delays } from './delays.ts'
 import { DeliveryState, lengthOf } from './delivery-runs.ts'
 import type { Delivery, DeliveryRun, DeliveryRuns, RecordLock } from './delivery-runs.ts'
 import type { LogRange } from './log-ranges.ts'
+import { nextDeliveryCount, roomForNew } from './redelivery.ts'
 import type { ShareSettings } from './share-settings.ts'
 
 export interface AcquireRequest {
@@ -29,6 +30,9 @@ export interface AcquiredRange {
   lastOffset: number
   readonly deliveryCount: number
 }
+
+/** Without a delivery limit, a poison record is isolated as if the limit had its default value. */
+const ISOLATION_LIMIT = 5
 
 export class Acquisition {
   readonly ranges: AcquiredRange[] = []
@@ -107,7 +111,7 @@ export class Acquisition {
   }
 
   #takeNew(lastOffset: number): void {
-    const room = this.#settings.recordLocksMax - (this.#runs.unsettled - this.#runs.delayed)
+    const room = roomForNew(this.#runs, this.#settings)
     if (room <= 0) {
       this.#isOver = true
       return
@@ -133,7 +137,7 @@ export class Acquisition {
         return
       }
       const last = Math.min(run.lastOffset, run.firstOffset + Math.min(left, suspicious) - 1)
-      const deliveryCount = run.deliveryCount + 1
+      const deliveryCount = nextDeliveryCount(run.deliveryCount)
       this.#runs.set(run.firstOffset, last, { state: DeliveryState.acquired, deliveryCount, lock: this.#lock })
       this.#note(run.firstOffset, last, deliveryCount)
       if (suspicious === Infinity) continue
@@ -159,7 +163,8 @@ export class Acquisition {
  * Returns how many records of a run may be delivered together. After half of the allowed deliveries, this number is
  * halved on each attempt to isolate a poison record. The last attempt delivers one record at a time.
  */
-function suspects(run: DeliveryRun, batchLength: number, deliveryCountMax: number): number {
+function suspects(run: DeliveryRun, batchLength: number, limit: number): number {
+  const deliveryCountMax = limit === Infinity ? ISOLATION_LIMIT : limit
   const suspiciousFrom = Math.max(2, Math.ceil(deliveryCountMax / 2))
   if (run.deliveryCount < suspiciousFrom) return Infinity
   if (run.deliveryCount >= deliveryCountMax - 1) return 1

@@ -3,7 +3,7 @@
  */
 import type { RecordLock } from './delivery-runs.ts'
 
-/** The limit per partition, which bounds the group's state. Later records wait until some delayed ones become due. */
+/** The limit per partition for delayed and failing records, which bounds the group's state. Later records wait. */
 export const DELAYED_RECORDS_MAX = 10_000
 
 export class Delays {
@@ -12,6 +12,10 @@ export class Delays {
 
   get nextMs(): number | null {
     return this.#nextMs
+  }
+
+  has(lock: RecordLock): boolean {
+    return this.#locks.get(lock.deadlineMs) === lock
   }
 
   lockUntil(dueMs: number): RecordLock {

@@ -45,6 +45,9 @@ export interface DeliveryRun extends Delivery {
   readonly lastOffset: number
 }
 
+/** The first redelivery is immediate, because a member that leaves also releases records that it has not tried. */
+export const BACKOFF_FROM_COUNT = 2
+
 /** Adjacent acknowledged and archived runs are not merged as long as there are at most this many runs. */
 const EXACT_RUNS_MAX = 1_000
 
@@ -54,6 +57,7 @@ export class DeliveryRuns {
   #startOffset: number
   #unsettled = 0
   #delayed = 0
+  #dueRetries = 0
   #coalesceAbove = EXACT_RUNS_MAX
 
   constructor(startOffset: number) {
@@ -77,6 +81,11 @@ export class DeliveryRuns {
   /** The number of unsettled offsets that are delayed. */
   get delayed(): number {
     return this.#delayed
+  }
+
+  /** The number of available offsets that have failed often enough for a backoff. */
+  get dueRetries(): number {
+    return this.#dueRetries
   }
 
   get runCount(): number {
@@ -206,6 +215,8 @@ export class DeliveryRuns {
   #count(offsets: number, delivery: Delivery): void {
     if (!isSettled(delivery)) this.#unsettled += offsets
     if (delivery.state === DeliveryState.delayed) this.#delayed += offsets
+    if (delivery.state === DeliveryState.available && delivery.deliveryCount >= BACKOFF_FROM_COUNT)
+      this.#dueRetries += offsets
   }
 }
 

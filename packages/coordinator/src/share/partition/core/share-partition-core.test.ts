@@ -92,7 +92,7 @@ test('repeatedly failing records are isolated, delivered alone, and then archive
   const read = batches([0, 7])
   const deliveries = Array.from({ length: 7 }, () => {
     const taken = partition.take('a', read)
-    partition.core.release('a', SETTINGS)
+    partition.core.release('a', SETTINGS, 0)
     return taken
   })
   expect(deliveries).toEqual(['0-7 #1', '0-7 #2', '0-7 #3', '0-3 #4', '0-0 #5', '1-1 #5', '2-2 #5'])
@@ -168,7 +168,7 @@ test('a record is archived if the acceptance of its last delivery fails to be st
   partition.take('a', batches([0, 1]))
   partition.say('a', 0, 0, accept)
   expect(partition.core.takeUpdate()).toMatchObject({ startOffset: 1 })
-  expect(partition.core.release('a', partition.settings)).toMatchObject([{ firstOffset: 1, lastOffset: 1 }])
+  expect(partition.core.release('a', partition.settings, 0)).toMatchObject([{ firstOffset: 1, lastOffset: 1 }])
   expect(partition.core.refused(partition.settings)).toEqual([
     { firstOffset: 0, lastOffset: 0, deliveryCount: 1, reason: 'delivered-too-often' },
   ])
@@ -236,7 +236,7 @@ test('accepted records are redelivered immediately if the write fails after the 
   partition.take('a', batches([0, 4]))
   partition.say('a', 0, 4, accept)
   partition.core.takeUpdate()
-  partition.core.release('a', SETTINGS)
+  partition.core.release('a', SETTINGS, 0)
   expect(partition.core.refused(SETTINGS)).toEqual([])
   expect(partition.take('b', batches([0, 4]))).toBe('0-4 #2')
 })

@@ -1,13 +1,17 @@
 /** The state of one share partition: the record locks of the members and the delivery state of each offset. */
 import { ErrorCode } from '@kavka/protocol'
+import type { FailingRecords } from '@kavka/protocol'
 import type { StoredShareState } from '../../state/share-state-store.ts'
 import { AcknowledgeType, alike } from './acknowledge-type.ts'
 import type { AcknowledgedRange, SameAcknowledgment } from './acknowledge-type.ts'
+import { acknowledgmentError } from './acknowledgment-error.ts'
 import { Acquisition } from './acquisition.ts'
 import type { AcquiredRange, AcquireRequest } from './acquisition.ts'
-import { DELAYED_RECORDS_MAX, Delays } from './delays.ts'
+import { Delays } from './delays.ts'
 import { DeliveryRuns, DeliveryState, lengthOf } from './delivery-runs.ts'
 import type { DeliveryRun, RecordLock } from './delivery-runs.ts'
+import { FetchOrder } from './fetch-order.ts'
+import { backoffEndMs, failingRecords } from './redelivery.ts'
 import type { ShareSettings } from './share-settings.ts'
 import { UnstoredChanges } from './unstored-changes.ts'
 import type { StateUpdate } from './unstored-changes.ts'
@@ -20,6 +24,10 @@ export interface UndeliverableRange {
   readonly lastOffset: number
   readonly deliveryCount: number
   readonly reason: 'rejected' | 'delivered-too-often'
+}
+
+export interface Backoff extends Readonly<AcquiredRange> {
+  readonly dueMs: number
 }
 
 interface InitialState extends Pick<StoredShareState, 'batches'> {
@@ -42,13 +50,15 @@ export class SharePartitionCore {
   readonly #changes: UnstoredChanges
   readonly #locks = new Set<RecordLock>()
   readonly #delays = new Delays()
+  /** Separate from the delivery delays, which end when the topic's setting changes. */
+  readonly #backoffs = new Delays()
+  readonly #order: FetchOrder
   /** The number of records whose lock timed out. */
   lockTimeouts = 0
-  /** False if no tracked record is available, which saves a scan. */
-  #mayHaveAvailable = true
 
   constructor({ storedStart, startOffset, batches }: InitialState) {
     this.#runs = new DeliveryRuns(startOffset)
+    this.#order = new FetchOrder(this.#runs)
     this.#changes = new UnstoredChanges(storedStart)
     for (const batch of batches) this.#restore(batch)
   }
@@ -81,13 +91,28 @@ export class SharePartitionCore {
   }
 
   /** Returns the offset for the next fetch, or null while the in-flight limit is reached. */
-  nextOffset({ recordLocksMax }: ShareSettings): number | null {
-    if (this.#mayHaveAvailable) {
-      for (const run of this.#runs.all()) if (run.state === DeliveryState.available) return run.firstOffset
-      this.#mayHaveAvailable = false
+  nextOffset(settings: ShareSettings, readableEnd = Infinity): number | null {
+    return this.#order.nextOffset(settings, readableEnd)
+  }
+
+  failing(settings: ShareSettings): FailingRecords | null {
+    return failingRecords(this.#runs, settings)
+  }
+
+  /** The records that wait for a redelivery. The stored state has only their delivery counts. */
+  backoffs(): readonly Backoff[] {
+    return this.#runs.all().flatMap(({ firstOffset, lastOffset, deliveryCount, state, lock }) => {
+      const isWaiting = state === DeliveryState.delayed && this.#backoffs.has(lock!)
+      return isWaiting ? [{ firstOffset, lastOffset, deliveryCount, dueMs: lock!.deadlineMs }] : []
+    })
+  }
+
+  /** Continues the backoffs of an earlier load, for the records that are unchanged since then. */
+  resumeBackoffs(backoffs: readonly Backoff[]): void {
+    for (const { firstOffset, lastOffset, deliveryCount, dueMs } of backoffs) {
+      for (const run of [...this.#runs.within(firstOffset, lastOffset)])
+        if (run.state === DeliveryState.available && run.deliveryCount === deliveryCount) this.#backOff(run, dueMs)
     }
-    const { delayed, unsettled, endOffset } = this.#runs
-    return unsettled - delayed < recordLocksMax && delayed < DELAYED_RECORDS_MAX ? endOffset : null
   }
 
   acquire(request: AcquireRequest, settings: ShareSettings, nowMs: number): readonly AcquiredRange[] {
@@ -99,6 +124,7 @@ export class SharePartitionCore {
     }
     const ranges = new Acquisition(this.#runs, request, settings, lock, this.#delays).run()
     if (lock.held > 0) this.#locks.add(lock)
+    this.#order.noteAcquired(ranges, settings)
     return ranges
   }
 
@@ -128,7 +154,7 @@ export class SharePartitionCore {
         })
       }
     }
-    this.#mayHaveAvailable = true
+    this.#order.noteAvailable()
   }
 
   /** Applies the acknowledgments atomically. If `hasDlq` is set, rejected records wait for their DLQ write. */
@@ -139,14 +165,14 @@ export class SharePartitionCore {
     nowMs: number,
     hasDlq: boolean,
   ): AcknowledgeOutcome {
-    const refusal = this.#refusalOf(memberId, ranges)
-    if (refusal !== null) return refusal
+    const error = acknowledgmentError(this.#runs, memberId, ranges)
+    if (error !== null) return { ...error, undeliverable: NO_UNDELIVERABLE }
     const undeliverable: UndeliverableRange[] = []
     const renewed: RecordLock = { memberId, deadlineMs: nowMs + settings.lockDurationMs, held: 0, isOver: false }
     for (const range of ranges) {
       for (const part of alike(range, this.startOffset)) {
         for (const run of [...this.#runs.within(part.firstOffset, part.lastOffset)])
-          this.#acknowledge(run, part, settings, { renewed, undeliverable, hasDlq })
+          this.#acknowledge(run, part, settings, { renewed, undeliverable, hasDlq, nowMs })
       }
     }
     if (renewed.held > 0) this.#locks.add(renewed)
@@ -154,16 +180,16 @@ export class SharePartitionCore {
   }
 
   /** Releases the locks of a departed member. Returns the records that reached the delivery limit. */
-  release(memberId: string, settings: ShareSettings): readonly UndeliverableRange[] {
+  release(memberId: string, settings: ShareSettings, nowMs: number): readonly UndeliverableRange[] {
     this.#changes.release(memberId)
-    return this.#releaseLocks((lock) => lock.memberId === memberId, settings)
+    return this.#releaseLocks((lock) => lock.memberId === memberId, settings, nowMs)
   }
 
   /** Releases expired locks and makes due delayed records available. */
   expire(nowMs: number, settings: ShareSettings): readonly UndeliverableRange[] {
-    if (this.#delays.comeDue(nowMs)) this.#endDelays()
+    if ([this.#delays.comeDue(nowMs), this.#backoffs.comeDue(nowMs)].includes(true)) this.#endDelays()
     for (const { deadlineMs, held } of this.#locks) if (deadlineMs <= nowMs) this.lockTimeouts += held
-    return this.#releaseLocks((lock) => lock.deadlineMs <= nowMs, settings)
+    return this.#releaseLocks((lock) => lock.deadlineMs <= nowMs, settings, nowMs)
   }
 
   /**
@@ -180,17 +206,21 @@ export class SharePartitionCore {
   }
 
   nextExpiryMs(): number | null {
-    let nextMs = this.#delays.nextMs
-    for (const { deadlineMs } of this.#locks) if (nextMs === null || deadlineMs < nextMs) nextMs = deadlineMs
-    return nextMs
+    let nextMs = Math.min(this.#delays.nextMs ?? Infinity, this.#backoffs.nextMs ?? Infinity)
+    for (const { deadlineMs } of this.#locks) nextMs = Math.min(nextMs, deadlineMs)
+    return nextMs === Infinity ? null : nextMs
   }
 
-  /** Archives records after their DLQ write, or directly if the group has no DLQ. */
-  archive({ firstOffset, lastOffset }: Pick<UndeliverableRange, 'firstOffset' | 'lastOffset'>): void {
+  /** Archives records after their DLQ write, or directly if the group has no DLQ. `available` cancels that. */
+  archive(
+    { firstOffset, lastOffset }: Pick<UndeliverableRange, 'firstOffset' | 'lastOffset'>,
+    outcome: 'archived' | 'available' = 'archived',
+  ): void {
+    if (outcome === 'available') this.#order.noteAvailable()
     for (const run of [...this.#runs.within(firstOffset, lastOffset)]) {
       if (run.state !== DeliveryState.archiving) continue
       this.#runs.set(run.firstOffset, run.lastOffset, {
-        state: DeliveryState.archived,
+        state: DeliveryState[outcome],
         deliveryCount: run.deliveryCount,
         lock: null,
       })
@@ -229,7 +259,7 @@ export class SharePartitionCore {
     this.#changes.refused(this.#runs)
     for (const run of this.#runs.all())
       if (run.lock !== null && run.state === DeliveryState.acquired) this.#locks.add(run.lock)
-    this.#mayHaveAvailable = true
+    this.#order.noteAvailable()
     return this.archiveOverdue(settings)
   }
 
@@ -239,32 +269,6 @@ export class SharePartitionCore {
     if (firstOffset > this.endOffset)
       this.#runs.append(firstOffset - 1, { state: DeliveryState.available, deliveryCount: 0, lock: null })
     this.#runs.append(lastOffset, { state: deliveryState, deliveryCount, lock: null })
-  }
-
-  #refusalOf(memberId: string, ranges: readonly AcknowledgedRange[]): AcknowledgeOutcome | null {
-    for (const { firstOffset, lastOffset } of ranges) {
-      if (lastOffset < this.startOffset) continue
-      if (this.startOffset === this.endOffset)
-        return refused(
-          ErrorCode.INVALID_RECORD_STATE,
-          'Batch record not found. The base offset is not found in the cache.',
-        )
-      if (lastOffset >= this.endOffset)
-        return refused(
-          ErrorCode.INVALID_REQUEST,
-          'Batch record not found. The last offset in request is past acquired records.',
-        )
-      for (const run of this.#runs.within(Math.max(firstOffset, this.startOffset), lastOffset)) {
-        if (run.state !== DeliveryState.acquired)
-          return refused(
-            ErrorCode.INVALID_RECORD_STATE,
-            'The batch cannot be acknowledged. The record is not in acquired state.',
-          )
-        if (run.lock?.memberId !== memberId)
-          return refused(ErrorCode.INVALID_RECORD_STATE, 'Member is not the owner of batch record')
-      }
-    }
-    return null
   }
 
   #acknowledge(
@@ -284,14 +288,18 @@ export class SharePartitionCore {
         lock: into.renewed,
       })
     }
-    if (type === AcknowledgeType.release) return this.#comeBack(run, settings, into.undeliverable)
+    if (type === AcknowledgeType.release) return this.#comeBack(run, settings, into.nowMs, into.undeliverable)
     if (type === AcknowledgeType.reject && into.hasDlq) return this.#giveUp(run, 'rejected', into.undeliverable)
     const state = type === AcknowledgeType.accept ? DeliveryState.acknowledged : DeliveryState.archived
     this.#runs.set(firstOffset, lastOffset, { state, deliveryCount, lock: null })
     this.#changes.note(firstOffset, lastOffset, { lock, deliveryCount })
   }
 
-  #releaseLocks(isOver: (lock: RecordLock) => boolean, settings: ShareSettings): readonly UndeliverableRange[] {
+  #releaseLocks(
+    isOver: (lock: RecordLock) => boolean,
+    settings: ShareSettings,
+    nowMs: number,
+  ): readonly UndeliverableRange[] {
     let any = false
     for (const lock of this.#locks) {
       if (!isOver(lock)) continue
@@ -301,7 +309,8 @@ export class SharePartitionCore {
     }
     if (!any) return NO_UNDELIVERABLE
     const undeliverable: UndeliverableRange[] = []
-    for (const run of [...this.#runs.all()]) if (run.lock?.isOver === true) this.#comeBack(run, settings, undeliverable)
+    for (const run of [...this.#runs.all()])
+      if (run.lock?.isOver === true) this.#comeBack(run, settings, nowMs, undeliverable)
     return undeliverable
   }
 
@@ -320,16 +329,23 @@ export class SharePartitionCore {
         lock: null,
       })
     }
-    this.#mayHaveAvailable = true
+    this.#order.noteAvailable()
   }
 
-  /** Makes the records available again, unless they have reached the delivery limit. */
-  #comeBack(run: DeliveryRun, { deliveryCountMax }: ShareSettings, undeliverable: UndeliverableRange[]): void {
+  /** Makes the records available again, at once or after a backoff, unless they have reached the delivery limit. */
+  #comeBack(run: DeliveryRun, settings: ShareSettings, nowMs: number, undeliverable: UndeliverableRange[]): void {
     const { firstOffset, lastOffset, deliveryCount } = run
-    if (deliveryCount >= deliveryCountMax) return this.#giveUp(run, 'delivered-too-often', undeliverable)
-    this.#runs.set(firstOffset, lastOffset, { state: DeliveryState.available, deliveryCount, lock: null })
+    if (deliveryCount >= settings.deliveryCountMax) return this.#giveUp(run, 'delivered-too-often', undeliverable)
     this.#changes.note(firstOffset, lastOffset, null)
-    this.#mayHaveAvailable = true
+    const dueMs = backoffEndMs(deliveryCount, settings, nowMs)
+    if (dueMs !== null) return this.#backOff(run, dueMs)
+    this.#runs.set(firstOffset, lastOffset, { state: DeliveryState.available, deliveryCount, lock: null })
+    this.#order.noteAvailable()
+  }
+
+  #backOff({ firstOffset, lastOffset, deliveryCount }: DeliveryRun, dueMs: number): void {
+    const lock = this.#backoffs.lockUntil(dueMs)
+    this.#runs.set(firstOffset, lastOffset, { state: DeliveryState.delayed, deliveryCount, lock })
   }
 
   #giveUp(
@@ -356,12 +372,9 @@ interface AcknowledgmentInto {
   readonly renewed: RecordLock
   readonly undeliverable: UndeliverableRange[]
   readonly hasDlq: boolean
+  readonly nowMs: number
 }
 
 function heldBefore({ firstOffset, lastOffset }: DeliveryRun, offset: number): number {
   return Math.max(0, Math.min(lastOffset + 1, offset) - firstOffset)
-}
-
-function refused(errorCode: number, errorMessage: string): AcknowledgeOutcome {
-  return { errorCode, errorMessage, undeliverable: NO_UNDELIVERABLE }
 }

@@ -175,8 +175,9 @@ export class ShareFetchAttempt {
   #nextOffset(partition: SharePartition, view: PartitionView): number | null {
     if (view.role !== 'leader') return null
     if (partition.core.delayed > 0) partition.followDelay(this.#partitions.delayOf(view.topicPartition.topic))
-    const next = partition.nextOffset(view.records.startOffset)
-    return next !== null && next < this.#visibleEnd(view) ? next : null
+    const visibleEnd = this.#visibleEnd(view)
+    const next = partition.nextOffset(view.records.startOffset, visibleEnd)
+    return next !== null && next < visibleEnd ? next : null
   }
 
   #visibleEnd({ highWatermark, log }: PartitionView): number {

@@ -151,7 +151,7 @@ class SharePartitionStory {
   }
 
   #leave(memberId: string): void {
-    this.#core.release(memberId, SETTINGS).forEach((range) => this.#core.archive(range))
+    this.#core.release(memberId, SETTINGS, this.#nowMs).forEach((range) => this.#core.archive(range))
     for (const [offset, held] of this.#held) if (held.memberId === memberId) this.#held.delete(offset)
   }
 
