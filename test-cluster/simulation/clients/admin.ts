@@ -154,7 +154,8 @@ export class Admin {
   ): Promise<boolean> {
     const body = { topics: [{ name, partitions: [{ partitionIndex, offset }] }], timeoutMs }
     const request = { apiKey: ApiKey.DeleteRecords, apiVersion: 2, oldestApiVersion: 0, body }
-    const { tierHistory, replication } = this.client.cluster
+    const { tierHistory, replication, deliveries } = this.client.cluster
+    deliveries.deletionRequested({ topic: name, partition: partitionIndex })
     const endings: (() => void)[] = []
     let hasEnded = false
     const answer = await ask<DeleteRecordsResponse>(this.client, leader, request, timeoutMs + EXTRA_WAIT_MS, {

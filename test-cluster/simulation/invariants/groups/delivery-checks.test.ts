@@ -49,3 +49,15 @@ test('does not check deliveries from a stale leader', () => {
   deliver(2, 2)
   expect(world.violation).toBeNull()
 })
+
+test.each([
+  ['accept', null],
+  ['reject', null],
+  ['release', 'G11 EverythingIsSettled'],
+] as const)('the start offset passes a record after %s', (type, violation) => {
+  const world = new World({ seed: 1 })
+  const checks = new DeliveryChecks(world, { image: { configs: new Map() } as never })
+  checks.decided(topicId, 0, [{ offset: 0, type, deliveryCount: 5 }])
+  checks.passed(topicId, 0, 1)
+  expect(world.violation?.name ?? null).toBe(violation)
+})

@@ -2,6 +2,7 @@
 import { ErrorCode } from '@kavka/protocol'
 import type { ShareFetchResponse, TopicPartition, Uuid } from '@kavka/protocol'
 import type { SimulatedNode } from '../../node/simulated-node.ts'
+import { SHARED_TOPIC } from '../../share-groups/shared-topic.ts'
 import type { World } from '../../world/world.ts'
 import type { ClusterView } from '../cluster-view.ts'
 
@@ -23,6 +24,8 @@ export class DeliveryChecks {
   readonly #world: World
   readonly #cluster: Pick<ClusterView, 'image'>
   readonly #histories = new Map<string, History>()
+  /** The partitions of the shared topic that were sent a DeleteRecords request, which also advances a start offset. */
+  readonly #trimmed = new Set<number>()
 
   constructor(world: World, cluster: Pick<ClusterView, 'image'>) {
     this.#world = world
@@ -59,8 +62,15 @@ export class DeliveryChecks {
     for (const { offset, type } of records) if (type === 'accept' || type === 'reject') decided.add(offset)
   }
 
-  /** G11: with default settings, the start offset passes only records that a member has accepted or rejected. */
+  deletionRequested({ topic, partition }: TopicPartition): void {
+    if (topic === SHARED_TOPIC) this.#trimmed.add(partition)
+  }
+
+  /** G11: unless an operator deletes records, the start offset passes only accepted and rejected ones. */
   passed(topicId: Uuid, partition: number, startOffset: number): void {
+    const hasLostTier =
+      this.#cluster.image.configs.get(`2:${SHARED_TOPIC}`)?.get('remote.log.delete.on.disable') === 'true'
+    if (hasLostTier || this.#trimmed.has(partition)) return
     const { decided } = this.#of(topicId, partition)
     let offset = 0
     while (offset < startOffset && decided.has(offset)) offset++
