@@ -1,6 +1,5 @@
 /** Runs a change of `@kavka/operations` as a command. */
 import type { Command } from 'commander'
-import type { KafkaClient } from '@kavka/client'
 import { applyChange, isDestructive, outdatedText, planChange } from '@kavka/operations'
 import type { Change, ShownPlan } from '@kavka/operations'
 import { confirm, willPrompt } from '../output/confirm.ts'
@@ -23,10 +22,10 @@ export function changeCommand(parent: Command, nameAndArguments: string, descrip
 }
 
 /** At a terminal, it shows a destructive plan and asks first. A dry run of a refused plan sets the exit code 1. */
-export async function runChange<Input extends object, Evidence, Steps, Result>(
-  client: KafkaClient,
+export async function runChange<Input extends object, Evidence, Steps, Result, Client>(
+  client: Client,
   options: ChangeOptions,
-  change: Change<Input, Evidence, Steps, Result>,
+  change: Change<Input, Evidence, Steps, Result, Client>,
   input: Input,
   resultOf: (result: Result, plan: ShownPlan<Input, Steps>) => CommandResult,
 ): Promise<CommandResult> {

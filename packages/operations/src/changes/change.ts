@@ -3,13 +3,14 @@ import { hash } from 'node:crypto'
 import type { KafkaClient } from '@kavka/client'
 import type { Plan, ShownPlan } from './plan.ts'
 
-export interface Change<Input, Evidence, Steps, Result> {
+/** `Client` is whatever the change reads and writes, such as a schema registry. */
+export interface Change<Input, Evidence, Steps, Result, Client = KafkaClient> {
   /** Writes nothing. Without `isShown`, it may omit evidence that serves only the effects, which nobody will read. */
-  read(client: KafkaClient, input: Input, isShown: boolean): Promise<Evidence>
+  read(client: Client, input: Input, isShown: boolean): Promise<Evidence>
   /** Pure. */
   plan(input: Input, evidence: Evidence): Plan<Input, Steps>
   /** Decides nothing. It takes only secrets, such as a password, from `input`. Rejects with a `ClientError`. */
-  apply(client: KafkaClient, steps: Steps, input: Input): Promise<Result>
+  apply(client: Client, steps: Steps, input: Input): Promise<Result>
 }
 
 export type Applied<Input, Steps, Result> =
@@ -17,9 +18,9 @@ export type Applied<Input, Steps, Result> =
   /** `outdated`: the targets or the steps differ from those of the confirmed plan. */
   | { readonly kind: 'refused' | 'outdated'; readonly plan: ShownPlan<Input, Steps> }
 
-export async function planChange<Input, Evidence, Steps, Result>(
-  client: KafkaClient,
-  change: Change<Input, Evidence, Steps, Result>,
+export async function planChange<Input, Evidence, Steps, Result, Client>(
+  client: Client,
+  change: Change<Input, Evidence, Steps, Result, Client>,
   input: Input,
   isShown = true,
 ): Promise<ShownPlan<Input, Steps>> {
@@ -31,9 +32,9 @@ export async function planChange<Input, Evidence, Steps, Result>(
  * Plans again, because a prompt can stay open for hours. To apply a plan that was shown, pass its ID, and merge its
  * `pinned` into the input. No state is kept between the two calls, so any node can serve the second.
  */
-export async function applyChange<Input, Evidence, Steps, Result>(
-  client: KafkaClient,
-  change: Change<Input, Evidence, Steps, Result>,
+export async function applyChange<Input, Evidence, Steps, Result, Client>(
+  client: Client,
+  change: Change<Input, Evidence, Steps, Result, Client>,
   input: Input,
   confirmedId?: string,
 ): Promise<Applied<Input, Steps, Result>> {

@@ -1,7 +1,7 @@
 import { RegisteredSchemas } from '../../registry/registered-schemas.ts'
 import { type FileOptions, InvalidSchemaFile, loadSchemaFiles } from '../../registry/schema-files.ts'
 import type { RegistryOptions } from '../../session/registry-options.ts'
-import { verdictsOf, verdictText } from './verdicts.ts'
+import { verdictsOf, verdictText } from '../../registry/verdicts.ts'
 import { withRegistry } from './with-registry.ts'
 
 interface CheckOptions extends RegistryOptions, FileOptions {

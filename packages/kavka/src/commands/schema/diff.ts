@@ -3,7 +3,7 @@ import { RegisteredSchemas } from '../../registry/registered-schemas.ts'
 import { type FileOptions, loadSchemaFiles } from '../../registry/schema-files.ts'
 import type { RegistryOptions } from '../../session/registry-options.ts'
 import { UsageError } from '../../usage-error.ts'
-import { compare, messageLines, type Messages, type NamedSchema } from './verdicts.ts'
+import { compare, messageLines, type Messages, type NamedSchema } from '../../registry/verdicts.ts'
 import { withRegistry } from './with-registry.ts'
 
 const CONTEXT_LINES = 3

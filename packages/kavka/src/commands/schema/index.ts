@@ -2,6 +2,7 @@ import { Argument, InvalidArgumentError, Option } from 'commander'
 import type { Command } from 'commander'
 import { appended, clientCommand, wholeNumber } from '../../session/client-options.ts'
 import { addRegistryOption } from '../../session/registry-options.ts'
+import { changeCommand } from '../../session/run-change.ts'
 
 const TYPES = ['AVRO', 'PROTOBUF', 'JSON']
 
@@ -10,6 +11,8 @@ export function addSchemaCommands(program: Command): void {
   const schema = program.command('schema').description('register, check and inspect schemas in the schema registry')
   const command = (usage: string, description: string): Command =>
     addRegistryOption(clientCommand(schema, usage, description))
+  const change = (usage: string, description: string): Command =>
+    addRegistryOption(changeCommand(schema, usage, description))
   command('list [prefix]', 'list subjects with their latest version')
     .option('--versions', 'list every version')
     .option('--deleted', 'include soft-deleted subjects and versions')
@@ -18,8 +21,9 @@ export function addSchemaCommands(program: Command): void {
     .addOption(new Option('--id <id>', 'print the schema with this ID').argParser(wholeNumber('--id', 1)))
     .option('--deleted', 'also find a soft-deleted version')
     .action(async (subject, version, options) => (await import('./inspect.ts')).getSchema(subject, version, options))
-  withFileOptions(command('register <subject> <file>', 'register a schema file (- for standard input) and its imports'))
+  withFileOptions(change('register <subject> <file>', 'register a schema file (- for standard input) and its imports'))
     .option('--normalize', 'register the normalized text')
+    .option('--compatibility <level>', "first set the subject's compatibility level, such as BACKWARD, FULL or NONE")
     .action(async (subject, file, options) => (await import('./register.ts')).registerSchema(subject, file, options))
   withFileOptions(
     command('check <subject> <file>', 'check a schema file; exit with 2 if it is invalid or incompatible'),
@@ -31,11 +35,10 @@ export function addSchemaCommands(program: Command): void {
     .addArgument(new Argument('[from]', 'a version to compare with the latest, or a file to compare the latest with'))
     .addArgument(new Argument('[to]', 'a version or a file'))
     .action(async (subject, from, to, options) => (await import('./diff.ts')).diffSchemas(subject, from, to, options))
-  command('delete <subject> [version]', 'soft-delete a subject or one version; its ID still decodes records')
+  change('delete <subject> [version]', 'soft-delete a subject or one version; its ID still decodes records')
     .option('--permanent', 'delete permanently; records that use the schema may become unreadable')
-    .option('-y, --yes', 'skip the confirmation prompt')
     .action(async (subject, version, options) => (await import('./delete.ts')).deleteSchema(subject, version, options))
-  command('import', 'copy all schemas and their config from another registry, with the same IDs and versions')
+  change('import', 'copy all schemas and their config from another registry, with the same IDs and versions')
     .requiredOption('--from <url>', 'URL of the source registry')
     .option(
       '--from-config <file>',
@@ -46,7 +49,6 @@ export function addSchemaCommands(program: Command): void {
       'also copy the config and mode of a subject without versions; may be repeated',
       appended,
     )
-    .option('--dry-run', 'report the changes and conflicts without writing')
     .action(async (options) => (await import('./import.ts')).importSchemas(options))
 }
 

@@ -1,8 +1,8 @@
 /** Finds out whether a registry would accept schema files, without writing to it. */
 import type { Finding, Schema } from '@kavka/schemas'
-import type { RegisteredSchemas } from '../../registry/registered-schemas.ts'
-import { path, type SchemaBody, type Version } from '../../registry/registry-client.ts'
-import { bodyOf, type SchemaFile } from '../../registry/schema-files.ts'
+import type { RegisteredSchemas } from './registered-schemas.ts'
+import { path, type RegistryClient, type SchemaBody, type Version } from './registry-client.ts'
+import { bodyOf, type SchemaFile } from './schema-files.ts'
 
 export interface Verdict {
   readonly subject: string
@@ -23,11 +23,12 @@ interface Config {
 
 const WARNING = 'Warning: '
 
-/** `files` are in dependency order. */
+/** `files` are in dependency order. `level` replaces the compatibility level of the last file's subject. */
 export async function verdictsOf(
   schemas: RegisteredSchemas,
   files: readonly SchemaFile[],
   normalize: boolean,
+  level?: string,
 ): Promise<Verdict[]> {
   const registered = new Map<SchemaFile, Version>()
   const verdicts: Verdict[] = []
@@ -41,8 +42,11 @@ export async function verdictsOf(
       verdicts.push({ subject, file, status: 'registered', version: existing.version, problems: [], warnings: [] })
       continue
     }
+    const ownLevel = each === files.at(-1) ? level : undefined
     const messages =
-      body === null ? await checkHere(schemas, each) : await checkInRegistry(schemas, subject, body, normalize)
+      body === null || ownLevel !== undefined
+        ? await checkHere(schemas, each, ownLevel)
+        : await checkInRegistry(schemas, subject, body, normalize)
     verdicts.push({
       subject,
       file,
@@ -69,15 +73,25 @@ async function checkInRegistry(
   return { problems: reasons.length > 0 ? reasons : ['The registry gave no reason.'], warnings }
 }
 
-/** The registry cannot check a file whose imports it does not have yet, so this applies the subject's level locally. */
-async function checkHere(schemas: RegisteredSchemas, { subject, schema }: SchemaFile): Promise<Messages> {
+/** The subject's own config, or else the one that it inherits. */
+export async function effectiveConfig(registry: RegistryClient, subject: string): Promise<Config> {
+  return (
+    (await registry.find<Config>('GET', path`/config/${subject}?defaultToGlobal=true`)) ??
+    (await registry.call<Config>('GET', '/config'))
+  )
+}
+
+/** The registry cannot check a file whose imports it does not have yet, or a level that is not set yet. */
+async function checkHere(
+  schemas: RegisteredSchemas,
+  { subject, schema }: SchemaFile,
+  newLevel?: string,
+): Promise<Messages> {
   const { registry } = schemas
   const versions = await registry.versions(subject)
   if (versions.length === 0) return { problems: [], warnings: [] }
-  const config =
-    (await registry.find<Config>('GET', path`/config/${subject}?defaultToGlobal=true`)) ??
-    (await registry.call<Config>('GET', '/config'))
-  const level = config.compatibilityLevel ?? 'BACKWARD'
+  const config = await effectiveConfig(registry, subject)
+  const level = newLevel ?? config.compatibilityLevel ?? 'BACKWARD'
   const isLenient = config.compatibilityPolicy === 'LENIENT'
   const found: Messages[] = []
   for (const version of level === 'NONE' ? [] : level.endsWith('_TRANSITIVE') ? versions : versions.slice(-1)) {
