@@ -146,6 +146,6 @@ export {
   terminateTransaction,
 } from './admin/transactions.ts'
 export { abortHangingTransaction, findHangingTransactions } from './admin/hanging-transactions.ts'
-export { deleteUser, describeUser, listUsers, setUserPassword } from './admin/users.ts'
+export { deleteUser, describeUser, describeUsers, listUsers, setUserPassword } from './admin/users.ts'
 export type { ScramUser } from './admin/users.ts'
 export { codecsOf } from './connection/api.ts'

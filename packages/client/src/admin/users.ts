@@ -20,6 +20,7 @@ export interface PasswordChange {
 
 /** A password in the JAAS settings of a broker. */
 interface StaticCredential {
+  readonly user: string
   readonly nodeId: number
   readonly mechanism: string
   readonly setting: string
@@ -38,14 +39,30 @@ export async function listUsers(client: KafkaClient): Promise<readonly ScramUser
 
 /** Returns the stored and the static SCRAM credentials of a user. The list is empty for an unknown user. */
 export async function describeUser(client: KafkaClient, user: string): Promise<ScramUser> {
-  const stored = await storedCredentials(client, user)
-  const inSettings = await staticCredentials(client, user)
-  const credentials = SCRAM_MECHANISMS.flatMap((mechanism) => {
-    const isStatic = inSettings.some((one) => one.mechanism === mechanism)
-    const fallback = isStatic ? [{ mechanism, iterations: SCRAM_ITERATIONS_MIN }] : []
-    return stored.find((one) => one.mechanism === mechanism) ?? fallback
+  return { user, credentials: (await describeUsers(client, [user])).users[0]!.credentials }
+}
+
+/** Like `describeUser`, with one request for each broker. `undeletable` is the error that `deleteUser` would return. */
+export async function describeUsers(
+  client: KafkaClient,
+  names: readonly string[],
+): Promise<{
+  readonly users: readonly (ScramUser & { readonly undeletable: string | null })[]
+  readonly unresponsiveBrokers: readonly number[]
+}> {
+  if (names.length === 0) return { users: [], unresponsiveBrokers: [] }
+  const stored = new Map((await listUsers(client)).map(({ user, credentials }) => [user, credentials]))
+  const { found, unresponsiveBrokers } = await staticCredentials(client, names)
+  const users = names.map((user) => {
+    const inSettings = found.filter((one) => one.user === user)
+    const credentials = SCRAM_MECHANISMS.flatMap((mechanism) => {
+      const isStatic = inSettings.some((one) => one.mechanism === mechanism)
+      const fallback = isStatic ? [{ mechanism, iterations: SCRAM_ITERATIONS_MIN }] : []
+      return stored.get(user)?.find((one) => one.mechanism === mechanism) ?? fallback
+    })
+    return { user, credentials, undeletable: inSettings.length === 0 ? null : problemOf(inSettings, notDeleted(user)) }
   })
-  return { user, credentials }
+  return { users, unresponsiveBrokers }
 }
 
 /** Sets the password for all mechanisms of the user. Only salted passwords are sent. */
@@ -62,7 +79,7 @@ export async function setUserPassword(
   // SCRAM-SHA-512 is the default. It goes first, so that the new password works if the change is interrupted.
   for (const credential of credentials.toReversed())
     await alterCredentials(client, user, { set: [{ ...credential, password }] })
-  const remaining = before.length === 0 ? [] : await staticCredentials(client, user)
+  const remaining = before.length === 0 ? [] : (await staticCredentials(client, [user])).found
   throwIfAny(
     remaining.filter(({ mechanism, matchesStored }) => !matchesStored && !mechanism.startsWith('SCRAM')),
     `The SCRAM password of user ${user} was changed, but another password is still valid`,
@@ -72,7 +89,7 @@ export async function setUserPassword(
 
 /** Deletes the stored credentials of a user. Changes nothing if the user also has a static password. */
 export async function deleteUser(client: KafkaClient, user: string): Promise<void> {
-  throwIfAny(await staticCredentials(client, user), `User ${user} was not deleted, because a password would stay valid`)
+  throwIfAny((await staticCredentials(client, [user])).found, notDeleted(user))
   const stored = await storedCredentials(client, user)
   if (stored.length === 0) throw new BrokerError(ErrorCode.RESOURCE_NOT_FOUND, `User ${user} has no SCRAM credentials`)
   for (const { mechanism } of stored) await alterCredentials(client, user, { remove: [mechanism] })
@@ -83,9 +100,12 @@ async function storedCredentials(client: KafkaClient, user: string): Promise<Scr
 }
 
 /** Asks every broker that responds, because each has settings of its own. */
-async function staticCredentials(client: KafkaClient, name: string): Promise<readonly StaticCredential[]> {
+async function staticCredentials(
+  client: KafkaClient,
+  names: readonly string[],
+): Promise<{ readonly found: readonly StaticCredential[]; readonly unresponsiveBrokers: readonly number[] }> {
   const { brokers } = await client.refresh()
-  const request = { users: [{ name }], includeStaticCredentials: true }
+  const request = { users: names.map((name) => ({ name })), includeStaticCredentials: true }
   const outcomes = await Promise.allSettled(
     brokers.map(async ({ nodeId }) => {
       const response = await client.toBroker(nodeId, 'DescribeUserScramCredentials', request, BROKER_TIMEOUT)
@@ -94,11 +114,23 @@ async function staticCredentials(client: KafkaClient, name: string): Promise<rea
   )
   const [first] = outcomes
   if (first?.status === 'rejected' && outcomes.every(({ status }) => status === 'rejected')) throw first.reason
-  return outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : []))
+  return {
+    found: outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : [])),
+    unresponsiveBrokers: brokers
+      .filter((_, index) => outcomes[index]!.status === 'rejected')
+      .map(({ nodeId }) => nodeId),
+  }
+}
+
+function notDeleted(user: string): string {
+  return `User ${user} was not deleted, because a password would stay valid`
 }
 
 function throwIfAny(credentials: readonly StaticCredential[], summary: string): void {
-  if (credentials.length === 0) return
+  if (credentials.length > 0) throw new BrokerError(ErrorCode.POLICY_VIOLATION, problemOf(credentials, summary))
+}
+
+function problemOf(credentials: readonly StaticCredential[], summary: string): string {
   const places = Array.from(
     Map.groupBy(credentials, ({ setting }) => setting),
     ([setting, all]) => {
@@ -109,8 +141,5 @@ function throwIfAny(credentials: readonly StaticCredential[], summary: string): 
   const advice = credentials.some(({ mechanism }) => mechanism === 'node')
     ? 'The nodes authenticate each other with that password: give them a kavka.cluster.secret (docs/operate/credentials.md)'
     : 'Change or remove the user there, and do a rolling restart'
-  throw new BrokerError(
-    ErrorCode.POLICY_VIOLATION,
-    `${summary}: it is defined in ${places.join(' and in ')}. ${advice}`,
-  )
+  return `${summary}: it is defined in ${places.join(' and in ')}. ${advice}`
 }

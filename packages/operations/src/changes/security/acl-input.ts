@@ -15,8 +15,17 @@ export const ACL_ROLES: Readonly<Record<AclRole, Partial<Record<AclResourceType,
 
 /** Expands "produces to" or "consumes from". The list is empty if the role does not use the resource type. */
 export function aclsOfRole(principal: string, role: AclRole, resource: AclResource, host = '*'): readonly Acl[] {
-  const operations = ACL_ROLES[role][resource.resourceType] ?? []
-  return operations.map((operation) => ({ principal, host, ...resource, operation, permission: 'ALLOW' }))
+  const { resourceType, resourceName, patternType } = resource
+  const operations = ACL_ROLES[role][resourceType] ?? []
+  return operations.map((operation) => ({
+    principal,
+    host,
+    resourceType,
+    resourceName,
+    patternType,
+    operation,
+    permission: 'ALLOW',
+  }))
 }
 
 /** A name without a principal type is a user. */

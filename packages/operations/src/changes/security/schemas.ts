@@ -7,7 +7,7 @@ export const COMPATIBILITY_LEVELS: readonly string[] = [
   ...['BACKWARD', 'FORWARD', 'FULL'].flatMap((level) => [level, `${level}_TRANSITIVE`]),
 ]
 
-export interface SchemaCheck {
+export interface CheckedSchema {
   readonly subject: string
   /** The file that has the schema, if any. */
   readonly file?: string
@@ -22,7 +22,7 @@ export interface SchemaCheck {
 
 export interface RegistrationEvidence {
   /** Imported schemas come before those that import them. */
-  readonly schemas: readonly SchemaCheck[]
+  readonly schemas: readonly CheckedSchema[]
   /** Null if the subject keeps its compatibility level. */
   readonly compatibility: { readonly from: string; readonly to: string } | null
   readonly unknown: readonly string[]
@@ -79,7 +79,7 @@ function compatibilityEffect(
   }
 }
 
-function registrationEffects({ subject, file, latestVersion, version, warnings }: SchemaCheck): readonly Effect[] {
+function registrationEffects({ subject, file, latestVersion, version, warnings }: CheckedSchema): readonly Effect[] {
   if (version !== null) return []
   const place =
     latestVersion === null ? `in subject ${subject}` : `after version ${latestVersion} of subject ${subject}`

@@ -1,7 +1,7 @@
 /** Creates and deletes SCRAM users, and changes their passwords. */
-import { ClientError, deleteUser, describeUser, listAcls, setUserPassword } from '@kavka/client'
+import { ClientError, deleteUser, describeUsers, listAcls, setUserPassword } from '@kavka/client'
 import type { KafkaClient, ScramMechanism, ScramUser } from '@kavka/client'
-import { counted } from '../../diagnosis/wording.ts'
+import { counted, numbered } from '../../diagnosis/wording.ts'
 import type { Change } from '../change.ts'
 import type { Effect, Refusal, Target } from '../plan.ts'
 import { READ_TIMEOUT } from '../topics/existing-topics.ts'
@@ -37,11 +37,12 @@ export interface UserEvidence {
   /** One for each distinct name of the input. An unknown user has no credentials. */
   readonly users: readonly FoundUser[]
   readonly principal: string | null
+  readonly unknown: readonly string[]
 }
 
 interface FoundUser extends ScramUser {
   /** Why a deletion would leave a valid password. */
-  readonly staticPassword?: string | null
+  readonly undeletable?: string | null
   readonly aclCount?: number
 }
 
@@ -59,7 +60,7 @@ export const setUsersChange: Change<UsersInput, UserEvidence, readonly PasswordS
       input.users.map(({ name }) => name),
     ),
 
-  plan(input, { users, principal }) {
+  plan(input, { users, principal, unknown }) {
     const wanted = Map.groupBy(input.users, ({ name }) => name)
     const refusals = users.flatMap((user) => passwordRefusal(wanted.get(user.user)!, user) ?? [])
     const steps = users.map(({ user, credentials }): PasswordStep => {
@@ -76,7 +77,7 @@ export const setUsersChange: Change<UsersInput, UserEvidence, readonly PasswordS
       summary: `${isCreation ? 'Create' : 'Set the password of'} ${usersText(users)}`,
       targets: users.map(userTarget),
       effects: refusals.length > 0 ? [] : steps.flatMap((step) => [...passwordEffects(step, principal)]),
-      unknown: [],
+      unknown,
       refusals,
       steps,
     }
@@ -103,16 +104,16 @@ export const deleteUsersChange: Change<UserDeletion, UserEvidence, readonly stri
     return { ...evidence, users }
   },
 
-  plan(_, { users, principal }) {
-    const refusals = users.flatMap(({ user, credentials, staticPassword }): Refusal[] => {
-      if (staticPassword) return [{ code: 'POLICY_VIOLATION', text: `${staticPassword}.` }]
+  plan(_, { users, principal, unknown }) {
+    const refusals = users.flatMap(({ user, credentials, undeletable }): Refusal[] => {
+      if (undeletable) return [{ code: 'POLICY_VIOLATION', text: `${undeletable}.` }]
       return credentials.length === 0 ? [unknownUser(user)] : []
     })
     return {
       summary: `Delete ${usersText(users)}`,
       targets: users.map(userTarget),
       effects: refusals.length > 0 ? [] : users.flatMap((user) => [...deletionEffects(user, principal)]),
-      unknown: [],
+      unknown,
       refusals,
       steps: users.map(({ user }) => user),
     }
@@ -128,12 +129,10 @@ export const deleteUsersChange: Change<UserDeletion, UserEvidence, readonly stri
 }
 
 async function userEvidence(client: KafkaClient, input: CallerInput, names: readonly string[]): Promise<UserEvidence> {
-  const users = await forEachUser(
-    [...new Set(names)],
-    () => false,
-    (name) => describeUser(client, name),
-  )
-  return { users, principal: callerOf(client, input)?.principal ?? null }
+  const { users, unresponsiveBrokers: ids } = await describeUsers(client, [...new Set(names)])
+  const unknown =
+    ids.length === 0 ? [] : [`Failed to read the users in sasl.jaas.config of ${numbered('broker', ids)}.`]
+  return { users, principal: callerOf(client, input)?.principal ?? null, unknown }
 }
 
 function isCaller(client: KafkaClient, input: CallerInput, name: string): boolean {
