@@ -1,7 +1,9 @@
 import type { Command } from 'commander'
 import { appended } from '../session/client-options.ts'
+import { runLocalChange, withPlanOptions } from '../session/local-change.ts'
+import type { LocalOptions } from '../session/local-change.ts'
 
-interface SecureCommandOptions {
+interface SecureCommandOptions extends LocalOptions {
   readonly host?: readonly string[]
   readonly installedAt?: string
   readonly acls?: boolean
@@ -13,8 +15,7 @@ interface SecureCommandOptions {
 
 /** `kavka secure DIRECTORY`: enables TLS, SASL and ACLs in a cluster's properties files. */
 export function addSecureCommand(program: Command): void {
-  program
-    .command('secure')
+  withPlanOptions(program.command('secure'))
     .argument('<directory>', 'directory with one .properties file per node')
     .option('--host <name>', 'additional host name or IP address for the node certificates; may be repeated', appended)
     .option(
@@ -40,14 +41,18 @@ export function addSecureCommand(program: Command): void {
     )
     .action(async (directory: string, given: SecureCommandOptions) => {
       const { host = [], installedAt, acls, httpTls, metricsAuth, transition } = given
-      const [{ secureDirectory }, { securedText }] = await Promise.all([
+      const [{ prepareSecuring }, { securedText }] = await Promise.all([
         import('../secure/secure-directory.ts'),
         import('../secure/connecting.ts'),
       ])
       const phase = transition === true ? 'transition' : 'closed'
       const protections = { acls, 'http-tls': httpTls, 'metrics-auth': metricsAuth }
       const options = { hosts: host, installedAt: installedAt ?? null, phase, protections } as const
-      const secured = await secureDirectory(directory, { ...options, hasConsole: given.console === true })
-      process.stdout.write(securedText(secured, { phase, directory }))
+      await runLocalChange(
+        given,
+        `Secure the cluster in ${directory}`,
+        () => prepareSecuring(directory, { ...options, hasConsole: given.console === true }),
+        (secured) => securedText(secured, { phase, directory }),
+      )
     })
 }

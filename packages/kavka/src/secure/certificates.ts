@@ -8,6 +8,8 @@ import { loadAuthority, nodeUri } from '@kavka/security'
 import type { CertificateAuthority, KeyGenerator } from '@kavka/security'
 import type { ClusterMember } from '../cluster/cluster-directory.ts'
 import type { LoadedNodeSettings } from '../node/node-settings.ts'
+import { written } from '../session/local-change.ts'
+import type { FileStep } from '../session/local-change.ts'
 import { UsageError } from '../usage-error.ts'
 import { accessOfNode, writeSecret } from './secret-files.ts'
 
@@ -78,6 +80,13 @@ export async function renewCertificate(
     ...validFor(NODE_DAYS),
   })
   writeSecret(path, [key, ...chain].join(''), accessOfNode(file, settings.layout.dataDirectories))
+}
+
+export function certificateStep({ settings }: ClusterMember, security: string): FileStep {
+  return written(
+    certificateFileOf(settings, security),
+    `a new private key and certificate for node ${settings.config.nodeId}`,
+  )
 }
 
 export function certificateFileOf({ config }: LoadedNodeSettings, security: string): string {

@@ -5,6 +5,8 @@ import { fileURLToPath } from 'node:url'
 import { addressText } from '@kavka/client'
 import { readTextFile, servesHttps } from '@kavka/kernel'
 import type { NodeSettings } from '@kavka/node'
+import { written } from '../session/local-change.ts'
+import type { FileStep } from '../session/local-change.ts'
 import { AUTHORITY_FILE } from './certificates.ts'
 import { httpHostOf } from './http-ports.ts'
 import { newSecret, writeSecret } from './secret-files.ts'
@@ -22,6 +24,13 @@ export function scraperOf(nodes: readonly NodeSettings[], security: string): Use
   const file = join(security, SCRAPE_FILE)
   const [, written] = /^ +password: "([\w-]+)"$/m.exec(existsSync(file) ? readTextFile(file) : '') ?? []
   return { name: SCRAPER, password: known?.password ?? written ?? newSecret() }
+}
+
+export function scrapeSteps(security: string): readonly FileStep[] {
+  return [
+    written(join(security, SCRAPE_FILE), `the Prometheus configuration, with the password of ${SCRAPER}`),
+    written(join(security, ALERTS_FILE), 'the alert rules'),
+  ]
 }
 
 /** Writes the configuration and the alert rules. Returns the configuration's path, or null if no node has a port. */

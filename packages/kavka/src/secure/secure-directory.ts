@@ -2,6 +2,7 @@
  * Secures the cluster whose properties files are in a directory. A second run renews the certificates and keeps
  * everything else.
  */
+import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { addressText } from '@kavka/client'
 import { makeDirectory, parseProperties, readTextFile, servesHttps } from '@kavka/kernel'
@@ -12,6 +13,7 @@ import type { ClusterMember } from '../cluster/cluster-directory.ts'
 import { refuseUnreachableNode } from '../node/default-listeners.ts'
 import { settingsOf } from '../node/node-settings.ts'
 import { readSettingsFile } from '../node/properties-files.ts'
+import type { LocalChange } from '../session/local-change.ts'
 import { AUTHORITY_FILE, authorityIn, certificateFileOf, ownHostName, renewCertificate } from './certificates.ts'
 import { administratorIn, isSecured, remarksOf, userIn, withEarlierChoices } from './earlier-choices.ts'
 import { httpLines } from './http-lines.ts'
@@ -21,6 +23,8 @@ import { protectionRemarks, protectionsOf } from './protections.ts'
 import type { NodeProtections } from './protections.ts'
 import { scraperOf, writeScrapeConfiguration } from './scrape-configuration.ts'
 import { accessOfNode, newSecret, ownerOf, writeSecret } from './secret-files.ts'
+import { securePlan } from './planned-files.ts'
+import type { PropertiesEdit } from './planned-files.ts'
 import { ADMINISTRATOR_FILE, SECURITY_DIRECTORY, securityDirectoryIn } from './secured-directory.ts'
 import { allowEveryoneLines, allowsEveryone, clientLines, securedLines } from './secured-lines.ts'
 import type { Secrets, SecureOptions, User } from './secured-lines.ts'
@@ -50,24 +54,28 @@ export async function secureDirectory(
   given: SecureOptions,
   newKey?: KeyGenerator,
 ): Promise<SecuredCluster> {
+  return (await prepareSecuring(directory, given, newKey)).apply()
+}
+
+export async function prepareSecuring(
+  directory: string,
+  given: SecureOptions,
+  newKey?: KeyGenerator,
+): Promise<LocalChange<SecuredCluster>> {
   const members = readClusterDirectory(directory)
   for (const { settings } of members) refuseUnreachableNode(settings.layout, settings.givenKeys)
   const here = securityDirectoryIn(directory)
   const options = withEarlierChoices(given, members, here)
   const there = options.installedAt === null ? here : join(options.installedAt, SECURITY_DIRECTORY)
   const protections = members.map((member) => protectionsOf(member, members, options))
-  makeDirectory(here, 0o755)
-  const authority = await authorityIn(here, newKey)
+  const existing = existsSync(join(here, AUTHORITY_FILE)) ? await authorityIn(here, newKey) : null
   const secured = members.filter(isSecured)
   const secrets = secretsOf(secured[0]?.settings)
   const nodes = members.map(({ settings }) => settings)
   const scraper = scraperOf(nodes, here)
   const httpPorts = httpPortsOf(nodes)
-  const written: NodeSettings[] = []
-  const replacedStores: string[] = []
-  for (const [index, member] of members.entries()) {
+  const edits = members.map((member, index): PropertiesEdit => {
     const { file, settings } = member
-    await renewCertificate(member, authority, { security: here, hosts: [...options.hosts, ownHostName()] })
     // A node added to a secured cluster inherits the security settings of the others.
     const models = isSecured(member) ? [member] : secured
     const { config } = (models[0] ?? member).settings
@@ -79,18 +87,38 @@ export async function secureDirectory(
       ...httpLines(member, { protections: own, isConsoleRequested: options.hasConsole === true, models, scraper }),
       ['kavka.http.port', String(httpPorts[index])],
     ])
-    const access = accessOfNode(file, settings.layout.dataDirectories)
-    const text = readTextFile(file)
-    if (replacesStore(text, lines)) replacedStores.push(file)
-    writeSecret(file, withSecuredLines(text, lines, [...protectionRemarks(own), ...remarksOf(options)]), access)
-    // Validate the result now instead of at the next start.
-    written.push(settingsOf(readSettingsFile(file), file))
+    const before = readTextFile(file)
+    const after = withSecuredLines(before, lines, [...protectionRemarks(own), ...remarksOf(options)])
+    return { member, before, after, replacesStore: replacesStore(before, lines) }
+  })
+  // After `kavka user set-password`, only the client file can have the current password.
+  const administrator = (secured.length > 0 ? administratorIn(here) : null) ?? secrets.administrator
+  const isScraped = httpPorts.some((port) => port > 0)
+  return {
+    ...securePlan(edits, { security: here, isScraped, isTransition: options.phase === 'transition' }),
+    async apply() {
+      makeDirectory(here, 0o755)
+      const authority = existing ?? (await authorityIn(here, newKey))
+      for (const { member, after } of edits) {
+        await renewCertificate(member, authority, { security: here, hosts: [...options.hosts, ownHostName()] })
+        writeSecret(member.file, after, accessOfNode(member.file, member.settings.layout.dataDirectories))
+      }
+      return { ...writeClientFiles(edits, { here, there, administrator, scraper }), protections }
+    },
   }
+}
+
+function writeClientFiles(
+  edits: readonly PropertiesEdit[],
+  cluster: { readonly here: string; readonly there: string; readonly administrator: User; readonly scraper: User },
+): Omit<SecuredCluster, 'protections'> {
+  const { here, there, administrator, scraper } = cluster
+  const members = edits.map(({ member }) => member)
+  // Validate the result now instead of at the next start.
+  const written = members.map(({ file }) => settingsOf(readSettingsFile(file), file))
   const brokers = brokersOf(members)
   const clientFile = join(here, ADMINISTRATOR_FILE)
   const authorityFile = join(here, AUTHORITY_FILE)
-  // After `kavka user set-password`, only the client file can have the current password.
-  const administrator = (secured.length > 0 ? administratorIn(here) : null) ?? secrets.administrator
   writeSecret(
     clientFile,
     withSecuredLines(
@@ -105,11 +133,10 @@ export async function secureDirectory(
     authorityFile,
     clientFile,
     administrator,
-    protections,
     allowsEveryone: written.some(({ config }) => allowsEveryone(config)),
     scrapeFile: writeScrapeConfiguration(written, { security: here, scraper, access: ownerOf(members[0]!.file) }),
     consoleUrl: consoleUrlOf(written),
-    replacedStores,
+    replacedStores: edits.filter((edit) => edit.replacesStore).map(({ member }) => member.file),
   }
 }
 

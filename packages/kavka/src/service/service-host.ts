@@ -12,11 +12,13 @@ export interface ServiceUser {
   readonly gid: number
 }
 
-export function requireSystemd(): void {
+/** Returns null if this process can manage services. */
+export function systemdProblem(): string | null {
   if (process.getuid?.() !== 0)
-    throw new UsageError('kavka: installing a service requires root: use sudo, or use --print to show the unit file')
+    return 'installing a service requires root: use sudo, or use --print to show the unit file'
   if (!existsSync('/run/systemd/system'))
-    throw new UsageError('kavka: systemd is not running on this host; use --print to show the unit file')
+    return 'systemd is not running on this host; use --print to show the unit file'
+  return null
 }
 
 /** Creates a system user without a login shell, unless the user exists. */
@@ -37,7 +39,7 @@ export function ensureUser(name: string): ServiceUser {
   return userNamed(name)!
 }
 
-function userNamed(name: string): ServiceUser | null {
+export function userNamed(name: string): ServiceUser | null {
   const { status, stdout } = spawnSync('getent', ['passwd', name], { encoding: 'utf8' })
   if (status !== 0) return null
   const [, , uid, gid] = stdout.split(':')

@@ -25,7 +25,11 @@ export async function planChange<Input, Evidence, Steps, Result, Client>(
   isShown = true,
 ): Promise<ShownPlan<Input, Steps>> {
   const plan = change.plan(input, await change.read(client, input, isShown))
-  return { id: hash('sha256', JSON.stringify([plan.targets, plan.steps]), 'base64url').slice(0, 22), ...plan }
+  return { id: planId(plan), ...plan }
+}
+
+export function planId({ targets, steps }: Pick<Plan<object, unknown>, 'targets' | 'steps'>): string {
+  return hash('sha256', JSON.stringify([targets, steps]), 'base64url').slice(0, 22)
 }
 
 /**

@@ -1,15 +1,22 @@
 import { resolve } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import type { Command } from 'commander'
 import { parseBrokerAddress } from '@kavka/client'
 import { table } from '../../output/table.ts'
 import { appended, pairsOf } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { DEFAULT_BROKERS, withDefaultPort } from '../../session/default-brokers.ts'
-import { profileNamed, readProfiles, writeProfiles } from '../../session/profiles.ts'
-import type { Profile } from '../../session/profiles.ts'
+import { runLocalChange, withPlanOptions, written } from '../../session/local-change.ts'
+import type { LocalChange, LocalOptions } from '../../session/local-change.ts'
+import { profileNamed, profilesFile, readProfiles, writeProfiles } from '../../session/profiles.ts'
+import type { Profile, Profiles } from '../../session/profiles.ts'
 import { propertiesIn } from '../../session/property-sources.ts'
 import { expandUnits } from '../../units.ts'
 import { UsageError } from '../../usage-error.ts'
+
+interface CreateOptions extends ClientOptions, LocalOptions {
+  readonly replace?: true
+}
 
 /** `kavka profile …`: named connection settings for clusters. */
 export function addProfileCommands(program: Command): void {
@@ -18,43 +25,72 @@ export function addProfileCommands(program: Command): void {
     .description('manage named connection profiles (broker addresses and client properties)')
   addCreate(profile)
   addList(profile)
-  profile
-    .command('use <name>')
+  withPlanOptions(profile.command('use <name>'))
     .description('make a profile the current one')
-    .action((name: string) => {
-      const profiles = readProfiles()
-      const { brokers } = profileNamed(name, profiles)
-      writeProfiles({ ...profiles, current: name })
-      process.stdout.write(inUse(name, brokers))
-    })
-  profile
-    .command('delete <name>')
+    .action((name: string, options: LocalOptions) =>
+      runLocalChange(options, `Use profile ${name}`, () => selection(name), String),
+    )
+  withPlanOptions(profile.command('delete <name>'))
     .description('delete a profile')
-    .action((name: string) => {
-      const before = readProfiles()
-      profileNamed(name, before)
-      const { [name]: _, ...profiles } = before.profiles
-      const wasInUse = before.current === name
-      writeProfiles({ ...before, profiles, current: wasInUse ? null : before.current })
-      process.stdout.write(
-        `Deleted profile ${name}.${wasInUse ? ` No profile is selected; commands connect to ${DEFAULT_BROKERS}.` : ''}\n`,
-      )
-    })
+    .action((name: string, options: LocalOptions) =>
+      runLocalChange(options, `Delete profile ${name}`, () => deletion(name), String),
+    )
 }
 
 function addCreate(profile: Command): void {
-  profile
-    .command('create <name>')
+  withPlanOptions(profile.command('create <name>'))
     .description('create a profile and make it the current one')
     .option('-b, --brokers <addresses>', 'bootstrap servers, as host[:port],… (default: those of --command-config)')
     .option('--command-config <file>', 'Kafka client properties file, which each command reads')
     .option('-X, --property <key=value>', 'Kafka client property; may be repeated', appended)
-    .action((name: string, options: ClientOptions) => {
-      const created = profileOf(options)
-      const before = readProfiles()
-      writeProfiles({ ...before, current: name, profiles: { ...before.profiles, [name]: created } })
-      process.stdout.write(inUse(name, created.brokers))
-    })
+    .option('--replace', 'overwrite a profile that has this name and other settings')
+    .action((name: string, options: CreateOptions) =>
+      runLocalChange(options, `Create profile ${name}`, () => creation(name, options), String),
+    )
+}
+
+function creation(name: string, options: CreateOptions): LocalChange<string> {
+  const created = profileOf(options)
+  const before = readProfiles()
+  const overwrites = Object.hasOwn(before.profiles, name) && !isDeepStrictEqual(before.profiles[name], created)
+  const after = { ...before, current: name, profiles: { ...before.profiles, [name]: created } }
+  const content = `${overwrites ? 'replaces' : 'adds'} and selects profile ${name} (${created.brokers})`
+  const text = `Profile ${name} already exists with other settings, which would be lost.`
+  return {
+    ...rewrite(after, content, inUse(name, created.brokers)),
+    refusals:
+      overwrites && options.replace !== true ? [{ code: 'DUPLICATE_RESOURCE', text, allowedBy: 'replace' }] : [],
+  }
+}
+
+function selection(name: string): LocalChange<string> {
+  const before = readProfiles()
+  const { brokers } = profileNamed(name, before)
+  return rewrite({ ...before, current: name }, `selects profile ${name} (${brokers})`, inUse(name, brokers))
+}
+
+function deletion(name: string): LocalChange<string> {
+  const before = readProfiles()
+  const { brokers } = profileNamed(name, before)
+  const { [name]: _, ...profiles } = before.profiles
+  const wasInUse = before.current === name
+  const fallback = `No profile is selected; commands connect to ${DEFAULT_BROKERS}.`
+  const after = { ...before, profiles, current: wasInUse ? null : before.current }
+  const content = `removes profile ${name} (${brokers}) with its client properties`
+  return {
+    ...rewrite(after, content, `Deleted profile ${name}.${wasInUse ? ` ${fallback}` : ''}\n`),
+    effects: wasInUse ? [{ kind: 'affects', text: fallback }] : [],
+  }
+}
+
+function rewrite(profiles: Profiles, content: string, report: string): LocalChange<string> {
+  return {
+    files: [written(profilesFile(), content)],
+    apply() {
+      writeProfiles(profiles)
+      return report
+    },
+  }
 }
 
 function profileOf({ brokers: given, commandConfig, property }: ClientOptions): Profile {

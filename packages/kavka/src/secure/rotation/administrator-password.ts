@@ -6,6 +6,8 @@ import type { KafkaClient } from '@kavka/client'
 import { readTextFile } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import { SCRAM_MECHANISMS } from '@kavka/security'
+import { written } from '../../session/local-change.ts'
+import type { LocalChange } from '../../session/local-change.ts'
 import { UsageError } from '../../usage-error.ts'
 import { userInFile } from '../earlier-choices.ts'
 import { withSecuredValues } from '../properties-text.ts'
@@ -22,10 +24,10 @@ export type OpenClient = (file: string) => KafkaClient
  * The new password is stored in a file before the cluster learns it. An interrupted run therefore cannot lose it, and
  * the next run completes the change.
  */
-export async function rotateAdministratorPassword(
+export function rotateAdministratorPassword(
   { members, security }: SecuredDirectory,
   open: OpenClient,
-): Promise<User> {
+): LocalChange<User> {
   const file = join(security, ADMINISTRATOR_FILE)
   const nextFile = `${file}.next`
   const current = userInFile(file)
@@ -48,16 +50,24 @@ export async function rotateAdministratorPassword(
     for (const member of members) changeSecuredValues(member, values)
     renameSync(nextFile, file)
   }
-  try {
-    await change(file).catch((error: unknown) => {
-      if (wasInterrupted && error instanceof AuthenticationError) return change(nextFile)
-      throw error
-    })
-  } catch (error) {
-    // This error follows the change. It reports a PLAIN password that the operator added to a node's settings.
-    if (error instanceof BrokerError && error.code === ErrorCode.POLICY_VIOLATION) updateFiles()
-    throw error
+  const content = `the new password of ${next.name}`
+  const text = `Sets a new password for user ${next.name} in the running cluster, which then rejects the old one.`
+  return {
+    files: [...members.map((member) => written(member.file, content)), written(file, content)],
+    effects: [{ kind: 'revokes', text }],
+    async apply() {
+      try {
+        await change(file).catch((error: unknown) => {
+          if (wasInterrupted && error instanceof AuthenticationError) return change(nextFile)
+          throw error
+        })
+      } catch (error) {
+        // This error follows the change. It reports a PLAIN password that the operator added to a node's settings.
+        if (error instanceof BrokerError && error.code === ErrorCode.POLICY_VIOLATION) updateFiles()
+        throw error
+      }
+      updateFiles()
+      return next
+    },
   }
-  updateFiles()
-  return next
 }

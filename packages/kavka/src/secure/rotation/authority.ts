@@ -7,6 +7,8 @@ import { existsSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { readTextFile } from '@kavka/kernel'
 import type { KeyGenerator } from '@kavka/security'
+import { removed, written } from '../../session/local-change.ts'
+import type { LocalChange } from '../../session/local-change.ts'
 import { UsageError } from '../../usage-error.ts'
 import {
   AUTHORITY_FILE,
@@ -15,6 +17,7 @@ import {
   authorityIn,
   certificateFileOf,
   certificatesIn,
+  certificateStep,
   isKeyOf,
   newAuthority,
   renewCertificate,
@@ -26,36 +29,54 @@ import { requireOfRunningNodes } from './running-nodes.ts'
 export const NEXT_KEY_FILE = 'authority-next-key.pem'
 
 /** This step does not need the key of the old CA, so a CA whose key is lost can be replaced too. */
-export async function trustNewAuthority({ security }: SecuredDirectory, newKey?: KeyGenerator): Promise<void> {
+export function trustNewAuthority({ security }: SecuredDirectory, newKey?: KeyGenerator): LocalChange<void> {
   const store = trustStoreIn(security)
-  if (store.authorities.length > 1) return
+  if (store.authorities.length > 1) return { files: [], apply() {} }
   if (store.text.includes('-----BEGIN X509 CRL-----')) {
     throw new UsageError(
       `kavka: ${store.file} contains a certificate revocation list (CRL), so the nodes would reject the new CA, which has none. ` +
         'Remove the CRL for the rotation, and block the revoked principals with DENY ACLs meanwhile; nothing was changed',
     )
   }
-  const { own } = await newAuthority(newKey)
-  writeSecret(join(security, NEXT_KEY_FILE), own.key, ownerOf(store.file))
-  writeSecret(store.file, `${store.text.trimEnd()}\n${own.chain[0]!}`, accessOf(store.file))
+  return {
+    files: [
+      written(join(security, NEXT_KEY_FILE), 'the private key of a new CA'),
+      written(store.file, 'the certificates of the old and the new CA'),
+    ],
+    async apply() {
+      const { own } = await newAuthority(newKey)
+      writeSecret(join(security, NEXT_KEY_FILE), own.key, ownerOf(store.file))
+      writeSecret(store.file, `${store.text.trimEnd()}\n${own.chain[0]!}`, accessOf(store.file))
+    },
+  }
 }
 
-export async function switchToNewAuthority(
+export function switchToNewAuthority(
   { members, security }: SecuredDirectory,
   newKey?: KeyGenerator,
-): Promise<void> {
+): LocalChange<void> {
   const [, next] = bothAuthorities(trustStoreIn(security))
   const [key, nextKey] = [join(security, AUTHORITY_KEY_FILE), join(security, NEXT_KEY_FILE)]
   const found = [nextKey, key].find((file) => existsSync(file) && isKeyOf(next, readTextFile(file)))
   if (found === undefined)
     throw new UsageError(`kavka: the private key of the new CA is missing. Restore ${nextKey}; nothing was changed`)
-  renameSync(found, key)
-  const authority = await authorityIn(security, newKey)
-  for (const member of members) await renewCertificate(member, authority, { security, hosts: [] })
+  const keySteps = [
+    written(key, "the new CA's private key instead of the old one"),
+    removed(nextKey, `moved to ${AUTHORITY_KEY_FILE}`),
+  ]
+  return {
+    files: [...(found === key ? [] : keySteps), ...members.map((member) => certificateStep(member, security))],
+    effects: [{ kind: 'revokes', text: `Nodes and clients that lack the current ${AUTHORITY_FILE} cannot connect.` }],
+    async apply() {
+      renameSync(found, key)
+      const authority = await authorityIn(security, newKey)
+      for (const member of members) await renewCertificate(member, authority, { security, hosts: [] })
+    },
+  }
 }
 
-/** Returns a warning, or an empty string. */
-export async function distrustOldAuthority({ members, security }: SecuredDirectory): Promise<string> {
+/** The result is a warning, or an empty string. */
+export async function distrustOldAuthority({ members, security }: SecuredDirectory): Promise<LocalChange<string>> {
   const store = trustStoreIn(security)
   const [old, next] = bothAuthorities(store)
   const { publicKey } = new X509Certificate(next)
@@ -70,8 +91,15 @@ export async function distrustOldAuthority({ members, security }: SecuredDirecto
     problem:
       'still presents a certificate of the old CA. Copy its certificate to its host, and wait five seconds for the reload',
   })
-  writeSecret(store.file, store.text.replace(old, '').trimStart(), accessOf(store.file))
-  return warning
+  return {
+    files: [written(store.file, 'without the certificate of the old CA')],
+    effects: [{ kind: 'revokes', text: 'Certificates that the old CA issued are rejected, also those of clients.' }],
+    unknown: warning === '' ? [] : [warning.trim()],
+    apply() {
+      writeSecret(store.file, store.text.replace(old, '').trimStart(), accessOf(store.file))
+      return warning
+    },
+  }
 }
 
 interface TrustStore {

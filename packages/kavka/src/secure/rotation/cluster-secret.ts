@@ -6,6 +6,8 @@
 import { join } from 'node:path'
 import { readTextFile } from '@kavka/kernel'
 import { greet, GreetingError } from '@kavka/security'
+import { written } from '../../session/local-change.ts'
+import type { LocalChange } from '../../session/local-change.ts'
 import { UsageError } from '../../usage-error.ts'
 import { AUTHORITY_FILE } from '../certificates.ts'
 import { newSecret } from '../secret-files.ts'
@@ -15,13 +17,18 @@ import { ALTERNATE_SECRET, SECRET } from '../secured-lines.ts'
 import { requireOfRunningNodes } from './running-nodes.ts'
 import type { NodeCheck } from './running-nodes.ts'
 
-export function startSecretRotation(directory: SecuredDirectory): void {
+export function startSecretRotation(directory: SecuredDirectory): LocalChange<void> {
   const next = nextSecretOf(directory) ?? newSecret()
-  for (const member of directory.members) changeSecuredValues(member, new Map([[ALTERNATE_SECRET, next]]))
+  return {
+    files: directory.members.map(({ file }) => written(file, `the new secret in ${ALTERNATE_SECRET}`)),
+    apply() {
+      for (const member of directory.members) changeSecuredValues(member, new Map([[ALTERNATE_SECRET, next]]))
+    },
+  }
 }
 
-/** Returns a warning, or an empty string. */
-export async function finishSecretRotation(directory: SecuredDirectory): Promise<string> {
+/** The result is a warning, or an empty string. */
+export async function finishSecretRotation(directory: SecuredDirectory): Promise<LocalChange<string>> {
   const secret = nextSecretOf(directory)
   if (secret === null)
     throw new UsageError(
@@ -47,8 +54,17 @@ export async function finishSecretRotation(directory: SecuredDirectory): Promise
     [SECRET, secret],
     [ALTERNATE_SECRET, null],
   ])
-  for (const member of directory.members) changeSecuredValues(member, values)
-  return warning
+  const text =
+    'After the nodes restart, they reject the old secret and the delegation tokens that were derived from it.'
+  return {
+    files: directory.members.map(({ file }) => written(file, `the new secret in ${SECRET}, without the old one`)),
+    effects: [{ kind: 'revokes', text }],
+    unknown: warning === '' ? [] : [warning.trim()],
+    apply() {
+      for (const member of directory.members) changeSecuredValues(member, values)
+      return warning
+    },
+  }
 }
 
 function nextSecretOf({ members }: SecuredDirectory): string | null {
