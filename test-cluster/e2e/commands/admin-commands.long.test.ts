@@ -79,6 +79,11 @@ test(
     await run('user create ada', 'first\n')
     expect(await errorOf('user create ada', 'x')).toContain('already exists')
     expect(await errorOf(`produce secured a ${asAda('first')}`)).toContain('not authorized')
+    expect(await errorOf('acl create user:ada --producer --topic secured')).toContain('use User:ada')
+    expect(await json('acl create ada --deny -o read --topic secured --dry-run')).toMatchObject({
+      effects: [{ kind: 'revokes' }],
+      unknown: [],
+    })
     await run('acl create ada --producer --topic sec --prefix')
     await run(`user set-password ada -m scram-sha-256 --password-file ${fileOf('password', 'second\n')}`)
     await run(`produce secured a ${asAda('second')}`)

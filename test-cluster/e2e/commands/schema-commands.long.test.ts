@@ -77,7 +77,13 @@ test(
 
     save('proto/shop/money.proto', money('double cents = 1;'))
     expect(kavka(`schema check ${order}`, 2)).toMatch(/incompatible with orders-value.\n.*shop.Money.cents/)
-    expect(kavka(`schema register ${order}`, 1)).toContain('Nothing was registered')
+    expect(kavka(`schema register ${order}`, 1)).toContain('is incompatible with orders-value')
+
+    expect(kavka('schema register shop/money.proto proto/shop/money.proto --compatibility none --dry-run')).toMatch(
+      /from BACKWARD to NONE.*\n.*after version 1 of subject shop\/money.proto/,
+    )
+    expect(kavka('schema delete shop/money.proto --dry-run', 1)).toContain('is referenced by other schemas (ID 2)')
+    expect(kavka('schema delete orders-value --permanent --dry-run')).toContain('schema ID 2 become unreadable')
 
     save('proto/shop/money.proto', money('int32 cents = 1;'))
     expect(kavka(`schema check ${order} --strict`, 2)).toMatch(
@@ -131,9 +137,10 @@ test(
 
     const target = `--registry ${secured.httpAddress(1).replace('http:', 'https:')}`
     const admin = `${target} --command-config ${join(secured.directory, 'security/admin.properties')}`
-    const run = (): unknown =>
-      JSON.parse(kavka(`schema import --from ${open.httpAddress(1)} ${admin} --include planned --json`))
+    const run = (more = ''): unknown =>
+      JSON.parse(kavka(`schema import --from ${open.httpAddress(1)} ${admin} --include planned --json${more}`))
     expect(kavka(`schema list ${target}`, 1)).toContain('ssl.truststore.location')
+    expect(run(' --dry-run')).toMatchObject({ dryRun: true, imported: 9, refusals: [] })
     expect(run()).toMatchObject({ imported: 9, softDeleted: 1, configs: 3, modes: 1 })
     kavka('schema delete orders-value 1')
     await rest('DELETE', '/subjects/shop%2Fmoney.proto/versions/1')

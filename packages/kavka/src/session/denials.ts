@@ -1,11 +1,9 @@
 /** Adds the principal and the remedy to a denial on a group or on the cluster, which the broker's response omits. */
-import type { KafkaClient } from '@kavka/client'
+import { principalOfCredentials } from '@kavka/operations'
+import type { Credentials } from '@kavka/operations'
 import { ErrorCode } from '@kavka/protocol'
-import { parseLoginModules } from '@kavka/security'
 import { commandName, shellWord } from '../command-name.ts'
 import { UsageError } from '../usage-error.ts'
-
-type Credentials = Pick<KafkaClient['config'], 'securityProtocol' | 'saslMechanism' | 'saslJaasConfig'>
 
 class DeniedError extends UsageError {
   /** `group` is null if its name is unknown. */
@@ -35,21 +33,11 @@ export function withRemedy(error: unknown, credentials: Credentials): unknown {
           resource.group === null ? 'the group' : `group ${resource.group}`,
           `--group ${shellWord(resource.group ?? 'GROUP')}`,
         ]
-  const principal = principalOf(credentials)
+  const principal = principalOfCredentials(credentials)
   const subject =
     principal ?? `The principal of your ${credentials.securityProtocol === 'SSL' ? 'connection' : 'token'}`
   const grant = `${commandName()} acl create ${shellWord(principal ?? 'PRINCIPAL')} ${option} --operation OPERATION`
   return new UsageError(
     `${error.message.replace(/\.$/, '')}.\n${subject} lacks a permission on ${target}; grant access with \`${grant}\`. The audit log names the operation.`,
   )
-}
-
-/** Returns null if only the broker knows the principal, because it comes from a certificate or a token. */
-function principalOf({ securityProtocol, saslMechanism, saslJaasConfig }: Credentials): string | null {
-  if (securityProtocol === 'PLAINTEXT') return 'User:ANONYMOUS'
-  if (securityProtocol === 'SSL' || saslMechanism.toUpperCase() === 'OAUTHBEARER') return null
-  const modules = parseLoginModules(saslJaasConfig ?? '')
-  const options = modules.ok ? modules.value[0]?.options : undefined
-  const name = options?.get('username')
-  return name === undefined || options?.get('tokenauth')?.toLowerCase() === 'true' ? null : `User:${name}`
 }

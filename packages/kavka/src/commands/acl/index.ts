@@ -1,26 +1,27 @@
 import type { Command } from 'commander'
-import { createAcls, deleteAcls } from '@kavka/client'
-import type { Acl } from '@kavka/client'
-import { confirm } from '../../output/confirm.ts'
-import type { ConfirmOptions } from '../../output/confirm.ts'
+import { BrokerError, listAcls } from '@kavka/client'
+import type { Acl, KafkaClient } from '@kavka/client'
+import { ACLS_DISABLED, createAclsChange, deleteAclsChange } from '@kavka/operations'
+import { ErrorCode } from '@kavka/protocol'
 import { objectTable } from '../../output/table.ts'
 import { appended, clientCommand } from '../../session/client-options.ts'
-import type { ClientOptions } from '../../session/client-options.ts'
+import { changeCommand, runChange } from '../../session/run-change.ts'
+import type { ChangeOptions } from '../../session/run-change.ts'
 import { runAndPrint } from '../../session/session.ts'
-import { visibleText } from '@kavka/kernel'
 import { UsageError } from '../../usage-error.ts'
-import { checkAcls, sortedAcls } from './requests.ts'
 import { aclsToCreate, deleteFilter, listFilter } from './selection.ts'
 import type { Selection } from './selection.ts'
 
-type AclOptions = ClientOptions & Selection & ConfirmOptions
+type AclOptions = ChangeOptions & Selection
 
 export function addAclCommands(program: Command): void {
   const acl = program.command('acl').description('list, create and delete access control lists (ACLs)')
-  aclCommand(
-    acl,
-    'list [principals...]',
-    'list the ACLs that affect the given principals and resources, including wildcard and prefixed ACLs',
+  withSelection(
+    clientCommand(
+      acl,
+      'list [principals...]',
+      'list the ACLs that affect the given principals and resources, including wildcard and prefixed ACLs',
+    ),
   )
     .option('--deny', 'list only DENY ACLs')
     .action((principals: readonly string[], options: AclOptions) =>
@@ -37,16 +38,13 @@ export function addAclCommands(program: Command): void {
     .option('--deny', 'deny the operations instead of allowing them')
     .action((principals: readonly string[], options: AclOptions) => {
       const acls = aclsToCreate(principals, options)
-      return runAndPrint(options, async (client) => {
-        checkAcls(acls, await createAcls(client, acls), 'created')
-        return { json: acls, text: textOf(acls) }
-      })
+      return runAndPrint(options, (client) =>
+        runChange(client, options, createAclsChange, { acls }, () => ({ json: acls, text: textOf(acls) })),
+      )
     })
   aclCommand(acl, 'delete [principals...]', 'delete the ALLOW ACLs that match the given principals and options exactly')
     .option('--deny', 'delete DENY ACLs instead')
-    .option('--dry-run', 'show the matching ACLs without deleting them')
-    .option('-y, --yes', 'skip the confirmation prompt')
-    .action((principals: readonly string[], options: AclOptions & { readonly dryRun?: true }) => {
+    .action((principals: readonly string[], options: AclOptions) => {
       const matches = deleteFilter(principals, options)
       return runAndPrint(options, async (client) => {
         const acls = (await sortedAcls(client)).filter(matches)
@@ -54,19 +52,19 @@ export function addAclCommands(program: Command): void {
           throw new UsageError(
             'kavka: no ACL matches; DENY ACLs require --deny, and prefixed resources require --prefix',
           )
-        if (options.dryRun === true) {
-          process.stderr.write('Dry run: no ACLs were deleted.\n')
-        } else {
-          await confirm(`${visibleText(textOf(acls))}Delete these ACLs?`, options)
-          checkAcls(acls, await deleteAcls(client, acls), 'deleted')
-        }
-        return { json: acls, text: textOf(acls) }
+        const { text } = await runChange(client, options, deleteAclsChange, { acls }, () => ({ json: null, text: '' }))
+        // The JSON is the list of ACLs in a dry run too, so that a script can check what it would delete.
+        return { json: acls, text: textOf(acls) + text }
       })
     })
 }
 
 function aclCommand(acl: Command, nameAndArguments: string, description: string): Command {
-  return clientCommand(acl, nameAndArguments, description)
+  return withSelection(changeCommand(acl, nameAndArguments, description))
+}
+
+function withSelection(command: Command): Command {
+  return command
     .option('-t, --topic <name>', "a topic, or '*'; may be repeated", appended)
     .option('-g, --group <name>', "a group, or '*'; may be repeated", appended)
     .option('--transactional-id <id>', "a transactional ID, or '*'; may be repeated", appended)
@@ -78,6 +76,14 @@ function aclCommand(acl: Command, nameAndArguments: string, description: string)
     .option('--producer', 'Write, Describe and Create on topics; Write and Describe on transactional IDs')
     .option('--consumer', 'Read and Describe on topics; Read on groups')
     .option('--host <address>', 'a client IP address or CIDR range (default: any); may be repeated', appended)
+}
+
+async function sortedAcls(client: KafkaClient): Promise<readonly Acl[]> {
+  const acls = await listAcls(client).catch((error: unknown) => {
+    const isDisabled = error instanceof BrokerError && error.code === ErrorCode.SECURITY_DISABLED
+    throw isDisabled ? new UsageError(`kavka: ${ACLS_DISABLED}`) : error
+  })
+  return acls.toSorted((a, b) => (Object.values(a).join(' ') < Object.values(b).join(' ') ? -1 : 1))
 }
 
 function textOf(acls: readonly Acl[]): string {

@@ -22,12 +22,7 @@ test.each<[Selection, string]>([
   [{ producer: true }, 'specify a resource'],
   [{ topic: ['t'] }, 'specify --operation'],
   [{ topic: ['t'], operation: ['any'] }, "unknown operation 'any'"],
-  [{ group: ['g'], operation: ['read,write'] }, 'WRITE does not apply'],
   [{ group: ['g'], producer: true }, '--producer does not apply'],
-  [
-    { topic: ['t'], producer: true, deny: true, host: ['::1', '10.0.0.0/8', 'localhost'] },
-    "invalid --host 'localhost'",
-  ],
 ])('create rejects %j', (selection, message) => {
   expect(() => aclsToCreate(['ada'], selection)).toThrow(message)
 })

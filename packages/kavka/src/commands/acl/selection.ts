@@ -1,8 +1,9 @@
 /** Derives ACLs, or a filter for ACLs, from a command line. */
-import { isIP } from 'node:net'
 import { ACL_OPERATIONS, ACL_SUPPORTED_OPERATIONS } from '@kavka/client'
 import type { Acl, AclOperation, AclResourceType } from '@kavka/client'
 import { isInAddressRange } from '@kavka/kernel'
+import { ACL_ROLES, aclPrincipalOf } from '@kavka/operations'
+import type { AclResource } from '@kavka/operations'
 import { UsageError } from '../../usage-error.ts'
 
 export interface Selection {
@@ -20,12 +21,6 @@ export interface Selection {
   readonly deny?: true
 }
 
-type Resource = Pick<Acl, 'resourceType' | 'resourceName' | 'patternType'>
-type Role = Partial<Record<AclResourceType, readonly AclOperation[]>>
-
-/** The same operations as `kafka-acls --producer` and `--consumer`. */
-const PRODUCER: Role = { TOPIC: ['WRITE', 'DESCRIBE', 'CREATE'], TRANSACTIONAL_ID: ['WRITE', 'DESCRIBE'] }
-const CONSUMER: Role = { TOPIC: ['READ', 'DESCRIBE'], GROUP: ['READ'] }
 const OPERATIONS = ACL_OPERATIONS.filter((name) => name !== 'UNKNOWN' && name !== 'ANY')
 
 export function aclsToCreate(principals: readonly string[], selection: Selection): readonly Acl[] {
@@ -33,24 +28,17 @@ export function aclsToCreate(principals: readonly string[], selection: Selection
   if (resources.length === 0)
     throw new UsageError('kavka: specify a resource, such as --topic, --group, --transactional-id or --cluster')
   if (!hasOperations(selection)) throw new UsageError('kavka: specify --operation, --producer or --consumer')
-  // The controller validates ranges. Like Kafka, it accepts a host name, which never matches a client.
-  const hostName = selection.host?.find((host) => host !== '*' && !host.includes('/') && isIP(host) === 0)
-  if (hostName !== undefined)
-    throw new UsageError(
-      `kavka: invalid --host '${hostName}': expected an IP address or a CIDR range, such as 10.0.0.0/8; ACLs do not match host names`,
-    )
   const permission = selection.deny === true ? 'DENY' : 'ALLOW'
   return resources.flatMap((resource) => {
     const operations = operationsOn(resource.resourceType, selection)
     const supported = ACL_SUPPORTED_OPERATIONS[resource.resourceType] ?? []
-    const unsupported = operations.find((one) => !supported.includes(one))
-    if (unsupported !== undefined || operations.length === 0) {
+    if (operations.length === 0) {
       throw new UsageError(
-        `kavka: ${unsupported ?? (selection.producer === true ? '--producer' : '--consumer')} does not apply to resource type ${resource.resourceType}, which supports ${supported.join(', ')}`,
+        `kavka: ${selection.producer === true ? '--producer' : '--consumer'} does not apply to resource type ${resource.resourceType}, which supports ${supported.join(', ')}`,
       )
     }
     return principals
-      .map(principalOf)
+      .map(aclPrincipalOf)
       .flatMap((principal) =>
         (selection.host ?? ['*']).flatMap((host) =>
           operations.map((operation): Acl => ({ principal, host, ...resource, operation, permission })),
@@ -61,7 +49,7 @@ export function aclsToCreate(principals: readonly string[], selection: Selection
 
 /** Selects the ACLs that affect the principals and resources, including wildcards, prefixes and address ranges. */
 export function listFilter(principals: readonly string[], selection: Selection): (acl: Acl) => boolean {
-  const [names, resources] = [principals.map(principalOf), resourcesOf(selection)]
+  const [names, resources] = [principals.map(aclPrincipalOf), resourcesOf(selection)]
   const hasOperation = operationFilter(selection)
   return (acl) =>
     matchesAny(names, (name) => acl.principal === name || acl.principal === 'User:*') &&
@@ -75,7 +63,7 @@ export function listFilter(principals: readonly string[], selection: Selection):
 
 /** Selects exact matches only. Deleting a DENY ACL can grant access, so that requires `--deny`. */
 export function deleteFilter(principals: readonly string[], selection: Selection): (acl: Acl) => boolean {
-  const [names, resources] = [principals.map(principalOf), resourcesOf(selection)]
+  const [names, resources] = [principals.map(aclPrincipalOf), resourcesOf(selection)]
   if (names.length === 0 && resources.length === 0)
     throw new UsageError('kavka: specify a principal or a resource whose ACLs to delete')
   const hasOperation = operationFilter(selection)
@@ -92,35 +80,27 @@ function matchesAny<Item>(items: readonly Item[] | undefined, matches: (item: It
   return items === undefined || items.length === 0 || items.some(matches)
 }
 
-function isSameResource(a: Resource, b: Resource): boolean {
+function isSameResource(a: AclResource, b: AclResource): boolean {
   return a.resourceType === b.resourceType && a.resourceName === b.resourceName && a.patternType === b.patternType
 }
 
-function covers({ resourceType, resourceName, patternType }: Acl, resource: Resource): boolean {
+function covers({ resourceType, resourceName, patternType }: Acl, resource: AclResource): boolean {
   if (resourceType !== resource.resourceType) return false
   return patternType === 'PREFIXED'
     ? resource.resourceName.startsWith(resourceName)
     : resourceName === '*' || resourceName === resource.resourceName
 }
 
-/** A name without a principal type is a user. */
-function principalOf(text: string): string {
-  const principal = /^[A-Za-z]+:/.test(text) ? text : `User:${text}`
-  if (/^[A-Za-z]+:$/.test(principal))
-    throw new UsageError(`kavka: invalid principal '${text}': expected a name, such as alice or User:alice`)
-  return principal
-}
-
-function resourcesOf(selection: Selection): readonly Resource[] {
+function resourcesOf(selection: Selection): readonly AclResource[] {
   const patternType = selection.prefix === true ? 'PREFIXED' : 'LITERAL'
-  const named = (resourceType: AclResourceType, names: readonly string[] = []): Resource[] =>
+  const named = (resourceType: AclResourceType, names: readonly string[] = []): AclResource[] =>
     names.map((resourceName) => ({ resourceType, resourceName, patternType }))
   return [
     ...named('TOPIC', selection.topic),
     ...named('GROUP', selection.group),
     ...named('TRANSACTIONAL_ID', selection.transactionalId),
     ...named('DELEGATION_TOKEN', selection.delegationToken),
-    ...named('USER', selection.tokenOwner?.map(principalOf)),
+    ...named('USER', selection.tokenOwner?.map(aclPrincipalOf)),
     ...(selection.cluster === true
       ? [{ resourceType: 'CLUSTER', resourceName: 'kafka-cluster', patternType: 'LITERAL' } as const]
       : []),
@@ -138,7 +118,10 @@ function operationFilter(selection: Selection): (acl: Acl) => boolean {
 }
 
 function operationsOn(type: AclResourceType, selection: Selection): readonly AclOperation[] {
-  const roles = [selection.producer === true ? PRODUCER : {}, selection.consumer === true ? CONSUMER : {}]
+  const roles = [
+    selection.producer === true ? ACL_ROLES.producer : {},
+    selection.consumer === true ? ACL_ROLES.consumer : {},
+  ]
   return [...new Set([...namedOperations(selection), ...roles.flatMap((role) => role[type] ?? [])])]
 }
 

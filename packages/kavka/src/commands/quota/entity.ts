@@ -13,9 +13,6 @@ export interface EntityOptions {
   readonly defaultIp?: true
 }
 
-const CLIENT_KEYS = ['producer_byte_rate', 'consumer_byte_rate', 'request_percentage', 'controller_mutation_rate']
-const IP_KEYS = ['connection_creation_rate']
-
 /** Empty if no entity option is given. */
 export function entityOf(options: EntityOptions): QuotaEntity {
   const part = (type: string, name: string | undefined, isDefault: true | undefined): QuotaEntity => {
@@ -40,20 +37,13 @@ export function requiredEntity(options: EntityOptions): QuotaEntity {
   return entity
 }
 
-export function quotaValues(entity: QuotaEntity, settings: readonly string[]): Record<string, number> {
-  const keys = entity[0]?.type === 'ip' ? IP_KEYS : CLIENT_KEYS
+export function quotaValues(settings: readonly string[]): Record<string, number> {
   return Object.fromEntries(
     Object.entries(expandUnits(pairsOf(settings, 'the quota'))).map(([key, text]) => {
-      if (!keys.includes(key))
-        throw new UsageError(`kavka: invalid quota ${key} for ${entityText(entity)}: expected ${keys.join(', ')}`)
       const value = Number(text)
       if (!Number.isFinite(value) || value <= 0)
         throw new UsageError(`kavka: ${key} must be a positive number, not '${text}'`)
       return [key, value]
     }),
   )
-}
-
-export function entityText(entity: QuotaEntity): string {
-  return entity.map(({ type, name }) => `${type}=${name ?? '<default>'}`).join(',')
 }

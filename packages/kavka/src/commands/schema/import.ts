@@ -2,6 +2,8 @@
 import { randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import { readPropertiesFile } from '@kavka/client'
+import { counted, listed } from '@kavka/operations'
+import type { Change, Effect, ShownPlan } from '@kavka/operations'
 import { contextPrefix } from '@kavka/schemas'
 import { endpointsOf } from '../../registry/registry-access.ts'
 import {
@@ -23,53 +25,132 @@ import {
 } from '../../registry/registry-contents.ts'
 import { asUsageError } from '../../session/failures.ts'
 import type { RegistryOptions } from '../../session/registry-options.ts'
+import { type ChangeOptions, runChange } from '../../session/run-change.ts'
 import { UsageError } from '../../usage-error.ts'
 import { withRegistry } from './with-registry.ts'
 
-interface ImportOptions extends RegistryOptions {
+interface ImportOptions extends RegistryOptions, ChangeOptions {
   readonly from: string
   readonly fromConfig?: string
   readonly include?: readonly string[]
-  readonly dryRun?: true
 }
 
-interface Plan {
+interface ImportInput {
+  readonly origin: RegistryClient
+  readonly include: readonly string[]
+}
+
+interface ImportEvidence {
+  readonly source: RegistryContents
+  readonly present: RegistryContents
+  readonly conflicts: readonly string[]
+  /** The read-only subjects of the source. */
+  readonly modes: SubjectModes
+}
+
+type SubjectModes = readonly (readonly [subject: string, mode: string])[]
+
+interface ImportSteps {
+  readonly subjects: readonly string[]
+  /** The number of versions that the target already has. */
+  readonly unchanged: number
   readonly additions: readonly HeldVersion[]
   /** Referrers come first, because a referenced version cannot be deleted. */
   readonly deletions: readonly HeldVersion[]
   readonly configs: readonly (readonly [scope: string, config: Config])[]
-  readonly modes: ReadonlyMap<string, string>
+  readonly modes: SubjectModes
+  /** Restored after the import. */
+  readonly presentModes: SubjectModes
 }
 
 const LISTED_MAX = 20
 
+const importChange: Change<ImportInput, ImportEvidence, ImportSteps, void, RegistryClient> = {
+  async read(target, { origin, include }) {
+    const source = await readContents(origin, include)
+    const present = await readContents(target, source.subjects)
+    const conflicts = await conflictsOf(target, source, present)
+    return { source, present, conflicts, modes: await readOnlyModes(origin, source) }
+  },
+
+  plan({ origin }, evidence) {
+    const { conflicts } = evidence
+    const steps = stepsOf(evidence)
+    const text = listText('Nothing was imported, because the registries conflict', conflicts, ' ', '; ')
+    return {
+      summary: `Import the schemas of ${origin.url}`,
+      targets: [],
+      effects: conflicts.length > 0 ? [] : effectsOf(steps),
+      unknown: [],
+      refusals: conflicts.length > 0 ? [{ code: 'DUPLICATE_RESOURCE', text: `${text}.` }] : [],
+      steps,
+    }
+  },
+
+  async apply(target, steps) {
+    const failures = await apply(target, steps)
+    const summary = 'kavka: the import is incomplete; run it again after fixing these errors'
+    if (failures.length > 0) throw new UsageError(listText(summary, failures, '\n  ', '\n  '))
+  },
+}
+
 export function importSchemas(options: ImportOptions): Promise<void> {
   return withRegistry(options, async (target) => {
     const origin = await openSource(options)
-    const source = await readContents(origin, options.include ?? [])
-    const present = await readContents(target, source.subjects)
-    const conflicts = await conflictsOf(target, source, present)
-    if (conflicts.length > 0) throw listError('nothing was imported, because the registries conflict', conflicts)
-    const plan = planOf(source, present, await readOnlyModes(origin, source))
-    const { subjects } = source
-    const dryRun = options.dryRun === true
-    const failures = dryRun ? [] : await apply(target, plan, subjects, present.modes)
-    if (failures.length > 0)
-      throw listError('the import is incomplete; run it again after fixing these errors', failures)
-    const [imported, softDeleted, configs] = [plan.additions.length, plan.deletions.length, plan.configs.length]
-    const modes = plan.modes.size
-    const unchanged = source.versions.size - imported
-    return {
-      json: { dryRun, subjects: subjects.length, imported, unchanged, softDeleted, configs, modes },
-      text: `${dryRun ? 'Dry run of the import' : 'Imported'} from ${origin.url} to ${target.url}:
-  subjects in the source:    ${subjects.length}
-  versions imported:         ${imported}
-  versions already present:  ${unchanged}
-  versions soft-deleted:     ${softDeleted}
-  configs changed:           ${configs}
-  modes changed:             ${modes}\n`,
-    }
+    const input = { origin, include: options.include ?? [] }
+    const result = await runChange(target, options, importChange, input, (_, { steps }) => {
+      const counts = countsOf(steps)
+      return {
+        json: { dryRun: false, ...counts },
+        text: `Imported from ${origin.url} to ${target.url}:
+  subjects in the source:    ${counts.subjects}
+  versions imported:         ${counts.imported}
+  versions already present:  ${counts.unchanged}
+  versions soft-deleted:     ${counts.softDeleted}
+  configs changed:           ${counts.configs}
+  modes changed:             ${counts.modes}\n`,
+      }
+    })
+    if (options.dryRun !== true) return result
+    const plan = result.json as ShownPlan<ImportInput, ImportSteps>
+    return { ...result, json: { dryRun: true, ...countsOf(plan.steps), ...plan } }
   })
+}
+
+function countsOf({ subjects, additions, unchanged, deletions, configs, modes }: ImportSteps) {
+  const changes = { softDeleted: deletions.length, configs: configs.length, modes: modes.length }
+  return { subjects: subjects.length, imported: additions.length, unchanged, ...changes }
+}
+
+function effectsOf({ additions, deletions, configs, modes }: ImportSteps): readonly Effect[] {
+  const effect = (kind: Effect['kind'], verb: string, noun: string, names: readonly string[]): Effect[] =>
+    names.length === 0
+      ? []
+      : [{ kind, text: `${verb} ${counted(names.length, noun)}: ${listed(names)}.`, count: names.length }]
+  const [added, deleted] = [additions.map(versionKey), deletions.map(versionKey)]
+  const isLive = new Set(deleted).difference(new Set(added))
+  return [
+    ...effect('creates', 'Imports', 'version', added),
+    ...effect(
+      'affects',
+      'Soft-deletes, as in the source,',
+      'imported version',
+      deleted.filter((key) => !isLive.has(key)),
+    ),
+    ...effect('deletes', 'Soft-deletes, as in the source,', 'existing version', [...isLive]),
+    ...effect(
+      'changes',
+      'Changes',
+      'config',
+      configs.map(([scope]) => scope || 'the global config'),
+    ),
+    ...effect(
+      'changes',
+      'Sets',
+      'subject mode',
+      modes.map(([subject, mode]) => `${subject} to ${mode}`),
+    ),
+  ]
 }
 
 /** The source gets only its own properties, never the credentials of this cluster. */
@@ -82,9 +163,9 @@ async function openSource({ from, fromConfig }: ImportOptions): Promise<Registry
   }
 }
 
-function listError(summary: string, items: readonly string[]): UsageError {
+function listText(summary: string, items: readonly string[], indent: string, separator: string): string {
   const more = items.length > LISTED_MAX ? [`and ${items.length - LISTED_MAX} more`] : []
-  return new UsageError(`kavka: ${summary}:\n  ${[...items.slice(0, LISTED_MAX), ...more].join('\n  ')}`)
+  return `${summary}:${indent}${[...items.slice(0, LISTED_MAX), ...more].join(separator)}`
 }
 
 function contentOf({ schemaType = 'AVRO', schema, references, metadata, ruleSet }: SchemaBody): SchemaBody {
@@ -144,29 +225,28 @@ async function readOnlyModes(origin: RegistryClient, source: RegistryContents): 
   return modes.filter(([subject, mode]) => mode !== inherited.get(contextPrefix(subject)))
 }
 
-function planOf(source: RegistryContents, present: RegistryContents, modes: readonly [string, string][]): Plan {
+function stepsOf({ source, present, modes }: ImportEvidence): ImportSteps {
   const versions = [...source.versions.values()]
   const differs = ([scope, config]: readonly [string, Config]): boolean =>
     Object.entries(config).some(
       ([key, value]) => value !== null && !isDeepStrictEqual(value, present.configs.get(scope)?.[key]),
     )
   return {
+    subjects: source.subjects,
+    unchanged: versions.filter((each) => present.versions.has(versionKey(each))).length,
     additions: versions.filter((each) => !present.versions.has(versionKey(each))),
     deletions: versions
       .filter((each) => each.isDeleted && !present.versions.get(versionKey(each))?.isDeleted)
       .toReversed(),
     configs: [...source.configs].filter(differs),
-    modes: new Map(modes.filter(([subject, mode]) => present.modes.get(subject) !== mode)),
+    modes: modes.filter(([subject, mode]) => present.modes.get(subject) !== mode),
+    presentModes: [...present.modes],
   }
 }
 
 /** Returns the failures. Only the subjects that change are put in IMPORT mode, so the others stay writable. */
-async function apply(
-  target: RegistryClient,
-  plan: Plan,
-  subjects: readonly string[],
-  presentModes: ReadonlyMap<string, string>,
-): Promise<string[]> {
+async function apply(target: RegistryClient, plan: ImportSteps): Promise<string[]> {
+  const [modes, presentModes] = [new Map(plan.modes), new Map(plan.presentModes)]
   const changed = new Set([...plan.additions, ...plan.deletions].map(({ subject }) => subject))
   // A read-only subject also rejects changes to its config.
   for (const [scope] of plan.configs) if (presentModes.has(scope)) changed.add(scope)
@@ -202,11 +282,11 @@ async function apply(
       })
     }
   } finally {
-    for (const subject of subjects) {
+    for (const subject of plan.subjects) {
       const before = presentModes.get(subject)
       // A subject that is already in IMPORT mode was left so by an interrupted import.
-      if (before !== 'IMPORT' && !changed.has(subject) && !plan.modes.has(subject)) continue
-      const mode = plan.modes.get(subject) ?? (before === 'IMPORT' ? undefined : before)
+      if (before !== 'IMPORT' && !changed.has(subject) && !modes.has(subject)) continue
+      const mode = modes.get(subject) ?? (before === 'IMPORT' ? undefined : before)
       if (mode === undefined) await target.find('DELETE', path`/mode/${subject}`)
       else await target.call('PUT', path`/mode/${subject}`, { mode })
     }

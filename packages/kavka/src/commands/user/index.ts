@@ -1,19 +1,20 @@
 import type { Command } from 'commander'
 import { SCRAM_ITERATIONS_MIN, SCRAM_MECHANISMS } from '@kavka/security'
 import type { ScramMechanism } from '@kavka/security'
-import { deleteUser, describeUser, listUsers, setUserPassword } from '@kavka/client'
-import type { KafkaClient, ScramUser } from '@kavka/client'
-import { confirm } from '../../output/confirm.ts'
-import type { ConfirmOptions } from '../../output/confirm.ts'
+import { listUsers } from '@kavka/client'
+import type { ScramUser } from '@kavka/client'
+import { deleteUsersChange, setUsersChange } from '@kavka/operations'
+import type { UserPassword } from '@kavka/operations'
 import { objectTable, table } from '../../output/table.ts'
 import { clientCommand, wholeNumber } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
+import { changeCommand, runChange } from '../../session/run-change.ts'
+import type { ChangeOptions } from '../../session/run-change.ts'
 import { runAndPrint } from '../../session/session.ts'
-import type { CommandResult } from '../../session/session.ts'
 import { UsageError } from '../../usage-error.ts'
 import { readPassword } from './password.ts'
 
-interface PasswordOptions extends ClientOptions {
+interface PasswordOptions extends ChangeOptions {
   readonly passwordFile?: string
   readonly mechanism?: readonly ScramMechanism[]
   readonly iterations?: number
@@ -38,40 +39,26 @@ export function addUserCommands(program: Command): void {
     'create a SCRAM user; the password is read from a prompt, a file or standard input',
   )
     .option('-m, --mechanism <name>', 'SCRAM-SHA-512 (default) or SCRAM-SHA-256; may be repeated', appendedMechanism)
-    .action((name: string, options: PasswordOptions) =>
-      runAndPrint(options, async (client) => {
-        if ((await listUsers(client)).some((one) => one.user === name))
-          throw new UsageError(
-            `kavka: user ${name} already exists; \`kavka user set-password\` changes its password, and adds a mechanism with --mechanism`,
-          )
-        return setPassword(client, await describeUser(client, name), { mechanism: ['SCRAM-SHA-512'], ...options })
-      }),
-    )
+    .action((name: string, options: PasswordOptions) => setPassword(name, 'create', options))
   passwordCommand(user, 'set-password <user>', "change a user's password for all of its mechanisms")
     .option('-m, --mechanism <name>', 'also add a credential for this mechanism', appendedMechanism)
-    .action((name: string, options: PasswordOptions) =>
-      runAndPrint(options, async (client) => setPassword(client, await existingUser(client, name), options)),
-    )
-  clientCommand(
+    .action((name: string, options: PasswordOptions) => setPassword(name, 'update', options))
+  changeCommand(
     user,
     'delete <users...>',
     'delete SCRAM users, close their connections and revoke their tokens; their ACLs and quotas remain',
-  )
-    .option('-y, --yes', 'skip the confirmation prompt')
-    .action((names: readonly string[], options: ClientOptions & ConfirmOptions) =>
-      runAndPrint(options, async (client) => {
-        const users = [...new Set(names)]
-        for (const name of users) await existingUser(client, name)
-        await confirm(`Delete the credentials of ${names.join(', ')}?`, options)
-        for (const name of users) await deleteUser(client, name)
-        const rows = users.map((name) => ({ user: name, status: 'deleted' }))
+  ).action((names: readonly string[], options: ChangeOptions) =>
+    runAndPrint(options, (client) =>
+      runChange(client, options, deleteUsersChange, { names }, (_, { steps }) => {
+        const rows = steps.map((name) => ({ user: name, status: 'deleted' }))
         return { json: rows, text: objectTable(['USER', 'STATUS'], rows) }
       }),
-    )
+    ),
+  )
 }
 
 function passwordCommand(user: Command, nameAndArguments: string, description: string): Command {
-  return clientCommand(user, nameAndArguments, description)
+  return changeCommand(user, nameAndArguments, description)
     .option('--password-file <file>', 'read the password from this file')
     .option(
       '--iterations <count>',
@@ -87,17 +74,12 @@ function appendedMechanism(text: string, before: readonly ScramMechanism[] = [])
   return [...before, mechanism]
 }
 
-async function existingUser(client: KafkaClient, name: string): Promise<ScramUser> {
-  const user = await describeUser(client, name)
-  if (user.credentials.length === 0)
-    throw new UsageError(`kavka: user ${name} has no SCRAM credentials; \`kavka user list\` shows the users`)
-  return user
-}
-
-async function setPassword(client: KafkaClient, before: ScramUser, options: PasswordOptions): Promise<CommandResult> {
-  const password = await readPassword(options.passwordFile)
-  const after = await setUserPassword(client, before, { ...options, password, mechanisms: options.mechanism ?? [] })
-  return { json: after, text: textOf([after]) }
+function setPassword(name: string, mode: UserPassword['mode'], options: PasswordOptions): Promise<void> {
+  const { mechanism: mechanisms, iterations, passwordFile } = options
+  const users = [{ name, mode, mechanisms, iterations, password: () => readPassword(passwordFile) }]
+  return runAndPrint(options, (client) =>
+    runChange(client, options, setUsersChange, { users }, (after) => ({ json: after[0], text: textOf(after) })),
+  )
 }
 
 function textOf(users: readonly ScramUser[]): string {
