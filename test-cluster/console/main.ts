@@ -13,6 +13,7 @@ import { linkTasks } from './tasks/links.ts'
 import { operationTasks } from './tasks/operations.ts'
 import { recordTasks } from './tasks/records.ts'
 import { schemaTasks } from './tasks/schemas.ts'
+import { securityTasks } from './tasks/security.ts'
 import { streamsTasks } from './tasks/streams.ts'
 import { topicTasks } from './tasks/topics.ts'
 import { Visit } from './visit.ts'
@@ -24,6 +25,7 @@ const TASKS = {
   ...groupTasks,
   ...streamsTasks,
   ...clusterTasks,
+  ...securityTasks,
   ...accessTasks,
   ...schemaTasks,
   ...operationTasks,

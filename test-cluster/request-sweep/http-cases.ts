@@ -59,6 +59,7 @@ const calls: Readonly<Record<string, (state: LargeState, name: string) => Call |
     body: { configs: { 'log.retention.ms': `1${name.slice(4)}000000000` } },
   }),
   'POST /reassignments': () => ({ body: { topic: WIDE, partition: 0, replicas: [1, 2] } }),
+  'POST /users': (_, name) => ({ body: { name, mechanism: 'SCRAM-SHA-256', password: 'password' } }),
   'PUT /users/{user}': () => ({ body: { mechanism: 'SCRAM-SHA-256', password: 'password' } }),
   'DELETE /users/{user}': async ({ cluster }, user) => {
     await cluster.http('PUT', `/api/v1/users/${user}`, { mechanism: 'SCRAM-SHA-256', password: 'password' })

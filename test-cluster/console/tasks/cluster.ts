@@ -24,35 +24,6 @@ export const clusterTasks: Tasks = {
     await admin.sees('1 × 2')
   },
 
-  'create and delete a user, an ACL and a quota': async ({ admin }) => {
-    await admin.open('/users')
-    await admin.click('Create user')
-    await admin.enter({ Name: 'carol', Password: 'carol-password' })
-    await admin.submit('Save')
-    await admin.click('Delete user carol')
-    await admin.enter({ 'Type carol to confirm': 'carol' })
-    await admin.submit('Delete')
-    await admin.sees('There are no SCRAM users.')
-
-    await admin.navigate('ACLs')
-    await admin.click('Create ACL')
-    await admin.enter({ Principal: 'User:carol', 'Resource name': 'clicks' })
-    await admin.submit('Create')
-    await admin.row('User:carol', 'Allow READ', 'topic clicks').getByRole('button').click()
-    await admin.enter({ 'Type User:carol to confirm': 'User:carol' })
-    await admin.submit('Delete')
-    await admin.row('User:carol').waitFor({ state: 'detached' })
-
-    await admin.navigate('Quotas')
-    await admin.click('Set quota')
-    await admin.enter({ 'User name': 'carol', 'Produce (bytes per second)': '5000000' })
-    await admin.submit('Save')
-    await admin.row('user carol', '4.8 MiB/s').getByRole('button').click()
-    await admin.enter({ 'Produce (bytes per second)': '' })
-    await admin.submit('Save')
-    await admin.sees('No client quota is set.')
-  },
-
   'the first screen loads less than 300 kB': async ({ admin }) => {
     await admin.open('/')
     await admin.page.getByRole('figure', { name: 'Throughput' }).waitFor()

@@ -61,7 +61,7 @@ export const schemaTasks: Tasks = {
     await admin.submit('Register')
     await admin.click('New version')
     await admin.enter({ Schema: '"string"' })
-    await admin.sees('The schema is not compatible')
+    await admin.sees('The schema is incompatible with refunds-value')
 
     await admin.open('/topics/refunds?filter=value.amount>100+key=42')
     await admin.click('Produce')

@@ -1,23 +1,38 @@
 /** SCRAM users, ACLs and client quotas. */
-import {
-  alterQuotas,
-  BrokerError,
-  createAcls,
-  deleteAcls,
-  deleteUser,
-  describeQuotas,
-  describeUser,
-  listAcls,
-  listUsers,
-  setUserPassword,
-} from '@kavka/client'
+import { BrokerError, describeQuotas, listAcls, listUsers } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { HttpError, route } from '@kavka/http'
+import type { RouteContext } from '@kavka/http'
+import {
+  alterQuotasChange,
+  createAclsChange,
+  deleteAclsChange,
+  deleteUsersChange,
+  setUsersChange,
+} from '@kavka/operations'
+import type { Caller, UserPassword, UsersInput } from '@kavka/operations'
 import { ErrorCode } from '@kavka/protocol'
 import * as contract from '../contracts/security.ts'
-import type { Acl, AclList, QuotaList } from '../contracts/security.ts'
-import { checked } from './checked.ts'
-import { READ_TIMEOUT, WRITE_TIMEOUT } from './partitions.ts'
+import type { Acl, AclList, QuotaList, ScramMechanism } from '../contracts/security.ts'
+import { changeRoutes } from './change-routes.ts'
+import { READ_TIMEOUT } from './partitions.ts'
+
+type Requester = Pick<RouteContext, 'principal' | 'clientHost'>
+
+const DONE = { ok: true } as const
+
+function callerOf({ principal, clientHost }: Requester): Caller {
+  return { principal: `${principal.type}:${principal.name}`, host: clientHost }
+}
+
+function passwordInput(
+  context: Requester & { readonly body: { readonly mechanism: ScramMechanism; readonly password: string } },
+  name: string,
+  mode: UserPassword['mode'],
+): UsersInput {
+  const { mechanism, password } = context.body
+  return { users: [{ name, mode, password, mechanisms: [mechanism] }], caller: callerOf(context) }
+}
 
 async function aclList(kafka: KafkaClient): Promise<AclList> {
   try {
@@ -36,43 +51,48 @@ export const securityRoutes = [
       users: (await listUsers(kafka)).map(({ user, credentials }) => ({ name: user, credentials: [...credentials] })),
     }),
   }),
-  route({
-    ...contract.setUser,
-    handle: async ({ kafka, params, body: { mechanism, password } }) => {
-      await setUserPassword(kafka, await describeUser(kafka, params.user), { password, mechanisms: [mechanism] })
-      return { ok: true } as const
-    },
+  ...changeRoutes({
+    ...contract.createUser,
+    change: setUsersChange,
+    inputOf: (context) => passwordInput(context, context.body.name, 'create'),
+    responseOf: () => DONE,
   }),
-  route({
+  ...changeRoutes({
+    ...contract.setUser,
+    change: setUsersChange,
+    inputOf: (context) => passwordInput(context, context.params.user, 'upsert'),
+    responseOf: () => DONE,
+  }),
+  ...changeRoutes({
     ...contract.deleteUser,
-    handle: async ({ kafka, params }) => {
-      await deleteUser(kafka, params.user)
-      return { ok: true } as const
-    },
+    change: deleteUsersChange,
+    inputOf: (context) => ({ names: [context.params.user], caller: callerOf(context) }),
+    responseOf: () => DONE,
   }),
   route({ ...contract.listAcls, handle: ({ kafka }) => aclList(kafka) }),
-  route({
+  ...changeRoutes({
     ...contract.createAcl,
-    handle: async ({ kafka, body }) => checked(await createAcls(kafka, [body], WRITE_TIMEOUT)),
+    change: createAclsChange,
+    inputOf: (context) => ({ acls: [context.body], caller: callerOf(context) }),
+    responseOf: () => DONE,
   }),
-  route({
+  ...changeRoutes({
     ...contract.deleteAcl,
-    handle: async ({ kafka, body }) => {
-      const outcomes = await deleteAcls(kafka, [body], WRITE_TIMEOUT)
-      const done = checked(outcomes)
-      if (outcomes[0]!.matches === 0) throw new HttpError(404, 'RESOURCE_NOT_FOUND', 'No such ACL exists')
-      return done
+    change: deleteAclsChange,
+    inputOf: (context) => ({ acls: [context.body], caller: callerOf(context) }),
+    responseOf: (deleted) => {
+      if (deleted === 0) throw new HttpError(404, 'RESOURCE_NOT_FOUND', 'No such ACL exists')
+      return DONE
     },
   }),
   route({
     ...contract.listQuotas,
     handle: async ({ kafka }) => ({ quotas: (await describeQuotas(kafka, [], READ_TIMEOUT)) as QuotaList['quotas'] }),
   }),
-  route({
+  ...changeRoutes({
     ...contract.alterQuota,
-    handle: async ({ kafka, body }) => {
-      await alterQuotas(kafka, body.entity, Object.entries(body.values), WRITE_TIMEOUT)
-      return { ok: true } as const
-    },
+    change: alterQuotasChange,
+    inputOf: ({ body }) => ({ quotas: [body] }),
+    responseOf: () => DONE,
   }),
 ]

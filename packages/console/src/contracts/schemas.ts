@@ -84,4 +84,3 @@ export type SubjectDetail = z.infer<typeof subjectDetail>
 export type SchemaDiff = z.infer<typeof schemaDiff>
 export type VersionSummary = z.infer<typeof versionSummary>
 export type NewSchema = z.infer<typeof newSchema>
-export type SchemaCheck = z.infer<typeof schemaCheck>

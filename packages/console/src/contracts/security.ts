@@ -46,6 +46,14 @@ const quotaChange = z.object({ entity, values: z.record(resourceName, z.number()
 
 const params = z.object({ user: resourceName })
 export const listUsers = { method: 'GET', path: '/users', summary: 'List SCRAM users', response: userList } as const
+export const createUser = {
+  method: 'POST',
+  path: '/users',
+  summary: 'Create a SCRAM user, unless it exists',
+  body: newCredential.extend({ name: resourceName }),
+  response: done,
+  status: 201,
+} as const
 export const setUser = {
   method: 'PUT',
   path: '/users/:user',

@@ -3,9 +3,11 @@ import { route } from '@kavka/http'
 import type { Route } from '@kavka/http'
 import { inSlices } from '@kavka/kernel'
 import type { SchemaInput, SubjectVersion } from '@kavka/schema-registry'
+import { changeRoutes } from '../admin/change-routes.ts'
 import type { ConsoleNode } from '../console-node.ts'
 import * as contract from '../contracts/schemas.ts'
 import { enabledRegistryAccess, registryAccess, valueOf } from './caller-registry.ts'
+import { checkSchema, registerSchemaChange } from './register-change.ts'
 
 function summaryOf({ subject, version, id, schemaType }: SubjectVersion): contract.SubjectList['subjects'][number] {
   return { subject, version, id, schemaType }
@@ -24,6 +26,19 @@ async function compatibilityOf(
   if (!reading.ok || !writing.ok || reader.schemaType !== writer.schemaType) return null
   const { incompatibilities, warnings } = await inSlices(scheduler, reading.value.checkReadsInSteps(writing.value))
   return { incompatibilities: [...incompatibilities], warnings: [...warnings] }
+}
+
+function registrationRoutes(node: ConsoleNode): readonly Route[] {
+  return changeRoutes({
+    ...contract.registerSchema,
+    change: registerSchemaChange,
+    inputOf: (context) => ({
+      subject: context.params.subject,
+      schema: inputOf(context.body),
+      registry: async () => (await enabledRegistryAccess(node, context)).asCaller,
+    }),
+    responseOf: summaryOf,
+  })
 }
 
 export function schemaRoutes(node: ConsoleNode): readonly Route[] {
@@ -63,20 +78,15 @@ export function schemaRoutes(node: ConsoleNode): readonly Route[] {
       ...contract.checkSchema,
       handle: async (context) => {
         const { asCaller } = await enabledRegistryAccess(node, context)
-        const [{ subject }, input] = [context.params, inputOf(context.body)]
-        const existing = await asCaller.lookUp(subject, input)
-        if (existing.ok) return { existingVersion: existing.value.version, problems: [], warnings: [] }
-        const { problems, warnings } = valueOf(await asCaller.checkCompatibility(subject, input))
-        return { existingVersion: null, problems: [...problems], warnings: [...warnings] }
+        const { version, problems, warnings } = await checkSchema(
+          asCaller,
+          context.params.subject,
+          inputOf(context.body),
+        )
+        return { existingVersion: version, problems: [...problems], warnings: [...warnings] }
       },
     }),
-    route({
-      ...contract.registerSchema,
-      handle: async (context) => {
-        const { asCaller } = await enabledRegistryAccess(node, context)
-        return summaryOf(valueOf(await asCaller.register(context.params.subject, inputOf(context.body))))
-      },
-    }),
+    ...registrationRoutes(node),
     route({
       ...contract.diffVersions,
       handle: async (context) => {

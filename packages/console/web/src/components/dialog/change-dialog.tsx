@@ -13,16 +13,22 @@ interface Props<Result> extends Omit<ActionDialogProps<Result>, 'run'> {
   readonly resource: string
   /** Null while the form is incomplete. */
   readonly body?: object | null
+  /** Replaces placeholders of `body` when the plan is applied, so that no preview sends or caches a password. */
+  readonly secrets?: object
 }
 
 /** Shows the plan of a change while the user fills in the form, and applies exactly that plan. */
-export function ChangeDialog<Result>({ method, resource, body, children, ...dialog }: Props<Result>) {
+export function ChangeDialog<Result>({ method, resource, body, secrets, children, ...dialog }: Props<Result>) {
   const preview = usePreview<Plan>(`/dry-run${resource}`, body, method)
   const plan = preview.isSuccess && !preview.isFetching ? preview.data : null
   const run = async (): Promise<Result> => {
     const pinned = plan!.pinned as object | undefined
     try {
-      return await request<Result>(method, withQuery(resource, { plan: plan!.id }), body && { ...body, ...pinned })
+      return await request<Result>(
+        method,
+        withQuery(resource, { plan: plan!.id }),
+        body && { ...body, ...pinned, ...secrets },
+      )
     } catch (error) {
       void queryClient.invalidateQueries({ queryKey: ['preview'] })
       throw error

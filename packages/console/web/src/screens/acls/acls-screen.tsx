@@ -6,6 +6,7 @@ import { ActionButton } from '../../components/dialog/action-button.tsx'
 import { Notice } from '../../components/notice.tsx'
 import type { Column } from '../../components/table/columns.ts'
 import { ListPage } from '../../components/table/list-page.tsx'
+import { useUrlState } from '../../navigation/use-url-state.ts'
 import { resourceOf, sentenceOf } from './acl-text.ts'
 import { CreateAclDialog } from './create-acl-dialog.tsx'
 import { DeleteAclDialog } from './delete-acl-dialog.tsx'
@@ -46,6 +47,7 @@ const COLUMNS: Column<Acl>[] = [
 
 export function AclsScreen() {
   const query = useResource<AclList>('/acls')
+  const [{ principal }, setUrlState] = useUrlState()
   const isEnabled = query.data?.enabled === true
   const create = (
     <ActionButton
@@ -61,12 +63,24 @@ export function AclsScreen() {
     <ListPage
       title="ACLs"
       query={query}
-      rows={(data) => data.acls}
+      rows={(data) =>
+        data.acls.filter((acl) => principal === undefined || [principal, 'User:*'].includes(acl.principal))
+      }
       columns={COLUMNS}
       rowKey={sentenceOf}
-      empty="There are no ACLs."
+      empty={principal === undefined ? 'There are no ACLs.' : `No ACL applies to ${principal}.`}
       actions={create}
     >
+      {principal !== undefined && (
+        <div className="row">
+          <span>
+            ACLs that apply to <code>{principal}</code>, including those of <code>User:*</code>
+          </span>
+          <button className="button" onClick={() => setUrlState({ principal: undefined })}>
+            Show all ACLs
+          </button>
+        </div>
+      )}
       {!isEnabled && (
         <Notice tone="info" title="Authorization is disabled: every client can do everything">
           <p>

@@ -1,9 +1,8 @@
 import { useState } from 'react'
 import { commands } from '../../api/contracts.ts'
 import type { Acl } from '../../api/contracts.ts'
-import { request } from '../../api/request.ts'
 import { useBootstrap } from '../../api/use-bootstrap.ts'
-import { ActionDialog } from '../../components/dialog/action-dialog.tsx'
+import { ChangeDialog } from '../../components/dialog/change-dialog.tsx'
 import { SelectField } from '../../components/select-field.tsx'
 import { TextField } from '../../components/text-field.tsx'
 
@@ -40,11 +39,15 @@ export function CreateAclDialog({ onClose }: { onClose: () => void }) {
   const isCluster = draft.resourceType === 'CLUSTER'
   const acl: Acl = isCluster ? { ...draft, resourceName: 'kafka-cluster', patternType: 'LITERAL' } : draft
   return (
-    <ActionDialog
+    <ChangeDialog
       title="Create ACL"
       submitLabel="Create"
       command={commands.createAcl(acl, useBootstrap())}
-      run={() => request('POST', '/acls', acl)}
+      method="POST"
+      resource="/acls"
+      body={
+        acl.principal === INITIAL.principal || [acl.principal, acl.host, acl.resourceName].includes('') ? null : acl
+      }
       onClose={onClose}
     >
       <div className="fields">
@@ -97,6 +100,6 @@ export function CreateAclDialog({ onClose }: { onClose: () => void }) {
           onChange={(operation) => change({ operation })}
         />
       </div>
-    </ActionDialog>
+    </ChangeDialog>
   )
 }

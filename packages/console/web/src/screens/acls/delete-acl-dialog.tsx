@@ -1,21 +1,19 @@
 import { commands } from '../../api/contracts.ts'
 import type { Acl } from '../../api/contracts.ts'
-import { request } from '../../api/request.ts'
 import { useBootstrap } from '../../api/use-bootstrap.ts'
-import { ActionDialog } from '../../components/dialog/action-dialog.tsx'
-import { sentenceOf } from './acl-text.ts'
+import { ChangeDialog } from '../../components/dialog/change-dialog.tsx'
 
 export function DeleteAclDialog({ acl, onClose }: { acl: Acl; onClose: () => void }) {
   return (
-    <ActionDialog
+    <ChangeDialog
       title="Delete ACL"
       submitLabel="Delete"
       confirmName={acl.principal}
       command={commands.deleteAcl(acl, useBootstrap())}
-      run={() => request('POST', '/acls/delete', acl)}
+      method="POST"
+      resource="/acls/delete"
+      body={acl}
       onClose={onClose}
-    >
-      <p>{sentenceOf(acl)}</p>
-    </ActionDialog>
+    />
   )
 }

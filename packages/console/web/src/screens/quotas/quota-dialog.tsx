@@ -1,8 +1,7 @@
 import { useState } from 'react'
 import { commands } from '../../api/contracts.ts'
-import { request } from '../../api/request.ts'
 import { useBootstrap } from '../../api/use-bootstrap.ts'
-import { ActionDialog } from '../../components/dialog/action-dialog.tsx'
+import { ChangeDialog } from '../../components/dialog/change-dialog.tsx'
 import { SelectField } from '../../components/select-field.tsx'
 import { TextField } from '../../components/text-field.tsx'
 import { entityName, QUOTA_KINDS } from './quota-kinds.ts'
@@ -29,12 +28,13 @@ export function QuotaDialog({ quota, onClose }: { quota?: Quota; onClose: () => 
       .map(({ key }) => [key, edits[key] ? Number(edits[key]) : null]),
   )
   return (
-    <ActionDialog
+    <ChangeDialog
       title={quota === undefined ? 'Set quota' : `Edit the quotas of ${entityName(quota)}`}
       submitLabel="Save"
-      disabled={Object.keys(values).length === 0}
       command={commands.alterQuota({ entity, values }, useBootstrap())}
-      run={() => request('PATCH', '/quotas', { entity, values })}
+      method="PATCH"
+      resource="/quotas"
+      body={Object.keys(values).length === 0 ? null : { entity, values }}
       onClose={onClose}
     >
       {quota === undefined && (
@@ -68,6 +68,6 @@ export function QuotaDialog({ quota, onClose }: { quota?: Quota; onClose: () => 
           onChange={(text) => setEdits({ ...edits, [key]: text })}
         />
       ))}
-    </ActionDialog>
+    </ChangeDialog>
   )
 }

@@ -1,12 +1,9 @@
 import { useNavigate } from '@tanstack/react-router'
 import { useState } from 'react'
 import { commands } from '../../api/contracts.ts'
-import type { NewSchema, SchemaCheck, SubjectDetail, VersionSummary } from '../../api/contracts.ts'
-import { path, request } from '../../api/request.ts'
-import { usePreview } from '../../api/use-preview.ts'
-import { ActionDialog } from '../../components/dialog/action-dialog.tsx'
-import { Loaded } from '../../components/loaded.tsx'
-import { Notice } from '../../components/notice.tsx'
+import type { NewSchema, SubjectDetail, VersionSummary } from '../../api/contracts.ts'
+import { path } from '../../api/request.ts'
+import { ChangeDialog } from '../../components/dialog/change-dialog.tsx'
 import { PairsEditor } from '../../components/pairs-editor.tsx'
 import type { Pair } from '../../components/pairs-editor.tsx'
 import { SelectField } from '../../components/select-field.tsx'
@@ -24,24 +21,6 @@ function referenceOf({ key: name, value }: Pair): NonNullable<NewSchema['referen
   return { name, subject, version: Number(version) }
 }
 
-function Verdict({ check: { existingVersion, problems, warnings } }: { check: SchemaCheck }) {
-  if (existingVersion !== null)
-    return <Notice tone="info" title={`This schema is already registered as version ${existingVersion}`} />
-  const title =
-    problems.length > 0
-      ? 'The schema is not compatible'
-      : warnings.length > 0
-        ? 'The schema is compatible, but changes values'
-        : 'The schema can be registered'
-  return (
-    <Notice tone={problems.length > 0 ? 'danger' : warnings.length > 0 ? 'warning' : 'good'} title={title}>
-      {[...problems, ...warnings].map((text, index) => (
-        <p key={index}>{text}</p>
-      ))}
-    </Notice>
-  )
-}
-
 /** With `base`, the dialog registers a new version of that subject. */
 export function RegisterDialog({ base, onClose }: { base?: SubjectDetail; onClose: () => void }) {
   const navigate = useNavigate()
@@ -53,15 +32,15 @@ export function RegisterDialog({ base, onClose }: { base?: SubjectDetail; onClos
   )
   const body: NewSchema = { schemaType, text, references: references.map(referenceOf) }
   const isComplete = subject !== '' && text.trim() !== ''
-  const check = usePreview<SchemaCheck>(path`/schemas/${subject}/check`, isComplete ? body : null)
   return (
-    <ActionDialog
+    <ChangeDialog<VersionSummary>
       wide
       title={base === undefined ? 'Register a schema' : `Register a new version of ${base.subject}`}
       submitLabel="Register"
-      disabled={!check.isSuccess || check.data.problems.length > 0 || check.data.existingVersion !== null}
       command={commands.registerSchema(subject || 'SUBJECT', body)}
-      run={() => request<VersionSummary>('POST', path`/schemas/${subject}/versions`, body)}
+      method="POST"
+      resource={path`/schemas/${subject}/versions`}
+      body={isComplete ? body : null}
       onDone={(registered) => void navigate({ to: '/schemas/$subject', params: { subject: registered.subject } })}
       onClose={onClose}
     >
@@ -85,7 +64,6 @@ export function RegisterDialog({ base, onClose }: { base?: SubjectDetail; onClos
         blank={{ key: '', value: '' }}
         onChange={setReferences}
       />
-      {isComplete && <Loaded query={check}>{(data) => <Verdict check={data} />}</Loaded>}
-    </ActionDialog>
+    </ChangeDialog>
   )
 }

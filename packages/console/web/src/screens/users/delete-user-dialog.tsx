@@ -1,8 +1,8 @@
 import { commands } from '../../api/contracts.ts'
 import type { UserList } from '../../api/contracts.ts'
-import { path, request } from '../../api/request.ts'
+import { path } from '../../api/request.ts'
 import { useBootstrap } from '../../api/use-bootstrap.ts'
-import { ActionDialog } from '../../components/dialog/action-dialog.tsx'
+import { ChangeDialog } from '../../components/dialog/change-dialog.tsx'
 
 export function DeleteUserDialog({
   user: { name, credentials },
@@ -13,18 +13,14 @@ export function DeleteUserDialog({
 }) {
   const mechanisms = credentials.map(({ mechanism }) => mechanism)
   return (
-    <ActionDialog
+    <ChangeDialog
       title={`Delete user ${name}`}
       submitLabel="Delete"
       confirmName={name}
       command={commands.deleteUser(name, mechanisms, useBootstrap())}
-      run={() => request('DELETE', path`/users/${name}`)}
+      method="DELETE"
+      resource={path`/users/${name}`}
       onClose={onClose}
-    >
-      <p>
-        This deletes the user's SCRAM credentials, closes its connections and revokes its delegation tokens. Its ACLs
-        and quotas remain.
-      </p>
-    </ActionDialog>
+    />
   )
 }

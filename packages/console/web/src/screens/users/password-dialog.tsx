@@ -1,9 +1,9 @@
 import { useState } from 'react'
 import { commands } from '../../api/contracts.ts'
 import type { ScramMechanism, UserList } from '../../api/contracts.ts'
-import { path, request } from '../../api/request.ts'
+import { path } from '../../api/request.ts'
 import { useBootstrap } from '../../api/use-bootstrap.ts'
-import { ActionDialog } from '../../components/dialog/action-dialog.tsx'
+import { ChangeDialog } from '../../components/dialog/change-dialog.tsx'
 import { SelectField } from '../../components/select-field.tsx'
 import { TextField } from '../../components/text-field.tsx'
 
@@ -12,11 +12,14 @@ export function PasswordDialog({ user, onClose }: { user?: UserList['users'][num
   const [password, setPassword] = useState('')
   const [mechanism, setMechanism] = useState<ScramMechanism>(user?.credentials[0]?.mechanism ?? 'SCRAM-SHA-512')
   return (
-    <ActionDialog
+    <ChangeDialog
       title={user === undefined ? 'Create user' : `Change the password of ${name}`}
       submitLabel="Save"
       command={commands.setUser(name || 'NAME', mechanism, useBootstrap())}
-      run={() => request('PUT', path`/users/${name}`, { mechanism, password })}
+      method={user === undefined ? 'POST' : 'PUT'}
+      resource={user === undefined ? '/users' : path`/users/${name}`}
+      body={name === '' ? null : { ...(user === undefined && { name }), mechanism, password: 'placeholder' }}
+      secrets={{ password }}
       onClose={onClose}
     >
       {user === undefined && <TextField label="Name" required value={name} onChange={setName} />}
@@ -36,9 +39,6 @@ export function PasswordDialog({ user, onClose }: { user?: UserList['users'][num
           onChange={setMechanism}
         />
       </div>
-      {user !== undefined && user.credentials.length > 1 && (
-        <p className="muted">Each mechanism has its own password. The other one stays valid until you change it.</p>
-      )}
-    </ActionDialog>
+    </ChangeDialog>
   )
 }

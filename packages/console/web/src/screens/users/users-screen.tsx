@@ -15,7 +15,7 @@ const COLUMNS: Column<UserList['users'][number]>[] = [
     title: 'Permissions',
     width: 120,
     cell: (user) => (
-      <Link to="/acls" search={{ q: `User:${user.name}` }}>
+      <Link to="/acls" search={{ principal: `User:${user.name}` }}>
         View ACLs
       </Link>
     ),
