@@ -219,6 +219,9 @@ test('errors for common mistakes name the cause and the fix', async () => {
     expect(created.out).toBe(
       `Selected profile shop (shop:9092), but KAVKA_BROKERS=${cluster.bootstrap} overrides it in this shell.\n`,
     )
+    expect(await errorOf('profile create shop --brokers other:9092')).toContain('add --replace')
+    const planned = await kavka(environment, ['profile', 'delete', 'shop', '--dry-run', '--json'])
+    expect(JSON.parse(planned.out)).toMatchObject({ steps: [{ action: 'replace' }], refusals: [] })
     expect((await kavka(environment, ['profile', 'delete', 'shop'])).out).toBe(
       'Deleted profile shop. No profile is selected; commands connect to 127.0.0.1:9092.\n',
     )

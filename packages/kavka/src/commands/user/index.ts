@@ -3,7 +3,7 @@ import { SCRAM_ITERATIONS_MIN, SCRAM_MECHANISMS } from '@kavka/security'
 import type { ScramMechanism } from '@kavka/security'
 import { listUsers } from '@kavka/client'
 import type { ScramUser } from '@kavka/client'
-import { deleteUsersChange, setUsersChange } from '@kavka/operations'
+import { deleteUsersChange, planChange, setUsersChange } from '@kavka/operations'
 import type { UserPassword } from '@kavka/operations'
 import { objectTable, table } from '../../output/table.ts'
 import { clientCommand, wholeNumber } from '../../session/client-options.ts'
@@ -76,10 +76,15 @@ function appendedMechanism(text: string, before: readonly ScramMechanism[] = [])
 
 function setPassword(name: string, mode: UserPassword['mode'], options: PasswordOptions): Promise<void> {
   const { mechanism: mechanisms, iterations, passwordFile } = options
-  const users = [{ name, mode, mechanisms, iterations, password: () => readPassword(passwordFile) }]
-  return runAndPrint(options, (client) =>
-    runChange(client, options, setUsersChange, { users }, (after) => ({ json: after[0], text: textOf(after) })),
-  )
+  let entered: Promise<string> | undefined
+  const password = (): Promise<string> => (entered ??= readPassword(passwordFile))
+  const input = { users: [{ name, mode, mechanisms, iterations, password }] }
+  return runAndPrint(options, async (client) => {
+    // The prompt comes before the plan that is applied, because the user can be created while the prompt is open.
+    if (options.dryRun !== true && (await planChange(client, setUsersChange, input)).refusals.length === 0)
+      await password()
+    return runChange(client, options, setUsersChange, input, (after) => ({ json: after[0], text: textOf(after) }))
+  })
 }
 
 function textOf(users: readonly ScramUser[]): string {
