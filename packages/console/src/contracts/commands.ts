@@ -223,10 +223,9 @@ export const commands = {
       '--all-topic-partitions',
     ),
   /** The password is never shown. */
-  setUser: (user: string, mechanism: ScramMechanism, bootstrap: string) =>
-    `${alterEntity(bootstrap, '--entity-type', 'users', '--entity-name', user)} --add-config "${mechanism}=[password=$PASSWORD]"`,
-  deleteUser: (user: string, mechanisms: readonly ScramMechanism[], bootstrap: string) =>
-    alterEntity(bootstrap, '--entity-type', 'users', '--entity-name', user, '--delete-config', mechanisms.join(',')),
+  setUser: (action: 'create' | 'set-password', user: string, mechanism: ScramMechanism) =>
+    kavka(`user ${action}`, [user], ['--mechanism', mechanism]),
+  deleteUser: (user: string) => kavka('user delete', [user]),
   createAcl: (acl: Acl, bootstrap: string) => aclCommand('--add', acl, bootstrap),
   deleteAcl: (acl: Acl, bootstrap: string) => aclCommand('--remove', acl, bootstrap),
   alterQuota: ({ entity, values }: QuotaChange, bootstrap: string) =>

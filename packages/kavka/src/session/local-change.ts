@@ -48,7 +48,7 @@ export function removed(path: string, content: string): FileStep {
   return { action: 'remove', path, content }
 }
 
-/** A dry run reports a UsageError of `prepare` as a refusal. With `--json`, the result's text goes to standard error. */
+/** A dry run reports a UsageError of `prepare` as a refusal. With `--json`, the text goes to standard error. */
 export async function runLocalChange<Result>(
   options: LocalOptions,
   summary: string,

@@ -162,7 +162,7 @@ function passwordRefusal(wanted: readonly UserPassword[], { user, credentials }:
   const unacceptable = (text: string): Refusal => ({ code: 'UNACCEPTABLE_CREDENTIAL', text })
   if (wanted.length > 1) return { code: 'DUPLICATE_RESOURCE', text: `User ${user} is listed more than once.` }
   if (mode === 'create' && credentials.length > 0) {
-    const text = `User ${user} already exists. Change its password instead, in the console or with \`kavka user set-password\`, which also adds a mechanism with --mechanism.`
+    const text = `User ${user} already exists. To replace its password or add a mechanism, change the password (kavka user set-password).`
     return { code: 'DUPLICATE_RESOURCE', text }
   }
   if (mode === 'update' && credentials.length === 0) return unknownUser(user)

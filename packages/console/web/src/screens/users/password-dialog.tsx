@@ -2,7 +2,6 @@ import { useState } from 'react'
 import { commands } from '../../api/contracts.ts'
 import type { ScramMechanism, UserList } from '../../api/contracts.ts'
 import { path } from '../../api/request.ts'
-import { useBootstrap } from '../../api/use-bootstrap.ts'
 import { ChangeDialog } from '../../components/dialog/change-dialog.tsx'
 import { SelectField } from '../../components/select-field.tsx'
 import { TextField } from '../../components/text-field.tsx'
@@ -15,7 +14,7 @@ export function PasswordDialog({ user, onClose }: { user?: UserList['users'][num
     <ChangeDialog
       title={user === undefined ? 'Create user' : `Change the password of ${name}`}
       submitLabel="Save"
-      command={commands.setUser(name || 'NAME', mechanism, useBootstrap())}
+      command={commands.setUser(user === undefined ? 'create' : 'set-password', name || 'NAME', mechanism)}
       method={user === undefined ? 'POST' : 'PUT'}
       resource={user === undefined ? '/users' : path`/users/${name}`}
       body={name === '' ? null : { ...(user === undefined && { name }), mechanism, password: 'placeholder' }}
