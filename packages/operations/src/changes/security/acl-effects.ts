@@ -1,11 +1,10 @@
 /** States who gains and who loses access when ACLs are created or deleted. */
-import { ACL_SUPPORTED_OPERATIONS } from '@kavka/client'
 import type { Acl, AclOperation } from '@kavka/client'
 import { counted, listed } from '../../diagnosis/wording.ts'
 import type { Effect } from '../plan.ts'
 import type { AclEvidence } from './acl-evidence.ts'
 import { AclIndex, resourceKey } from './acl-index.ts'
-import { aclKey } from './acl-input.ts'
+import { aclKey, effectiveOperations } from './acl-input.ts'
 import type { AclResource } from './acl-input.ts'
 
 const RESOURCE_NOUNS: Readonly<Record<string, string>> = {
@@ -115,7 +114,7 @@ function* callerEffects({ before, after, resources }: Transition, evidence: AclE
 }
 
 function operationsOf({ resourceType }: AclResource): readonly AclOperation[] {
-  return (ACL_SUPPORTED_OPERATIONS[resourceType] ?? []).filter((one) => one !== 'ALL')
+  return effectiveOperations(resourceType).filter((one) => one !== 'ALL')
 }
 
 function resourcesText(resources: readonly AclResource[]): string {

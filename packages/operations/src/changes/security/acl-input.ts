@@ -74,8 +74,13 @@ function resourceProblem({ resourceType, resourceName: name, patternType }: AclR
   return null
 }
 
+/** Delete on the cluster allows deleting any topic, although `kafka-acls` does not offer it. */
+export function effectiveOperations(type: AclResourceType): readonly AclOperation[] {
+  return [...(ACL_SUPPORTED_OPERATIONS[type] ?? []), ...(type === 'CLUSTER' ? (['DELETE'] as const) : [])]
+}
+
 function operationProblem({ resourceType, operation }: Acl): string | null {
-  const supported = ACL_SUPPORTED_OPERATIONS[resourceType] ?? []
+  const supported = effectiveOperations(resourceType)
   if (supported.includes(operation)) return null
   return `${operation} does not apply to resource type ${resourceType}, which supports ${supported.join(', ')}.`
 }

@@ -42,6 +42,7 @@ test.each<[Partial<Acl>, string]>([
 test.each<[string, Acl, AclEvidence, readonly RegExp[]]>([
   ['an existing ACL', acl(), evidence([acl()]), []],
   ['an ALLOW', acl({ host: '::1' }), evidence([]), [/^grants Allows READ on topic orders for User:alice from ::1/]],
+  ['DELETE on the cluster', acl({ ...CLUSTER, operation: 'DELETE' }), evidence([]), [/^grants Allows DELETE/]],
   ['a DENY', DENY, evidence([acl()]), [/^revokes Denies READ/]],
   ['the first ACL of an open topic', acl(), evidence([], OPEN), [/^revokes .*first ACL on topic orders/, /^grants/]],
   ['an ACL below a prefix', acl(), evidence([acl({ resourceName: 'or', patternType: 'PREFIXED' })], OPEN), [/^grants/]],
