@@ -5,6 +5,7 @@
 import type { DescribeReportRequest, DescribeReportResponse } from './gen/index.ts'
 import type { BrokerSelfReport, ClusterEvidence, StartupReport } from './health-reports.ts'
 import type { TopicPartition } from './ids.ts'
+import type { LoadReport } from './load-reports.ts'
 import type { PlacementIntent } from './placement-commands.ts'
 import type { PlacementPlanReport, PlacementStatusReport } from './placement-reports.ts'
 import type { OffsetGap } from './offset-gaps.ts'
@@ -193,6 +194,8 @@ export interface BrokerReports {
   }
   /** Requires Describe on the cluster. */
   readonly clients: { readonly query: null; readonly report: readonly ClientReport[] }
+  /** The broker measures only while it is asked. Not before 0.8.0. */
+  readonly load: { readonly query: null; readonly report: LoadReport }
   /** Requires ClusterAction. */
   readonly traffic: { readonly query: null; readonly report: readonly TrafficReport[] }
   /** Requires ClusterAction. */

@@ -196,4 +196,5 @@ export type {
 export * from './link-findings.ts'
 export * from './link-reports.ts'
 export * from './degradation.ts'
+export * from './load-reports.ts'
 export * from './overload.ts'

@@ -45,8 +45,8 @@ export class RequestMeters {
   readonly #families: Readonly<Record<keyof Times, SummaryFamily>>
   /** By API and version. */
   readonly #meters = new Map<number, ApiMeter>()
-  /** The traffic of each connection. Null unless the broker is overloaded. */
-  byPeer: Map<Peer, { requests: number; bytes: number }> | null = null
+  /** The traffic of each connection. Null unless a traffic survey is running. */
+  byPeer: Map<Peer, { requests: number; bytesIn: number; bytesOut: number }> | null = null
 
   constructor(metrics: Metrics) {
     const prefix = 'kafka_network_requestmetrics'
@@ -117,10 +117,11 @@ export class RequestMeters {
 
   countTraffic(peer: Peer, requestBytes: number, reply?: readonly Buffer[]): void {
     if (this.byPeer === null) return
-    const traffic = this.byPeer.get(peer) ?? { requests: 0, bytes: 0 }
+    const traffic = this.byPeer.get(peer) ?? { requests: 0, bytesIn: 0, bytesOut: 0 }
     this.byPeer.set(peer, traffic)
     traffic.requests++
-    traffic.bytes += reply?.reduce((sum, { length }) => sum + length, requestBytes) ?? requestBytes
+    traffic.bytesIn += requestBytes
+    traffic.bytesOut += reply?.reduce((sum, { length }) => sum + length, 0) ?? 0
   }
 }
 

@@ -17,6 +17,12 @@ export interface TopicMeter {
   readonly failedFetchRequests: Counter
 }
 
+interface PartitionTraffic {
+  recordsIn: number
+  bytesIn: number
+  bytesOut: number
+}
+
 const helpByName: Readonly<Record<keyof TopicMeter, readonly [name: string, help: string]>> = {
   messagesIn: ['messagesin', 'Records appended by producers.'],
   bytesIn: ['bytesin', 'Bytes of record batches appended by producers.'],
@@ -36,8 +42,8 @@ export class TopicMeters {
   readonly #byTopic = new Map<string, TopicMeter>()
   /** Over all topics. */
   readonly all: TopicMeter
-  /** The bytes sent to consumers, by partition name. Null unless the broker is overloaded. */
-  fetchedBytes: Map<string, number> | null = null
+  /** The client traffic by partition name. Null unless a traffic survey is running. */
+  byPartition: Map<string, PartitionTraffic> | null = null
 
   constructor(metrics: Metrics) {
     for (const [field, [name, help]] of Object.entries(helpByName) as [keyof TopicMeter, readonly [string, string]][]) {
@@ -69,9 +75,19 @@ export class TopicMeters {
   countFetched(topicPartition: TopicPartition, bytes: number): void {
     this.known(topicPartition.topic)?.bytesOut.add(bytes)
     this.all.bytesOut.add(bytes)
-    if (this.fetchedBytes === null) return
-    const name = topicPartitionName(topicPartition)
-    this.fetchedBytes.set(name, (this.fetchedBytes.get(name) ?? 0) + bytes)
+    if (this.byPartition !== null) this.#trafficOf(topicPartition).bytesOut += bytes
+  }
+
+  /** Adds only to `byPartition`, because the caller sums up the counters of a topic. */
+  surveyProduced(topicPartition: TopicPartition, records: number, bytes: number): void {
+    if (this.byPartition === null) return
+    const traffic = this.#trafficOf(topicPartition)
+    traffic.recordsIn += records
+    traffic.bytesIn += bytes
+  }
+
+  #trafficOf(topicPartition: TopicPartition): PartitionTraffic {
+    return this.byPartition!.getOrInsert(topicPartitionName(topicPartition), { recordsIn: 0, bytesIn: 0, bytesOut: 0 })
   }
 
   /** Removes the series of a deleted topic. */

@@ -26,8 +26,6 @@ export const LOCK_MS = 30_000
 /** The duration of a dead-letter write. */
 export const DLQ_WRITE_MS = 100
 
-const METERS = { bytesOut: { add: () => {} } }
-
 export function topicWith(...partitions: readonly number[]): readonly object[] {
   return [
     {
@@ -139,7 +137,7 @@ export async function shareBroker({ hasBrokerDeliveryLimit = false } = {}) {
       image: () => image,
       shareConsumption: consumption,
       scheduler,
-      topicMeters: { of: () => METERS, all: METERS },
+      topicMeters: { of: () => {}, countFetched: () => {} },
     }
     const answer = shareFetchHandler.handle(
       all as never,

@@ -8,6 +8,7 @@ import type { NodeId } from '@kavka/protocol'
 import type { OverloadWatch } from '../vitals/overload-watch.ts'
 import type { BrokerSide } from './broker-side.ts'
 import { conditionReports } from './condition-reports.ts'
+import { loadReports } from './load-reports.ts'
 import type { MetadataSide } from './metadata-side.ts'
 import { strayReports } from './stray-reports.ts'
 
@@ -54,6 +55,7 @@ export function createReporter(nodeId: NodeId, broker: BrokerSide, deps: Reporte
     features: [
       ...broker.features,
       conditionReports(broker, deps.metadata, deps.overload),
+      loadReports(deps.overload.survey, scheduler),
       strayReports(broker.logs, deps.keptMetadataLogs),
     ],
     placement: broker.placement,

@@ -1,7 +1,8 @@
-/** Creates the meters of client traffic, and the watch that reads them while the broker is overloaded. */
+/** Creates the meters of client traffic, and the survey and the overload watch that read them. */
 import { RequestMeters, TopicMeters } from '@kavka/broker'
 import type { Metrics } from '@kavka/kernel'
 import { OverloadWatch } from '../vitals/overload-watch.ts'
+import { TrafficSurvey } from '../vitals/traffic-survey.ts'
 import type { BrokerSide } from './broker-side.ts'
 import type { PartDependencies } from './node-settings.ts'
 
@@ -21,5 +22,6 @@ export function createTrafficMeters(
   const meters = { requestMeters, topicMeters: new TopicMeters(metrics) }
   const logger = loggers.get('kafka.server.BrokerLifecycleManager')
   const replicas = () => broker.replicas.partitions()
-  return { ...meters, overload: new OverloadWatch({ ...meters, scheduler, logger, replicas }) }
+  const survey = new TrafficSurvey({ ...meters, scheduler, replicas })
+  return { ...meters, overload: new OverloadWatch({ scheduler, logger, survey }) }
 }

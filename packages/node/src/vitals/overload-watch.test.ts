@@ -4,14 +4,16 @@ import { silentLogger } from '@kavka/kernel'
 import { VirtualScheduler } from '@kavka/testkit'
 import { SATURATED_PERCENT } from './loop-meter.ts'
 import { OverloadWatch } from './overload-watch.ts'
+import { TrafficSurvey } from './traffic-survey.ts'
 
 const WORK = { cpuMsPerSecond: 900, work: { diskBytesPerSecond: 1e8, syncsPerSecond: 500 } }
 
 /** The result measures a value for 5 s and returns the report. */
 function watching(name: string, utilizationPercent = 0) {
   const scheduler = new VirtualScheduler()
-  const meters = { requestMeters: { byPeer: null }, topicMeters: { fetchedBytes: null } }
-  const watch = new OverloadWatch({ ...meters, scheduler, logger: silentLogger, replicas: () => [] })
+  const meters = { requestMeters: { byPeer: null }, topicMeters: { byPartition: null } }
+  const survey = new TrafficSurvey({ ...meters, scheduler, replicas: () => [] })
+  const watch = new OverloadWatch({ scheduler, logger: silentLogger, survey })
   return async (value: number) => {
     const sample = { ...WORK, loopDelayMs: 0, diskDelayMs: 0, utilizationPercent, [name]: value }
     for (let second = 0; second < 5; second++) {

@@ -1,12 +1,11 @@
 /** Notices that a broker is overloaded, and only then finds its busiest partitions and clients. */
-import type { RequestMeters, TopicMeters } from '@kavka/broker'
 import { isOverloaded, LATE_LOOP, SLOW_DISK } from '@kavka/controller'
 import type { Vitals } from '@kavka/controller'
-import { clipped, inSlices } from '@kavka/kernel'
 import type { Logger, Scheduler } from '@kavka/kernel'
-import { describeStrain, topicPartitionName } from '@kavka/protocol'
-import type { OverloadReport, Strain, TopicPartition } from '@kavka/protocol'
+import { describeStrain, weightOf } from '@kavka/protocol'
+import type { OverloadReport, Strain } from '@kavka/protocol'
 import { SATURATED_PERCENT } from './loop-meter.ts'
+import type { Traffic, TrafficSurvey } from './traffic-survey.ts'
 
 /** An overload is reported when it has lasted for one survey of this length. */
 const SURVEY_MS = 4_000
@@ -15,27 +14,13 @@ const RECOVERY_SHARE = 0.75
 /** Under a CPU quota the delay jumps between levels, so an event loop that stays busy counts as late for this long. */
 const LATE_HOLD_MS = 30_000
 const BUSIEST_COUNT = 3
-/** A request costs about as much as this many bytes. */
-const REQUEST_BYTES = 4_096
 
 type Busiest = Pick<OverloadReport, 'partitions' | 'clients'>
-
-interface Replica {
-  readonly topicPartition: TopicPartition
-  readonly log: { readonly sizeBytes: number }
-}
-
-interface Survey {
-  readonly startMs: number
-  readonly sizes: Promise<ReadonlyMap<Replica, number>>
-}
 
 export interface OverloadWatchDependencies {
   readonly scheduler: Scheduler
   readonly logger: Logger
-  readonly requestMeters: Pick<RequestMeters, 'byPeer'>
-  readonly topicMeters: Pick<TopicMeters, 'fetchedBytes'>
-  replicas(): Iterable<Replica>
+  readonly survey: TrafficSurvey
 }
 
 export class OverloadWatch {
@@ -43,8 +28,8 @@ export class OverloadWatch {
   #strain: Strain | null = null
   /** The last time at which the event loop was late in the current overload. */
   #lateAtMs = -Infinity
-  /** Set exactly while `#strain` is. */
-  #survey: Survey | null = null
+  /** The start of the current overload, and then the time of its last survey. Set exactly while `#strain` is. */
+  #surveyedAtMs: number | null = null
   /** The result of the last survey of the current overload. */
   #busiest: Busiest | null = null
 
@@ -52,12 +37,18 @@ export class OverloadWatch {
     this.#deps = dependencies
   }
 
+  /** Other readers share it, because the meters count for one survey at a time. */
+  get survey(): TrafficSurvey {
+    return this.#deps.survey
+  }
+
   get report(): OverloadReport | undefined {
     return this.#strain === null || this.#busiest === null ? undefined : { ...this.#strain, ...this.#busiest }
   }
 
   measured(vitals: Vitals, utilizationPercent: number): void {
-    const { scheduler, requestMeters, topicMeters } = this.#deps
+    const { scheduler, survey } = this.#deps
+    survey.stopIfIdle()
     this.#strain = strainOf(vitals, utilizationPercent, this.#strain)
     if (this.#strain === null) return this.#end()
     const nowMs = scheduler.monotonicMs()
@@ -65,37 +56,28 @@ export class OverloadWatch {
       if (this.#strain.isSlow) this.#lateAtMs = nowMs
       else if (nowMs - this.#lateAtMs < LATE_HOLD_MS) this.#strain = { ...this.#strain, isSlow: true }
     }
-    const before = this.#survey
-    if (before !== null && nowMs - before.startMs < SURVEY_MS) return
-    this.#survey = { startMs: nowMs, sizes: inSlices(scheduler, sizesOf([...this.#deps.replicas()])) }
-    if (before !== null) void this.#evaluate(before, this.#survey)
-    requestMeters.byPeer = new Map()
-    topicMeters.fetchedBytes = new Map()
+    if (this.#surveyedAtMs !== null && nowMs - this.#surveyedAtMs < SURVEY_MS) return
+    const traffic = survey.read(SURVEY_MS)
+    if (this.#surveyedAtMs !== null && typeof traffic !== 'number') void this.#evaluate(traffic)
+    this.#surveyedAtMs = nowMs
   }
 
-  async #evaluate(ended: Survey, next: Survey): Promise<void> {
-    const { scheduler, logger, requestMeters, topicMeters } = this.#deps
-    const [byPeer, fetched] = [requestMeters.byPeer!, topicMeters.fetchedBytes!]
-    const seconds = (next.startMs - ended.startMs) / 1000
-    const clients = await inSlices(scheduler, busiestClients(byPeer, seconds))
-    const partitions = await inSlices(
-      scheduler,
-      busiestPartitions(await ended.sizes, await next.sizes, fetched, seconds),
-    )
+  async #evaluate(traffic: Promise<Traffic>): Promise<void> {
+    const found = busiestOf(await traffic)
     if (this.#strain === null) return
     if (this.#busiest === null)
-      logger.info(
+      this.#deps.logger.info(
         { event: 'broker-overloaded', reason: this.#strain.resource },
         `This broker is overloaded: ${describeStrain(this.#strain)}. kavka cluster health names the busiest partitions and clients`,
       )
-    this.#busiest = { partitions, clients }
+    this.#busiest = found
   }
 
   #end(): void {
-    const { logger, requestMeters, topicMeters } = this.#deps
+    const { logger } = this.#deps
     if (this.#busiest !== null) logger.info({ event: 'broker-overload-ended' }, 'This broker is no longer overloaded')
     this.#lateAtMs = -Infinity
-    this.#survey = this.#busiest = requestMeters.byPeer = topicMeters.fetchedBytes = null
+    this.#surveyedAtMs = this.#busiest = null
   }
 }
 
@@ -114,51 +96,19 @@ function strainOf(vitals: Vitals, utilizationPercent: number, before: Strain | n
   return { resource: 'cpu', isSlow, delayMs: Math.max(0, loopDelayMs), utilizationPercent, cpuMsPerSecond }
 }
 
-function* sizesOf(replicas: readonly Replica[]): Generator<void, Map<Replica, number>> {
-  const sizes = new Map<Replica, number>()
-  for (const replica of replicas) {
-    sizes.set(replica, replica.log.sizeBytes)
-    yield
-  }
-  return sizes
-}
-
-/** The growth of a log also covers replication and reassignments. */
-function* busiestPartitions(
-  before: ReadonlyMap<Replica, number>,
-  after: ReadonlyMap<Replica, number>,
-  fetched: ReadonlyMap<string, number>,
-  seconds: number,
-): Generator<void, Busiest['partitions']> {
-  const used = []
-  for (const [replica, sizeBytes] of after) {
-    const { topic, partition } = replica.topicPartition
-    const written = Math.max(0, sizeBytes - (before.get(replica) ?? sizeBytes))
-    const bytes = written + (fetched.get(topicPartitionName(replica.topicPartition)) ?? 0)
-    if (bytes > 0) used.push({ topic, partition, bytesPerSecond: bytes / seconds })
-    yield
-  }
-  return busiest(used, ({ bytesPerSecond }) => bytesPerSecond)
-}
-
-function* busiestClients(
-  byPeer: NonNullable<RequestMeters['byPeer']>,
-  seconds: number,
-): Generator<void, Busiest['clients']> {
-  const clients = new Map<string, Busiest['clients'][number]>()
-  for (const [{ clientId = '', host, session, isBroker }, { requests, bytes }] of byPeer) {
-    if (isBroker === true || session.nodeId !== null) continue
-    const client = { clientId: clipped(clientId), host, user: session.principal.name }
-    const key = JSON.stringify(client)
-    const { requestsPerSecond = 0, bytesPerSecond = 0 } = clients.get(key) ?? {}
-    clients.set(key, {
+function busiestOf({ partitions, clients }: Traffic): Busiest {
+  const used = partitions.map(({ topic, partition, growthPerSecond, bytesOutPerSecond }) => ({
+    topic,
+    partition,
+    bytesPerSecond: growthPerSecond + bytesOutPerSecond,
+  }))
+  return {
+    partitions: busiest(used, ({ bytesPerSecond }) => bytesPerSecond),
+    clients: busiest(clients, weightOf).map(({ bytesInPerSecond, bytesOutPerSecond, ...client }) => ({
       ...client,
-      requestsPerSecond: requestsPerSecond + requests / seconds,
-      bytesPerSecond: bytesPerSecond + bytes / seconds,
-    })
-    yield
+      bytesPerSecond: bytesInPerSecond + bytesOutPerSecond,
+    })),
   }
-  return busiest([...clients.values()], (one) => one.bytesPerSecond + REQUEST_BYTES * one.requestsPerSecond)
 }
 
 function busiest<Item>(items: readonly Item[], loadOf: (item: Item) => number): Item[] {

@@ -36,6 +36,7 @@ const REPORT_QUERIES: { readonly [Kind in ReportKind]: readonly QueryOf<Kind>[] 
   topics: [null, PRIVATE.topic],
   tiers: [null, PRIVATE.topic],
   clients: [null],
+  load: [null],
   traffic: [null],
   positions: [[]],
   'transactional-ids': [[0, 1, 2]],

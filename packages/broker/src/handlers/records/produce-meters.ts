@@ -27,8 +27,10 @@ export function countResults(
     const entry = entries[index]!
     const { errorCode } = results[index]!
     if (errorCode === ErrorCode.NONE) {
-      count += batchRecordCount(entry.records, 0)
+      const records = batchRecordCount(entry.records, 0)
+      count += records
       bytes += entry.records.length
+      meters.surveyProduced(entry.topicPartition, records, entry.records.length)
     } else {
       countFailure(meters, entry, errorCode)
     }

@@ -217,7 +217,7 @@ class ShareFetch {
         acquiredRecords,
         ...leader,
       })
-      this.#meter(topicId, records)
+      this.#meter(topicId, partitionIndex, records)
     }
     const responses = Array.from(topics, ([topicId, known]) => ({ topicId, partitions: [...known.values()] }))
     const acquisitionLockTimeoutMs = this.#services.shareConsumption.configOf(this.#session.groupId).lockDurationMs
@@ -225,13 +225,14 @@ class ShareFetch {
     return { kind: 'response', body, sent: () => giveBackMemory(fetched) }
   }
 
-  #meter(topicId: Uuid, records: readonly Buffer[]): void {
+  #meter(topicId: Uuid, partition: number, records: readonly Buffer[]): void {
     const name = this.#services.image().topics.byId.get(topicId)?.name
     const bytes = records.reduce((sum, { length }) => sum + length, 0)
     if (name === undefined || bytes === 0) return
     const { topicMeters } = this.#services
-    topicMeters.of(name).bytesOut.add(bytes)
-    topicMeters.all.bytesOut.add(bytes)
+    // `countFetched` creates no series.
+    topicMeters.of(name)
+    topicMeters.countFetched({ topic: name, partition }, bytes)
   }
 }
 
