@@ -205,6 +205,8 @@ export interface LinkStatus {
   readonly topics: readonly LinkTopicStatus[]
   /** Null if the runner did not respond. */
   readonly sync: LinkSync | null
+  /** The running brokers whose progress is missing. Absent in 0.7.0 and earlier. */
+  readonly unreachableBrokers?: readonly number[]
 }
 
 /** Where the records of a link's topic came from. */

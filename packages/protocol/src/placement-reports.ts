@@ -67,6 +67,8 @@ export interface PlacementProgress {
   readonly movesLeft: number
   readonly movesInFlight: number
   readonly bytesLeft: number
+  /** The bytes that the moves in flight have copied. Absent in 0.7.0 and earlier. */
+  readonly bytesInFlight?: number
   readonly secondsLeft: number | null
   readonly stall: PlacementStall | null
 }

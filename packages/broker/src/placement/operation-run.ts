@@ -153,6 +153,10 @@ export class OperationRun {
       moves: this.#queue.length + copying.length,
       inFlight: copying.length,
       bytes: this.#queue.reduce((sum, { bytes }) => sum + bytes, copyingBytes),
+      bytesInFlight: Math.max(
+        0,
+        copying.reduce((sum, { move }) => sum + move.bytes, -copyingBytes),
+      ),
       bottleneckBytes: () => bottleneckBytesOf(this.#queue, []) + copyingBytes,
     }
     this.#report(
@@ -174,7 +178,11 @@ export class OperationRun {
     const moves = directories.left
     const bytes = moves.reduce((sum, move) => sum + move.bytes, -bytesCopied)
     const bottleneckBytes = (): number => bottleneckBytesOf([], moves)
-    this.#report(operation, { moves: moves.length, inFlight, bytes, bottleneckBytes }, stall)
+    this.#report(
+      operation,
+      { moves: moves.length, inFlight, bytes, bytesInFlight: bytesCopied, bottleneckBytes },
+      stall,
+    )
   }
 
   #throttleOf({ throttleBytesPerSecond }: PlacementOperation): number {
@@ -203,6 +211,7 @@ export class OperationRun {
       movesLeft: left.moves,
       movesInFlight: left.inFlight,
       bytesLeft: left.bytes,
+      bytesInFlight: left.bytesInFlight ?? 0,
       secondsLeft: found === null ? this.#meter.secondsLeft(left.bottleneckBytes() / throttle) : null,
       stall,
     }
@@ -213,6 +222,7 @@ interface Left {
   readonly moves: number
   readonly inFlight: number
   readonly bytes: number
+  readonly bytesInFlight?: number
   /** For the estimate before a rate has been measured. */
   readonly bottleneckBytes: () => number
 }

@@ -5673,6 +5673,7 @@ export interface RestoreBackupResponse {
   readonly losses: readonly RestoreBackupResponseLoss[]
   readonly excludedTopics: readonly string[]
   readonly retentionGraceMs: number
+  readonly downloadBytesPerSecond: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -5730,6 +5731,7 @@ export const restoreBackupResponseCodec: MessageCodec<RestoreBackupResponse> = d
         losses: [],
         excludedTopics: [],
         retentionGraceMs: 0,
+        downloadBytesPerSecond: -1,
       }
     }
 
@@ -5747,6 +5749,7 @@ export const restoreBackupResponseCodec: MessageCodec<RestoreBackupResponse> = d
       let losses: readonly RestoreBackupResponseLoss[] = []
       let excludedTopics: readonly string[] = []
       let retentionGraceMs: number = 0
+      let downloadBytesPerSecond: number = -1
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -5763,6 +5766,9 @@ export const restoreBackupResponseCodec: MessageCodec<RestoreBackupResponse> = d
             break
           case 3:
             retentionGraceMs = r.int64()
+            break
+          case 4:
+            downloadBytesPerSecond = r.int64()
             break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
@@ -5784,6 +5790,7 @@ export const restoreBackupResponseCodec: MessageCodec<RestoreBackupResponse> = d
           losses,
           excludedTopics,
           retentionGraceMs,
+          downloadBytesPerSecond,
           unknownTags,
         }
       }
@@ -5801,6 +5808,7 @@ export const restoreBackupResponseCodec: MessageCodec<RestoreBackupResponse> = d
         losses,
         excludedTopics,
         retentionGraceMs,
+        downloadBytesPerSecond,
       }
     }
 
@@ -5828,12 +5836,14 @@ export const restoreBackupResponseCodec: MessageCodec<RestoreBackupResponse> = d
       const losses = x.losses ?? []
       const excludedTopics = x.excludedTopics ?? []
       const retentionGraceMs = x.retentionGraceMs ?? 0
+      const downloadBytesPerSecond = x.downloadBytesPerSecond ?? -1
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (stale !== null) tags++
       if (losses.length !== 0) tags++
       if (excludedTopics.length !== 0) tags++
       if (retentionGraceMs !== 0) tags++
+      if (downloadBytesPerSecond !== -1) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -5864,6 +5874,12 @@ export const restoreBackupResponseCodec: MessageCodec<RestoreBackupResponse> = d
       if (retentionGraceMs !== 0) {
         const start = w.beginTag(3)
         w.int64(retentionGraceMs)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 4)
+      if (downloadBytesPerSecond !== -1) {
+        const start = w.beginTag(4)
+        w.int64(downloadBytesPerSecond)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

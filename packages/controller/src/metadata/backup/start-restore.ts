@@ -89,9 +89,13 @@ function checkEmpty(image: MetadataImage): ApiError | null {
         )
       : null
   const shown = names.slice(0, NAMES_MAX).join(', ') + (names.length > NAMES_MAX ? ', …' : '')
+  const remedy =
+    image.restores.byId.size > 0
+      ? 'Single topics were restored into it. To restore the whole cluster, start again with empty nodes, and do that first.'
+      : 'If clients have created them on the new cluster, start again with empty nodes and kavka.restore.required=true.'
   return apiError(
     ErrorCode.TOPIC_ALREADY_EXISTS,
-    `A whole cluster is restored only into a cluster without topics, but this one has ${names.length}: ${shown}. If clients have created them on the new cluster, start again with empty nodes and kavka.restore.required=true. Use --topic to restore single topics.`,
+    `A whole cluster is restored only into a cluster without topics, but this one has ${names.length}: ${shown}. ${remedy} Use --topic to restore single topics.`,
   )
 }
 

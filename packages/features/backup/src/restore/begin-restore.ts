@@ -1,6 +1,7 @@
 /** Serves RestoreBackup: it checks and holds the point, and has the controller create its settings and topics. */
-import { parseBucketUrl, success } from '@kavka/kernel'
+import { brokerConfigKeys, parseBucketUrl, success } from '@kavka/kernel'
 import {
+  clusterOverrides,
   formatLevel,
   FormatLevel,
   grownReplicas,
@@ -9,7 +10,7 @@ import {
   RESTORE_LOSSES_MAX,
   wholeClusterRestore,
 } from '@kavka/controller'
-import { ErrorCode, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
+import { ConfigResourceType, ErrorCode, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
 import type {
   RestoreBackupRequest,
   RestoreBackupResponse,
@@ -79,7 +80,25 @@ export async function beginRestore(context: BackupContext, request: RestoreBacku
   const created = valid.ok && !request.validateOnly ? await create(context, stored, restore, requests) : valid
   if (!created.ok) return created
   const retentionGraceMs = hasLevel5 ? config.kavkaRestoreRetentionGraceMs : 0
-  return success({ ...restore, ...describePlan(point, topics.value, restore), losses, retentionGraceMs })
+  const downloadBytesPerSecond = downloadLimitOf(context, settings)
+  return success({
+    ...restore,
+    ...describePlan(point, topics.value, restore),
+    losses,
+    retentionGraceMs,
+    downloadBytesPerSecond,
+  })
+}
+
+/** A restored setting takes precedence over the properties files, but not over a dynamic setting of this cluster. */
+function downloadLimitOf({ image, config }: BackupContext, restored: PointContent['settings']): number {
+  const { name } = brokerConfigKeys.remoteLogManagerFetchMaxBytesPerSecond
+  const brought = restored.find((one) => one.resourceType === ConfigResourceType.BROKER && one.name === name)
+  const limit =
+    brought === undefined || clusterOverrides(image()).has(name)
+      ? config().remoteLogManagerFetchMaxBytesPerSecond
+      : Number(brought.value)
+  return limit < Number.MAX_SAFE_INTEGER ? limit : -1
 }
 
 /** A restore that is running was checked at its start, and its leaders report what has been lost since. */

@@ -13,6 +13,7 @@ export interface ClusterProgress {
   gapsEndOf(partition: TopicPartition): number
   readonly bytesPerSecond: number
   readonly sync: LinkSync | null
+  readonly unreachableBrokers: readonly number[]
 }
 
 /** How long a round of the runner waits for the fetches that confirm what it has read in the source. */
@@ -25,10 +26,14 @@ export async function clusterProgress(ports: LinkPorts, linkId: Uuid): Promise<C
   const askedMs = scheduler.monotonicMs()
   const brokers = [...image().brokers.values()].filter(({ fenced }) => !fenced)
   const reports: LinkProgress[] = []
+  const silent = new Set(brokers.map(({ id }) => id))
   const responded = new Signal()
   for (const { id } of brokers)
     void ports.askProgress(id, linkId).then((report) => {
-      if (report !== null) reports.push(report)
+      if (report !== null) {
+        reports.push(report)
+        silent.delete(id)
+      }
       responded.notify()
     })
   await responded.until(() => responded.count === brokers.length, scheduler, RESPONSE_TIMEOUT_MS)
@@ -53,6 +58,7 @@ export async function clusterProgress(ports: LinkPorts, linkId: Uuid): Promise<C
       of(partition)?.problem === null && askedMs - (of(partition)!.lastFetchAgeMs ?? Infinity) >= timeMs,
     bytesPerSecond: reports.reduce((sum, { bytesPerSecond }) => sum + bytesPerSecond, 0),
     sync: reports.find(({ sync }) => sync !== null)?.sync ?? null,
+    unreachableBrokers: [...silent].toSorted((a, b) => a - b),
   }
 }
 

@@ -50,6 +50,7 @@ export function linkStatus(
     bytesPerSecond: progress.bytesPerSecond,
     topics,
     sync: progress.sync && visiblePartOf(progress.sync, visible),
+    unreachableBrokers: progress.unreachableBrokers,
   }
 }
 
