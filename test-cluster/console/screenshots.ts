@@ -58,6 +58,7 @@ const SCREENS: Screens = {
   'linked-topic': ['/topics/legacy.invoices'],
   quorum: ['/quorum'],
   clients: ['/clients'],
+  top: ['/top'],
   users: ['/users'],
   acls: ['/acls'],
   quotas: ['/quotas'],

@@ -10,6 +10,7 @@ import { topicRoutes } from './admin/topic-routes.ts'
 import { transactionRoutes } from './admin/transaction-routes.ts'
 import { trashRoutes } from './admin/trash-routes.ts'
 import type { ConsoleNode } from './console-node.ts'
+import { explainingLostQuorum } from './lost-quorum.ts'
 import { nodeRoute } from './node-route.ts'
 import { overviewRoutes } from './overview/overview-routes.ts'
 import { TimelineRecorder } from './overview/timeline-recorder.ts'
@@ -34,5 +35,5 @@ export function consoleRoutes(node: ConsoleNode): readonly Route[] {
     ...trashRoutes(node),
     ...securityRoutes,
     ...supervisorRoutes(node),
-  ]
+  ].map((route) => explainingLostQuorum(node, route))
 }

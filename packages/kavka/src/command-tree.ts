@@ -31,6 +31,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, () => Promise<AddC
     backup: async () => (await import('./commands/backup/index.ts')).addBackupCommands,
     restore: async () => (await import('./commands/backup/restore.ts')).addRestoreCommand,
     config: async () => (await import('./commands/config/index.ts')).addConfigCommands,
+    top: async () => (await import('./commands/top.ts')).addTopCommand,
     doctor: async () => (await import('./commands/doctor.ts')).addDoctorCommand,
     chaos: async () => (await import('./commands/chaos/index.ts')).addChaosCommands,
   },

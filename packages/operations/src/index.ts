@@ -1,6 +1,8 @@
 /** Kavka's own admin requests, and the rules that diagnose clusters, groups and links. */
 export { startupProblem } from './admin/startup-problem.ts'
 export { brokerReport } from './admin/broker-report.ts'
+export { describeTop, TOP_ORDERS } from './admin/top.ts'
+export type { Top, TopQuery } from './admin/top.ts'
 export { clusterEvidence } from './admin/cluster-evidence.ts'
 export { diagnoseCluster } from './diagnosis/cluster/diagnose-cluster.ts'
 export type { ClusterDiagnosis } from './diagnosis/cluster/diagnose-cluster.ts'
@@ -39,16 +41,16 @@ export { listTrash, purgeTopic, restoreTopic, trashDisabledReason } from './admi
 export type { TrashListing } from './admin/trash.ts'
 export type { RestoreOutcome } from './admin/trash.ts'
 export { brokersByHost, brokersOnDisk, otherProcesses, withAllProcesses } from './admin/host-brokers.ts'
-export { setMaintenance } from './admin/maintenance.ts'
+export { CHECK_BUCKET_LIMITS, chooseBucketBroker } from './admin/bucket-requests.ts'
+export { isRestoreRequired, throwIfRestoreRequired } from './admin/required-restore.ts'
 export {
   cordonLogDir,
   placementPlan,
   placementStatus,
   placementStatusIfKnown,
   sendPlacementCommand,
-  setContinuousRebalancing,
 } from './admin/placement-requests.ts'
-export { describeUpgrade, finalizeUpgrade } from './admin/upgrade.ts'
+export { describeUpgrade } from './admin/upgrade.ts'
 export type { UpgradeState } from './diagnosis/cluster/upgrade-state.ts'
 export { groupedByHost } from './admin/process-hosts.ts'
 export { backupStatus } from './admin/backup-status.ts'
@@ -60,6 +62,7 @@ export { backupReportIn, isBackupStale } from './diagnosis/cluster/backup-verdic
 export { alterLink, describeLinkOrigins, describeLinks, describeLinkUpstreams } from './admin/links.ts'
 export * from './changes/security/index.ts'
 export { applyChange, planChange, planId } from './changes/change.ts'
+export * from './changes/cluster/index.ts'
 export type { Applied, Change } from './changes/change.ts'
 export { EFFECT_KINDS, isDestructive, outdatedText, refusalText } from './changes/plan.ts'
 export type { Effect, EffectKind, Plan, Refusal, ShownPlan, Target } from './changes/plan.ts'

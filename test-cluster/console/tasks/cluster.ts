@@ -22,6 +22,26 @@ export const clusterTasks: Tasks = {
     await admin.submit('Reassign')
     await admin.open('/topics/oddities/partitions')
     await admin.sees('1 × 2')
+
+    await admin.open('/reassignments')
+    await admin.click('Reassign partition')
+    await admin.enter({ Topic: 'oddities', Replicas: '2' })
+    await admin.sees('The replication factor drops from 2 to 1.')
+    await admin.enter({ Replicas: '2, 9' })
+    await admin.sees('Broker 9 is not registered.')
+    await admin.enter({ Replicas: '2, 1' })
+    await admin.submit('Reassign')
+    await admin.open('/brokers')
+    await admin.click('Elect preferred leaders')
+    await admin.sees(/Moves the leadership of|Nothing changes/)
+    await admin.click('Elect')
+    await admin.sees('Moved the leader of')
+  },
+
+  'top shows the busiest clients and topics': async ({ admin }) => {
+    await admin.open('/top')
+    await admin.page.getByRole('region', { name: 'Clients' }).getByText('shop').first().waitFor()
+    await admin.page.getByRole('region', { name: 'Partitions' }).getByRole('link').first().waitFor()
   },
 
   'the first screen loads less than 300 kB': async ({ admin }) => {

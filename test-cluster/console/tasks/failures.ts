@@ -28,6 +28,11 @@ export const failureTasks: Tasks = {
       .first()
       .waitFor()
 
+    await admin.navigate('Brokers')
+    await admin.sees('Broker 3 did not respond')
+    await admin.open('/top')
+    await admin.sees('The traffic of broker 3 is missing')
+
     await admin.navigate('Topics')
     await admin.row('orders', 'under-replicated').waitFor()
     await admin.follow('orders')
@@ -61,5 +66,12 @@ export const failureTasks: Tasks = {
     await tab.row('orders').waitFor()
     await tab.navigate('Quorum')
     await tab.sees('This node is unreachable')
+  },
+
+  'a lost quorum is explained': async ({ admin, cluster }) => {
+    const { nodes } = (await cluster.api('GET', '/nodes')) as { nodes: { id: number; state: string }[] }
+    for (const { id, state } of nodes) if (id > 1 && state === 'running') await cluster.api('POST', `/nodes/${id}/kill`)
+    await admin.open('/quorum')
+    await admin.sees('The controller quorum is unavailable')
   },
 }

@@ -41,6 +41,7 @@ test('a link is created, stops, is resolved, promoted, reversed and failed over'
   await createTopics(remote, [{ name: 'orders', partitions: 1 }])
   await produce()
   expect(await kavka(`link check --from ${source.bootstrap}`)).toContain('A link would copy 1 topic (1 partition')
+  expect(await kavka(`link create old --from ${source.bootstrap} --dry-run`)).toContain('Copies 1 topic of cluster')
   expect(await metrics()).not.toMatch(/kavka_link|link-stopped/)
   expect(await kavka(`link create old --from ${source.bootstrap} --no-quotas`)).toContain('with 1 topic: orders')
   await until('the record is copied', ({ progress }) => progress?.endOffset === 1)

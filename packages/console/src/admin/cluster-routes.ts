@@ -1,22 +1,16 @@
 /** Brokers, the quorum, reassignments and connected clients. */
-import {
-  alterReassignments,
-  describeCluster,
-  describeLogDirs,
-  electLeaders,
-  listReassignments,
-  requestQuorum,
-} from '@kavka/client'
+import { describeCluster, describeLogDirs, listReassignments, requestQuorum } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { route } from '@kavka/http'
 import type { Route, RouteContext } from '@kavka/http'
-import { groupedByHost } from '@kavka/operations'
+import { describeTop, groupedByHost, preferredElectionChange, reassignmentChange } from '@kavka/operations'
 import { ErrorCode } from '@kavka/protocol'
 import type { ConsoleNode } from '../console-node.ts'
 import * as contract from '../contracts/cluster.ts'
-import { checked } from './checked.ts'
+import { getTop } from '../contracts/top.ts'
+import { changeRoutes } from './change-routes.ts'
 import { BROKER_TIMEOUT, fromEveryBroker, nullIfFailed, reportsOf } from './every-broker.ts'
-import { READ_TIMEOUT, WRITE_TIMEOUT } from './partitions.ts'
+import { READ_TIMEOUT } from './partitions.ts'
 
 function known(value: number | undefined): number | null {
   return value === undefined || value < 0 ? null : value
@@ -51,6 +45,13 @@ async function listBrokers(node: ConsoleNode, context: RouteContext): Promise<co
         usableBytes: known(directory.usableBytes),
       })),
     })),
+    unreachableBrokers: brokers
+      .filter(
+        ({ brokerId, isFenced }) =>
+          isFenced ||
+          (access.may('Describe') && !directories.some(({ broker, value }) => broker === brokerId && value !== null)),
+      )
+      .map(({ brokerId }) => brokerId),
   }
 }
 
@@ -75,16 +76,17 @@ const reassignmentRoutes = [
     ...contract.listReassignments,
     handle: async ({ kafka }) => ({ reassignments: await listReassignments(kafka, null, READ_TIMEOUT) }),
   }),
-  route({
+  ...changeRoutes({
     ...contract.reassignPartition,
-    handle: async ({ kafka, body }) => checked(await alterReassignments(kafka, [body], WRITE_TIMEOUT)),
+    change: reassignmentChange,
+    inputOf: ({ body }) => body,
+    responseOf: () => ({ ok: true }) as const,
   }),
-  route({
+  ...changeRoutes({
     ...contract.electLeaders,
-    handle: async ({ kafka }) => {
-      const results = await electLeaders(kafka, 'PREFERRED', null, WRITE_TIMEOUT)
-      return { elected: results.filter(({ errorCode }) => errorCode === ErrorCode.NONE).length }
-    },
+    change: preferredElectionChange,
+    inputOf: () => ({}),
+    responseOf: (elected) => ({ elected }),
   }),
 ]
 
@@ -93,6 +95,7 @@ export function clusterRoutes(node: ConsoleNode): readonly Route[] {
     route({ ...contract.listBrokers, handle: (context) => listBrokers(node, context) }),
     route({ ...contract.getQuorum, handle: ({ kafka }) => describeQuorum(kafka) }),
     ...reassignmentRoutes,
+    route({ ...getTop, handle: ({ kafka, query }) => describeTop(kafka, query) }),
     route({
       ...contract.listClients,
       handle: async ({ kafka }) => {

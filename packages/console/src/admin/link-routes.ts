@@ -36,6 +36,7 @@ function summaryOf(link: LinkStatus): contract.LinkSummary {
     bytesPerSecond,
     throttle,
     problems: linkProblemsOf(link),
+    unreachableBrokers: link.unreachableBrokers ?? [],
   }
 }
 

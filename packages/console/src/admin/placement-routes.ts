@@ -6,16 +6,17 @@ import { withoutTrailingSlash } from '@kavka/kernel'
 import {
   brokersOnDisk,
   cordonLogDir,
+  maintenanceChange,
+  placementControlChange,
   placementPlan,
   placementStatus,
   sendPlacementCommand,
-  setContinuousRebalancing,
-  setMaintenance,
   withAllProcesses,
 } from '@kavka/operations'
 import { placementIntent } from '@kavka/protocol'
 import type { QueryOf } from '@kavka/protocol'
 import * as contract from '../contracts/placement.ts'
+import { changeRoutes } from './change-routes.ts'
 
 const DONE = { ok: true } as const
 
@@ -58,28 +59,34 @@ export const placementRoutes: readonly Route[] = [
     },
   }),
   route({ ...contract.startOperation, handle: ({ kafka, body }) => start(kafka, body) }),
-  route({
+  ...changeRoutes({
     ...contract.cancelOperation,
-    handle: ({ kafka }) => sendPlacementCommand(kafka, { kind: 'cancel' }).then(() => DONE),
+    change: placementControlChange,
+    inputOf: () => ({ kind: 'cancel' }) as const,
+    responseOf: () => DONE,
   }),
-  route({
+  ...changeRoutes({
     ...contract.setThrottle,
-    handle: ({ kafka, body }) => sendPlacementCommand(kafka, { kind: 'throttle', ...body }).then(() => DONE),
+    change: placementControlChange,
+    inputOf: ({ body }) => ({ kind: 'throttle', ...body }) as const,
+    responseOf: () => DONE,
   }),
-  route({
+  ...changeRoutes({
     ...contract.setContinuous,
-    handle: ({ kafka, body }) => setContinuousRebalancing(kafka, body.enabled).then(() => DONE),
+    change: placementControlChange,
+    inputOf: ({ body }) => ({ kind: 'continuous', isOn: body.enabled }) as const,
+    responseOf: () => DONE,
   }),
-  route({
+  ...changeRoutes({
     ...contract.setMaintenance,
-    handle: async ({ kafka, params: { id }, body: { enabled: isOn, force: isForced = false, allProcesses } }) => {
-      await setMaintenance(kafka, allProcesses ? await withAllProcesses(kafka, [id]) : [id], { isOn, isForced })
-      return DONE
-    },
+    change: maintenanceChange,
+    inputOf: ({ params, body: { enabled, ...body } }) => ({ broker: params.id, isOn: enabled, ...body }),
+    responseOf: () => DONE,
   }),
-  route({
+  ...changeRoutes({
     ...contract.recommissionBroker,
-    handle: ({ kafka, params: { id } }) =>
-      sendPlacementCommand(kafka, { kind: 'recommission', brokers: [id] }).then(() => DONE),
+    change: placementControlChange,
+    inputOf: ({ params }) => ({ kind: 'recommission', brokers: [params.id] }) as const,
+    responseOf: () => DONE,
   }),
 ]

@@ -23,6 +23,7 @@ const brokerList = z.object({
       ),
     }),
   ),
+  unreachableBrokers: z.array(z.number()).describe('The brokers whose log directories are missing'),
 })
 
 const quorum = z.object({

@@ -20,6 +20,7 @@ const linkSummary = z.object({
   bytesPerSecond: z.number(),
   throttle: z.number().describe('Bytes per second and broker; 0 is unlimited'),
   problems: names.describe('The errors that the brokers are retrying, failed verifications and late writes'),
+  unreachableBrokers: z.array(z.number()).readonly().describe('The running brokers whose progress is missing'),
 })
 const linkGroup = z.object({
   groupId: z.string(),

@@ -56,6 +56,7 @@ const progress = z.object({
   movesLeft: z.number(),
   movesInFlight: z.number(),
   bytesLeft: z.number(),
+  bytesInFlight: z.number().optional().describe('The bytes that the moves in flight have copied'),
   secondsLeft: count,
   stall: z.object({ reason: z.string(), message: z.string() }).nullable(),
 })

@@ -85,6 +85,10 @@ export const router = createRouter({
       lazy(() => import('./screens/clients/clients-screen.tsx'), 'ClientsScreen'),
     ),
     screen(
+      '/top',
+      lazy(() => import('./screens/top/top-screen.tsx'), 'TopScreen'),
+    ),
+    screen(
       '/users',
       lazy(() => import('./screens/users/users-screen.tsx'), 'UsersScreen'),
     ),

@@ -5,6 +5,8 @@ import type { Command } from 'commander'
 import { ClientError, Producer } from '@kavka/client'
 import type { KafkaClient, ProducerRecord, RecordMetadata } from '@kavka/client'
 import { linesOf, recordTextOf, TextEncodingError } from '@kavka/kernel'
+import { throwIfRestoreRequired } from '@kavka/operations'
+import { ErrorCode } from '@kavka/protocol'
 import type { EncodeOptions } from '../registry/record-codecs.ts'
 import { appended, clientCommand, wholeNumber } from '../session/client-options.ts'
 import { clientPropertiesOf } from '../session/client-properties.ts'
@@ -71,6 +73,8 @@ export function addProduceCommand(program: Command): void {
       try {
         await reach(producer.client, properties)
         if (options.create === undefined) await checkDestination(producer.client, topic, options.partition)
+        else if ((await producer.client.refresh([topic])).topics[0]?.errorCode === ErrorCode.LEADER_NOT_AVAILABLE)
+          await throwIfRestoreRequired(producer.client, topic)
         const partitionCount = (): number | null => producer.client.cluster.topic(topic)?.partitions.length ?? null
         const inputs = files.length > 0 ? files : await inputsOf(values, options)
         const parse = recordParser(topic, options, partitionCount)

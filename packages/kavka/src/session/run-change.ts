@@ -27,9 +27,9 @@ export async function runChange<Input extends object, Evidence, Steps, Result, C
   options: ChangeOptions,
   change: Change<Input, Evidence, Steps, Result, Client>,
   input: Input,
-  resultOf: (result: Result, plan: ShownPlan<Input, Steps>) => CommandResult,
+  resultOf: (result: Result, plan: ShownPlan<Input, Steps>) => CommandResult | Promise<CommandResult>,
 ): Promise<CommandResult> {
-  const isShown = options.dryRun === true || willPrompt(options)
+  const isShown = options.dryRun === true || (options.embedding === undefined && willPrompt(options))
   const shown = isShown ? await planChange(client, change, input) : null
   if (shown !== null && options.dryRun === true) {
     if (shown.refusals.length > 0 && options.embedding === undefined) process.exitCode = 1

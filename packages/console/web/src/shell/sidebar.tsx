@@ -4,6 +4,7 @@ import {
   ArrowLeftRight,
   Braces,
   Cable,
+  Flame,
   Gauge,
   GitCommitHorizontal,
   Layers,
@@ -46,6 +47,7 @@ const SECTIONS = [
       ['/reassignments', 'Reassignments', ArrowLeftRight, 'DESCRIBE'],
       ['/links', 'Links', Link2, 'DESCRIBE'],
       ['/clients', 'Clients', Cable, 'DESCRIBE'],
+      ['/top', 'Top', Flame],
     ],
   },
   {

@@ -1,14 +1,14 @@
 import type { Command } from 'commander'
 import { visibleText } from '@kavka/kernel'
-import { createRestorePoint } from '@kavka/operations'
-import { clientCommand } from '../../session/client-options.ts'
-import type { ClientOptions } from '../../session/client-options.ts'
+import { restorePointChange } from '@kavka/operations'
+import { changeCommand, runChange } from '../../session/run-change.ts'
+import type { ChangeOptions } from '../../session/run-change.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { pointJson, pointTable } from './texts.ts'
 import { staleNotes } from './stale-partitions.ts'
 
 export function addBackupNowCommand(backup: Command): void {
-  clientCommand(
+  changeCommand(
     backup,
     'now',
     'create a restore point and check its objects; the exit code is 1 if the point is partial or a missing object cannot be replaced',
@@ -17,8 +17,8 @@ export function addBackupNowCommand(backup: Command): void {
       '--full',
       'upload all local records again, for example after the bucket was emptied or an object is corrupt',
     )
-    .action((options: ClientOptions & { readonly full?: true }) =>
-      runAndPrint(options, async (client) => {
+    .action((options: ChangeOptions & { readonly full?: true }) =>
+      runAndPrint(options, (client) => {
         let printed = ''
         const onWaiting = (problem: string | null): void => {
           const line =
@@ -28,10 +28,11 @@ export function addBackupNowCommand(backup: Command): void {
           if (line !== printed) process.stderr.write(visibleText(`kavka: ${line}\n`))
           printed = line
         }
-        const point = await createRestorePoint(client, { full: options.full === true, onWaiting })
-        process.exitCode = point.stale === null ? 0 : 1
-        const notes = staleNotes(point.stale).map((line) => `${line}\n`)
-        return { json: pointJson(point), text: pointTable([point]) + notes.join('') }
+        return runChange(client, options, restorePointChange, { full: options.full === true, onWaiting }, (point) => {
+          process.exitCode = point.stale === null ? 0 : 1
+          const notes = staleNotes(point.stale).map((line) => `${line}\n`)
+          return { json: pointJson(point), text: pointTable([point]) + notes.join('') }
+        })
       }),
     )
 }

@@ -19,6 +19,7 @@ export interface RestoreOptions extends ClientOptions {
   readonly offsetGap?: number
   readonly skipAcls?: true
   readonly allowDataLoss?: true
+  readonly skipClusterRestore?: true
   readonly readOnly?: true
   readonly dryRun?: true
   readonly wait: boolean

@@ -4,6 +4,7 @@ import { counted } from '@kavka/operations'
 import type { RestoreBackupRequest, RestoreBackupResponse } from '@kavka/protocol'
 import { table } from '../../output/table.ts'
 import { staleNotes } from './stale-partitions.ts'
+import { downloadLimitNotes } from './texts.ts'
 
 const NAMES_MAX = 5
 const LOSSES_SHOWN_MAX = 100
@@ -12,6 +13,7 @@ export function restoreWarnings(request: RestoreBackupRequest, begun: RestoreBac
   const { stale, excludedTopics, losses } = begun
   return [
     ...replicationWarning(request, begun),
+    ...downloadLimitNotes(begun.downloadBytesPerSecond),
     ...staleNotes(stale),
     ...(excludedTopics.length > 0
       ? [`The point lacks the topics that kavka.backup.exclude.topics excluded: ${namesText(excludedTopics)}.`]

@@ -2,7 +2,7 @@ import type { Command } from 'commander'
 import { BrokerError, DeadlineError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { visibleText } from '@kavka/kernel'
-import { counted, startRestore, waitForRestore } from '@kavka/operations'
+import { counted, isRestoreRequired, startRestore, waitForRestore } from '@kavka/operations'
 import type { RestoreProgress } from '@kavka/operations'
 import { ErrorCode } from '@kavka/protocol'
 import type { RestoreBackupRequest, RestoreBackupResponse } from '@kavka/protocol'
@@ -57,6 +57,7 @@ export function addRestoreCommand(program: Command): void {
     )
     .option('--skip-acls', 'do not restore the ACLs')
     .option('--allow-data-loss', 'skip missing and corrupt objects, restore all that is intact, and list the rest')
+    .option('--skip-cluster-restore', 'with --topic: open a cluster that waits for a restore (kavka.restore.required)')
     .option('--read-only', 'rehearse the restore without any write to a bucket')
     .option('--dry-run', 'only validate the restore, check that its objects exist, and list the topics')
     .option('--no-wait', 'start the restore and return')
@@ -65,6 +66,10 @@ export function addRestoreCommand(program: Command): void {
 
 async function restore(client: KafkaClient, options: RestoreOptions): Promise<CommandResult> {
   const request = restoreRequestOf(options, client.scheduler.wallMs())
+  if (request.topics.length > 0 && options.skipClusterRestore !== true && (await isRestoreRequired(client)))
+    throw new UsageError(
+      'kavka: this cluster waits for the restore of the whole cluster (kavka.restore.required). Restoring single topics opens it to clients, and prevents that restore. Omit --topic, or add --skip-cluster-restore',
+    )
   const begun = await start(client, request)
   const what = `${counted(begun.topics.length, 'topic')} from the point ${timeText(begun.timeMs)} of backup ${begun.backupId}`
   const warnings = restoreWarnings(request, begun)
@@ -92,7 +97,7 @@ async function restore(client: KafkaClient, options: RestoreOptions): Promise<Co
     return resultOf(begun, 'cancelled', ['The restore was cancelled, because its topics were deleted.'])
   // The leaders find corrupt objects only when they read them.
   const losses = new Map([...begun.losses, ...progress.losses].map((one) => [one.key, one]))
-  const ended = { ...begun, losses: [...losses.values()] }
+  const ended = { ...begun, downloadBytesPerSecond: -1, losses: [...losses.values()] }
   const steps = [retentionNote(begun), ...adviceAfterRestore(request, progress)]
   const advice = [...steps.map((line) => `- ${line}`), ...restoreWarnings(request, ended)]
   if (deleted <= 0) return resultOf(ended, progress.state, [`Restored ${what}.`, ...advice])
@@ -166,6 +171,7 @@ function resultOf(begun: RestoreBackupResponse, state: string, lines: readonly s
       excludedTopics: begun.excludedTopics,
       losses: begun.losses,
       retentionGraceMs: begun.retentionGraceMs,
+      downloadBytesPerSecond: begun.downloadBytesPerSecond < 0 ? null : begun.downloadBytesPerSecond,
     },
     text: `${table(['TOPIC', 'PARTITIONS', 'REPLICAS', 'LOCAL', 'REMOTE'], rows)}\n${lines.join('\n')}\n`,
   }

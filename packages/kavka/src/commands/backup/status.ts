@@ -1,14 +1,17 @@
 import { formatDuration } from '@kavka/kernel'
 import type { Command } from 'commander'
+import { ClientError, describeConfigs } from '@kavka/client'
+import type { KafkaClient } from '@kavka/client'
 import { backupStatus, isBackupStale, numbered } from '@kavka/operations'
 import type { BackupStatus } from '@kavka/operations'
+import { ConfigResourceType } from '@kavka/protocol'
 import { section, table } from '../../output/table.ts'
 import { watchableCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { errorMessageOf } from '../../session/failures.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { formatSize } from '../../units.ts'
-import { ENABLE_COMMAND, pointJson, progressText, timeText } from './texts.ts'
+import { DOWNLOAD_LIMIT, downloadLimitNotes, ENABLE_COMMAND, pointJson, progressText, timeText } from './texts.ts'
 import { staleNotes } from './stale-partitions.ts'
 import { lossesText } from './restore-warnings.ts'
 
@@ -17,6 +20,7 @@ type State = 'ok' | 'partial' | 'disabled' | 'idle' | 'pending' | 'stale' | 'fai
 type Summary = ReturnType<typeof summaryOf>
 
 const PROBLEMS_SHOWN_MAX = 10
+const SETTINGS_TIMEOUT_MS = 3_000
 
 export function addBackupStatusCommand(backup: Command): void {
   watchableCommand(
@@ -30,6 +34,7 @@ export function addBackupStatusCommand(backup: Command): void {
       process.exitCode = summary.healthy ? 0 : 1
       const notes = [
         ...notesOf(summary),
+        ...(await restoreLimitNotes(client, status)),
         ...staleNotes(status.backup?.points.at(-1)?.stale ?? null),
         ...status.restores.flatMap(({ losses }) => lossesText(losses)),
       ]
@@ -38,6 +43,18 @@ export function addBackupStatusCommand(backup: Command): void {
       return { json: summary, text: [overviewText(summary), restoresText(status), notes].filter(Boolean).join('\n') }
     }),
   )
+}
+
+async function restoreLimitNotes(client: KafkaClient, { restores, enabledOn, disabledOn }: BackupStatus) {
+  if (restores.every(({ state }) => state === 'complete')) return []
+  try {
+    const resource = { type: ConfigResourceType.BROKER, name: String(enabledOn[0] ?? disabledOn[0]) }
+    const configs = await describeConfigs(client, resource, { timeoutMs: SETTINGS_TIMEOUT_MS })
+    return downloadLimitNotes(Number(configs.find(({ name }) => name === DOWNLOAD_LIMIT)?.value))
+  } catch (error) {
+    if (error instanceof ClientError) return []
+    throw error
+  }
 }
 
 function summaryOf(status: BackupStatus) {

@@ -7,6 +7,16 @@ import { staleJson } from './stale-partitions.ts'
 
 export const ENABLE_COMMAND = '`kavka config set broker all kavka.backup.enable=true`'
 
+export const DOWNLOAD_LIMIT = 'remote.log.manager.fetch.max.bytes.per.second'
+
+/** Empty without a limit. */
+export function downloadLimitNotes(bytesPerSecond: number): string[] {
+  if (!(bytesPerSecond > 0 && bytesPerSecond < Number.MAX_SAFE_INTEGER)) return []
+  return [
+    `Warning: ${DOWNLOAD_LIMIT} limits the restore to ${formatSize(bytesPerSecond)}/s per broker. A restore point includes this setting. To raise it, run \`kavka config set broker all ${DOWNLOAD_LIMIT}=BYTES\`.`,
+  ]
+}
+
 /** Includes the milliseconds, or `--at` with this text would select the previous point. */
 export function timeText(timeMs: number): string {
   return new Date(timeMs).toISOString()

@@ -1,8 +1,8 @@
 import type { Command } from 'commander'
-import { otherProcesses, placementStatus, sendPlacementCommand, withAllProcesses } from '@kavka/operations'
+import { otherProcesses, placementControlChange, placementStatus, withAllProcesses } from '@kavka/operations'
 import { placementIntent } from '@kavka/protocol'
-import { clientCommand } from '../../session/client-options.ts'
-import type { ClientOptions } from '../../session/client-options.ts'
+import { changeCommand, runChange } from '../../session/run-change.ts'
+import type { ChangeOptions } from '../../session/run-change.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { operationCommand, runOperation } from '../placement/operation-command.ts'
 import type { OperationOptions } from '../placement/operation-command.ts'
@@ -52,19 +52,18 @@ export function addDecommissionCommands(broker: Command): void {
         })
       })
     })
-  clientCommand(
+  changeCommand(
     broker,
     'recommission <broker-ids...>',
     'stop the decommission of brokers, or let decommissioned brokers register again',
-  ).action((texts: readonly string[], options: ClientOptions) => {
+  ).action((texts: readonly string[], options: ChangeOptions) => {
     const brokers = [...new Set(texts.map(brokerId))]
-    return runAndPrint(options, async (client) => {
-      await sendPlacementCommand(client, { kind: 'recommission', brokers })
-      return {
+    return runAndPrint(options, (client) =>
+      runChange(client, options, placementControlChange, { kind: 'recommission', brokers }, () => ({
         json: { brokers },
         text: `Broker ${brokers.join(', ')} accepts replicas. Fill it with \`kavka cluster rebalance\`; if it has left the quorum, \`kavka quorum add\` makes it a voter again.\n`,
-      }
-    })
+      })),
+    )
   })
 }
 

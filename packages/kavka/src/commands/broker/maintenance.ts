@@ -1,14 +1,14 @@
 import { Argument } from 'commander'
 import type { Command } from 'commander'
 import type { KafkaClient } from '@kavka/client'
-import { otherProcesses, setMaintenance, withAllProcesses } from '@kavka/operations'
+import { maintenanceChange, otherProcesses } from '@kavka/operations'
 import { reportIn, reportRequest } from '@kavka/protocol'
-import { clientCommand } from '../../session/client-options.ts'
-import type { ClientOptions } from '../../session/client-options.ts'
+import { changeCommand, runChange } from '../../session/run-change.ts'
+import type { ChangeOptions } from '../../session/run-change.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { brokerId } from './broker-id.ts'
 
-interface MaintenanceOptions extends ClientOptions {
+interface MaintenanceOptions extends ChangeOptions {
   readonly force?: true
   readonly allProcesses?: true
 }
@@ -17,7 +17,7 @@ const PROPAGATION_MS_MAX = 5_000
 const POLL_MS = 50
 
 export function addMaintenanceCommand(broker: Command): void {
-  clientCommand(
+  changeCommand(
     broker,
     'maintenance <broker-id>',
     'move all leaderships off a broker so that it can be stopped, or give them back; its replicas stay',
@@ -26,22 +26,28 @@ export function addMaintenanceCommand(broker: Command): void {
     .option('--force', 'continue although stopping the broker would make partitions or the quorum unavailable')
     .option('--all-processes', 'include the other brokers of the same host (kavka.processes)')
     .action((text: string, state: 'on' | 'off', options: MaintenanceOptions) => {
-      const [id, isOn, isForced] = [brokerId(text), state === 'on', options.force === true]
-      return runAndPrint(options, async (client) => {
-        const ids = options.allProcesses === true ? await withAllProcesses(client, [id]) : [id]
-        await setMaintenance(client, ids, { isOn, isForced })
-        const counts = await Promise.all(ids.map((one) => countLeaderships(client, one, isOn)))
-        const leaders = counts.reduce((sum, count) => sum + count)
-        const others = isOn ? await otherProcesses(client, ids) : []
-        const note =
-          others.length === 0
-            ? ''
-            : `Broker ${others.join(', ')} runs on the same host. Before you stop the node, repeat the command with --all-processes.\n`
-        return {
-          json: { broker: id, maintenance: isOn, leaders, ...(options.allProcesses === true && { brokers: ids }) },
-          text: ids.map((one, index) => stateText(one, isOn, counts[index]!)).join('') + note,
-        }
-      })
+      const input = {
+        broker: brokerId(text),
+        isOn: state === 'on',
+        force: options.force,
+        allProcesses: options.allProcesses,
+      }
+      return runAndPrint(options, (client) =>
+        runChange(client, options, maintenanceChange, input, async (ids) => {
+          const { broker: id, isOn } = input
+          const counts = await Promise.all(ids.map((one) => countLeaderships(client, one, isOn)))
+          const leaders = counts.reduce((sum, count) => sum + count)
+          const others = isOn ? await otherProcesses(client, ids) : []
+          const note =
+            others.length === 0
+              ? ''
+              : `Broker ${others.join(', ')} runs on the same host. Before you stop the node, repeat the command with --all-processes.\n`
+          return {
+            json: { broker: id, maintenance: isOn, leaders, ...(options.allProcesses === true && { brokers: ids }) },
+            text: ids.map((one, index) => stateText(one, isOn, counts[index]!)).join('') + note,
+          }
+        }),
+      )
     })
 }
 

@@ -3,10 +3,12 @@ import { Option } from 'commander'
 import type { Command } from 'commander'
 import { ClientError, fencedBrokers, throwUnlessNone, UnsupportedVersionError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
+import { skipUnreadableChange } from '@kavka/operations'
+import type { Change } from '@kavka/operations'
 import { ErrorCode } from '@kavka/protocol'
 import { table } from '../../output/table.ts'
-import { clientCommand } from '../../session/client-options.ts'
-import type { ClientOptions } from '../../session/client-options.ts'
+import { changeCommand, runChange } from '../../session/run-change.ts'
+import type { ChangeOptions } from '../../session/run-change.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { formatSize } from '../../units.ts'
 import { UsageError } from '../../usage-error.ts'
@@ -15,7 +17,7 @@ import { brokerId } from './broker-id.ts'
 
 const POLL_MS = 500
 
-interface ScrubOptions extends ClientOptions {
+interface ScrubOptions extends ChangeOptions {
   readonly status?: true
   readonly detach?: true
   readonly throttle?: number
@@ -31,13 +33,40 @@ interface BrokerScrub {
   readonly logDirs: readonly Directory[]
 }
 
+interface ScrubRequest {
+  readonly start: boolean
+  /** -1 stands for the broker's setting. */
+  readonly bytesPerSecond: number
+}
+
+/** No broker IDs stand for all. */
+type Pass = { readonly brokers: readonly number[] } & Pick<ScrubRequest, 'bytesPerSecond'>
+
+const scrubChange: Change<Pass, readonly BrokerScrub[], Pass, BrokerScrub[]> = {
+  read: async (client, { brokers }, isShown) =>
+    isShown ? begin(client, brokers, { start: false, bytesPerSecond: -1 }) : [],
+  plan: (pass, brokers) => ({
+    summary: 'Verify the segments of brokers',
+    targets: [],
+    effects: brokers.flatMap(({ id, logDirs }) =>
+      logDirs
+        .filter(({ state }) => state !== 'offline')
+        .map(({ path }) => ({ kind: 'affects', text: `Broker ${id} reads ${path}, and repairs corrupt segments.` })),
+    ),
+    unknown: brokers.flatMap(({ id, error }) => (error === null ? [] : `Broker ${id} is not verified: ${error}.`)),
+    refusals: [],
+    steps: pass,
+  }),
+  apply: (client, { brokers, bytesPerSecond }) => begin(client, brokers, { start: true, bytesPerSecond }),
+}
+
 export function addScrubCommand(broker: Command): void {
-  clientCommand(
+  changeCommand(
     broker,
     'scrub [broker-ids...]',
     'verify the segments of brokers now (default: all); the exit code is 1 if any are corrupt or were not verified',
   )
-    .addOption(new Option('--status', 'only show the running or last pass').conflicts(['detach', 'throttle']))
+    .addOption(new Option('--status', 'only show the running or last pass').conflicts(['detach', 'throttle', 'dryRun']))
     .option('--detach', 'return once the pass has started')
     .option(
       '--throttle <size>',
@@ -53,12 +82,17 @@ export function addScrubCommand(broker: Command): void {
     .action((texts: readonly string[], options: ScrubOptions) => {
       const named = texts.map(brokerId)
       const { skipUnreadable: partition } = options
-      if (partition !== undefined) return runAndPrint(options, (client) => skipUnreadable(client, named, partition))
       return runAndPrint(options, async (client) => {
-        let brokers = await begin(client, named, options)
-        if (options.status !== true && options.detach !== true) brokers = await untilEnded(client, brokers)
-        if (brokers.some(hasProblem) && options.embedding === undefined) process.exitCode = 1
-        return { json: brokers, text: textOf(brokers) }
+        if (partition !== undefined) return skipUnreadable(client, named, partition, options)
+        const resultOf = (brokers: readonly BrokerScrub[]) => {
+          if (brokers.some(hasProblem) && options.embedding === undefined) process.exitCode = 1
+          return { json: brokers, text: textOf(brokers) }
+        }
+        if (options.status === true) return resultOf(await begin(client, named, { start: false, bytesPerSecond: -1 }))
+        const input = { brokers: named, bytesPerSecond: options.throttle ?? -1 }
+        return runChange(client, options, scrubChange, input, async (started) =>
+          resultOf(options.detach === true ? started : await untilEnded(client, started)),
+        )
       })
     })
 }
@@ -71,32 +105,19 @@ async function selectBrokers(client: KafkaClient, named: readonly number[]) {
   return { running, selected: all.filter((id) => named.length === 0 || named.includes(id)) }
 }
 
-async function skipUnreadable(client: KafkaClient, named: readonly number[], partition: string) {
+async function skipUnreadable(client: KafkaClient, named: readonly number[], partition: string, options: ScrubOptions) {
   const { running, selected } = await selectBrokers(client, named)
-  const brokers: number[] = []
-  for (const id of selected.filter((one) => running.includes(one))) {
-    const response = await client.toBroker(
-      id,
-      'ScrubLogs',
-      { skipUnreadable: partition },
-      { errorOf: () => ErrorCode.NONE },
-    )
-    throwUnlessNone(response.errorCode, response.errorMessage)
-    if (response.isSkipping) brokers.push(id)
-  }
-  if (brokers.length === 0)
-    throw new UsageError(
-      `kavka: no running broker reports unreadable records in partition ${partition}. \`kavka cluster health\` lists such partitions`,
-    )
-  const text =
-    `Skipping the unreadable records of ${partition} on broker ${brokers.join(', ')}, unless another replica has them. ` +
-    'The segment files are set aside, and the leader logs the offsets as records-lost.\n'
-  return { json: { partition, brokers }, text }
+  const input = { partition, brokers: selected.filter((one) => running.includes(one)) }
+  return runChange(client, options, skipUnreadableChange, input, (brokers) => ({
+    json: { partition, brokers },
+    text:
+      `Skipping the unreadable records of ${partition} on broker ${brokers.join(', ')}, unless another replica has them. ` +
+      'The segment files are set aside, and the leader logs the offsets as records-lost.\n',
+  }))
 }
 
-async function begin(client: KafkaClient, named: readonly number[], options: ScrubOptions): Promise<BrokerScrub[]> {
+async function begin(client: KafkaClient, named: readonly number[], body: ScrubRequest): Promise<BrokerScrub[]> {
   const { running, selected } = await selectBrokers(client, named)
-  const body = { start: options.status !== true, bytesPerSecond: options.throttle ?? -1 }
   const beginOne = async (id: number): Promise<BrokerScrub> => {
     if (!running.includes(id)) return { id, error: 'it is not running', logDirs: [] }
     try {
@@ -139,7 +160,7 @@ async function poll(client: KafkaClient, before: BrokerScrub): Promise<BrokerScr
   }
 }
 
-async function request(client: KafkaClient, id: number, body: { start: boolean; bytesPerSecond: number }) {
+async function request(client: KafkaClient, id: number, body: ScrubRequest) {
   const response = await client.toBroker(id, 'ScrubLogs', body, { errorOf: () => ErrorCode.NONE })
   throwUnlessNone(response.errorCode, response.errorMessage)
   return response.directories.map((one) => ({

@@ -24,6 +24,7 @@ export interface ClusterTestOptions extends ClientOptions, NodeCommands {
   readonly maxPause?: number
   readonly recoveryTimeout?: number
   readonly report: string
+  readonly dryRun?: true
   readonly yes?: true
 }
 
@@ -94,6 +95,7 @@ export function addClusterTestOptions(command: Command): Command {
       ranged('--seed <number>', 'repeat the order and durations of the faults of an earlier run', whole, [0, 2 ** 31]),
     )
     .option('--report <directory>', 'directory for report.html and history.jsonl', 'kavka-chaos-report')
+    .option('--dry-run', 'print the plan and inject no fault')
     .option('-y, --yes', 'do not ask for confirmation')
   return addAliases(command)
 }

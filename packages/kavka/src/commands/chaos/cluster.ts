@@ -31,6 +31,16 @@ const SIGNALS = ['SIGHUP', 'SIGINT', 'SIGTERM']
 /** How long a second Ctrl-C waits for a paused node to resume. */
 const RESUME_MS_MAX = 10_000
 
+/** Cancels a run once its plan is known. */
+class DryRun extends Error {
+  readonly json: object
+
+  constructor(json: object) {
+    super('dry run')
+    this.json = json
+  }
+}
+
 /** `kavka chaos [cluster]`: checks that a cluster keeps its guarantees under faults. */
 export function addClusterTestCommand(chaos: Command): void {
   const description =
@@ -44,6 +54,12 @@ export function addClusterTestCommand(chaos: Command): void {
     // A closed terminal or pipe must not end the run while a node is down.
     process.stderr.on('error', () => {})
     const outcome = await testCluster(options).catch(async (error: unknown): Promise<Outcome> => {
+      if (error instanceof DryRun) {
+        await print(
+          options.json === true ? `${JSON.stringify(error.json, null, 2)}\n` : 'Dry run: nothing was changed.\n',
+        )
+        return 'passed'
+      }
       const reason = errorText(error).replace(/^kavka: /, '')
       note(`kavka: ${reason}`)
       if (options.json === true)
@@ -85,6 +101,7 @@ async function runTest(
       plan = [...deploymentLines(deployment), planText({ ...run, ...limits }, cluster)].join('\n')
       // Commands can contain credentials, so the report leaves them out.
       note(['', plan, ...commandLines(options), ...warnings, ''].join('\n'))
+      if (options.dryRun === true) throw new DryRun({ plan, warnings })
       if (cluster.isManaged || nemeses === 'watch') return
       if (warnings.length > 0 && options.yes !== true && !process.stdin.isTTY)
         throw new Error(

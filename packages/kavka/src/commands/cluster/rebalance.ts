@@ -1,8 +1,10 @@
 import { Option } from 'commander'
 import type { Command } from 'commander'
 import type { KafkaClient } from '@kavka/client'
-import { placementStatus, sendPlacementCommand, setContinuousRebalancing } from '@kavka/operations'
+import { placementControlChange, placementStatus } from '@kavka/operations'
+import type { PlacementControl } from '@kavka/operations'
 import { placementIntent } from '@kavka/protocol'
+import { runChange } from '../../session/run-change.ts'
 import { runAndPrint } from '../../session/session.ts'
 import type { CommandResult } from '../../session/session.ts'
 import { UsageError } from '../../usage-error.ts'
@@ -25,7 +27,7 @@ export function addRebalanceCommand(cluster: Command): void {
   const mode = (name: string, flags: string, description: string): Option =>
     new Option(flags, description).conflicts([
       ...MODES.filter((other) => other !== name),
-      'dryRun',
+      ...(name === 'status' ? ['dryRun'] : []),
       'detach',
       'throttle',
     ])
@@ -53,24 +55,24 @@ export function addRebalanceCommand(cluster: Command): void {
 
 async function rebalance(client: KafkaClient, options: RebalanceOptions): Promise<CommandResult> {
   if (options.status === true) return options.wait === true ? wait(client, options) : status(client)
-  if (options.cancel === true) {
-    const { operationId } = await sendPlacementCommand(client, { kind: 'cancel' })
-    const report = await placementStatus(client)
-    const note = report.isContinuous
-      ? 'Continuous rebalancing may start another operation; --continuous off prevents that.\n'
-      : ''
-    return { json: report, text: operationId === null ? 'No operation is running.\n' : statusText(report) + note }
-  }
-  if (options.setThrottle !== undefined) {
-    await sendPlacementCommand(client, { kind: 'throttle', throttleBytesPerSecond: options.setThrottle })
-    return status(client)
-  }
-  if (options.continuous !== undefined) {
-    await setContinuousRebalancing(client, options.continuous === 'on')
-    return status(client)
-  }
+  const control = controlOf(options)
+  if (control !== null)
+    return runChange(client, options, placementControlChange, control, async ({ operationId }) => {
+      const report = await placementStatus(client)
+      if (control.kind !== 'cancel') return { json: report, text: statusText(report) }
+      const note = report.isContinuous
+        ? 'Continuous rebalancing may start another operation; --continuous off prevents that.\n'
+        : ''
+      return { json: report, text: operationId === null ? 'No operation is running.\n' : statusText(report) + note }
+    })
   const intent = placementIntent({ type: 'rebalance' })
   return runOperation(client, options, { intent, unchangedText: 'The cluster is balanced.' })
+}
+
+function controlOf({ cancel, setThrottle, continuous }: RebalanceOptions): PlacementControl | null {
+  if (cancel === true) return { kind: 'cancel' }
+  if (setThrottle !== undefined) return { kind: 'throttle', throttleBytesPerSecond: setThrottle }
+  return continuous === undefined ? null : { kind: 'continuous', isOn: continuous === 'on' }
 }
 
 async function status(client: KafkaClient): Promise<CommandResult> {

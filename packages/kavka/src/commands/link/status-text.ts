@@ -5,6 +5,7 @@ import {
   linkFindings,
   linkGroupsOf,
   listed,
+  numbered,
   stoppedPartitionsOf,
   verifiedShare,
 } from '@kavka/operations'
@@ -31,6 +32,7 @@ export function statusText(link: LinkStatus, options: StatusOptions): string {
   )
   return paragraphs(
     summary(link),
+    unreachableText([link]),
     options.partitions === true ? partitionTable(link) : topicTable(link),
     optionalSection('GROUPS', groupsText(link)),
     optionalSection('STOPPED PARTITIONS', stopsText(link, options)),
@@ -138,4 +140,9 @@ function stopsText(link: LinkStatus, options: ClientOptions): string {
   })
   const rest = omitted(stops.length - STOPS_MAX)
   return paragraphs(...shown, rest && `${rest}Without --topic, a command applies to all topics of the link.\n`)
+}
+
+export function unreachableText(links: readonly LinkStatus[]): string {
+  const ids = [...new Set(links.flatMap(({ unreachableBrokers = [] }) => unreachableBrokers))]
+  return ids.length === 0 ? '' : `The progress of ${numbered('broker', ids)} is missing: there was no response.\n`
 }

@@ -4,7 +4,7 @@ import { objectTable } from '../../output/table.ts'
 import { watchableCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
-import { statusText, stoppedCount } from './status-text.ts'
+import { statusText, stoppedCount, unreachableText } from './status-text.ts'
 import type { StatusOptions } from './status-text.ts'
 import { lagText, paragraphs, total } from './texts.ts'
 
@@ -13,7 +13,8 @@ const NO_LINKS = 'There are no cluster links yet: kavka link create NAME --from 
 export function addListLinksCommand(link: Command): void {
   watchableCommand(link, 'list', 'list the cluster links').action((options: ClientOptions) =>
     runAndPrint(options, async (client) => {
-      const rows = (await describeLinks(client)).map((status) => ({
+      const links = await describeLinks(client)
+      const rows = links.map((status) => ({
         link: status.name,
         state: status.state,
         source: status.bootstrapServers,
@@ -25,7 +26,11 @@ export function addListLinksCommand(link: Command): void {
       }))
       const heads = ['LINK', 'STATE', 'SOURCE', 'TOPICS', 'LAG', 'TIME-LAG', 'STOPPED', 'PROBLEMS']
       const shown = rows.map((row) => ({ ...row, lagMs: lagText(row.lagMs) }))
-      return { json: rows, text: rows.length === 0 ? NO_LINKS : objectTable(heads, shown) }
+      const json = rows.map((row, index) => ({ ...row, unreachableBrokers: links[index]!.unreachableBrokers ?? [] }))
+      return {
+        json,
+        text: rows.length === 0 ? NO_LINKS : paragraphs(objectTable(heads, shown), unreachableText(links)),
+      }
     }),
   )
 }

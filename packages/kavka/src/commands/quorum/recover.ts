@@ -23,6 +23,7 @@ import { UsageError } from '../../usage-error.ts'
 export interface RecoverOptions {
   readonly from?: string
   readonly execute?: true
+  readonly json?: true
 }
 
 const RISKS = `Recovery may lose data:
@@ -35,7 +36,7 @@ Stop every node first. Run this command on each of them, brokers included, and u
 highest epoch and then the highest offset.
 `
 
-export async function recover(file: string, { from, execute }: RecoverOptions): Promise<void> {
+export async function recover(file: string, { from, execute, json }: RecoverOptions): Promise<void> {
   const settings = readNodeSettings({ file, environment: process.env, overrides: [] })
   const { layout, config } = settings
   const stores: KeyValueStore[] = []
@@ -46,8 +47,13 @@ export async function recover(file: string, { from, execute }: RecoverOptions): 
         `kavka: the metadata log in ${layout.metadataDirectory} belongs to node ${own.identity.nodeId}, not to node ${config.nodeId}`,
       )
     const source = from === undefined ? own : await open(from, stores)
-    process.stdout.write([...new Set([own, source])].map(positionOf).join(''))
+    const logs = [...new Set([own, source])]
+    if (json !== true) process.stdout.write(logs.map(positionOf).join(''))
     checkSource(own, source)
+    if (json === true) {
+      const plan = { voter: layout.isController ? config.nodeId : null, logs: logs.map(positionJson), risks: RISKS }
+      return void process.stdout.write(`${JSON.stringify(plan, null, 2)}\n`)
+    }
     if (execute !== true) {
       const next = layout.isController
         ? `To make node ${config.nodeId} the only voter, add --execute.`
@@ -73,6 +79,16 @@ export async function recover(file: string, { from, execute }: RecoverOptions): 
 function positionOf(log: StoredLog): string {
   const { identity, lastEpoch, endOffset, voterIds } = log
   return `Metadata log of node ${identity.nodeId} in cluster ${identity.clusterId}: epoch ${lastEpoch}, offset ${endOffset}, voters ${voterIds.join(', ') || 'unknown'}\n  Log ID: ${describeLog(identityOf(log))}\n`
+}
+
+function positionJson(log: StoredLog) {
+  const {
+    identity: { nodeId: node, clusterId },
+    lastEpoch: epoch,
+    endOffset: offset,
+    voterIds: voters,
+  } = log
+  return { node, clusterId, logId: describeLog(identityOf(log)), epoch, offset, voters }
 }
 
 function checkSource(own: StoredLog, source: StoredLog): void {

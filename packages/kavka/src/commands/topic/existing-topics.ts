@@ -1,5 +1,6 @@
 import type { KafkaClient, TopicView } from '@kavka/client'
 import { similarNames } from '@kavka/kernel'
+import { throwIfRestoreRequired } from '@kavka/operations'
 import { ErrorCode } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { UsageError } from '../../usage-error.ts'
@@ -47,8 +48,10 @@ async function missingTopicError(
 ): Promise<UsageError> {
   if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
     return new UsageError(`kavka: not authorized to describe topic ${name}; grant access with kavka acl create`)
-  if (errorCode === ErrorCode.LEADER_NOT_AVAILABLE)
+  if (errorCode === ErrorCode.LEADER_NOT_AVAILABLE) {
+    await throwIfRestoreRequired(client, name)
     return new UsageError(`kavka: metadata for topic ${name} is temporarily unavailable; try again`)
+  }
   const { topics } = await client.refresh('all')
   const near = similarNames(
     name,

@@ -82,6 +82,17 @@ test('the timeline counts only the traffic of visible topics', async () => {
   expect(await bytesFor(paul)).toBeLessThan(1_000)
 }, 15_000)
 
+test('top shows clients only with Describe on the cluster, and only visible topics', async () => {
+  await eventually(async () => {
+    for (const name of ['open', 'secret']) await admin.send('POST', `/topics/${name}/records`, { value: name })
+    const [all, visible] = await Promise.all([admin.get<Api.Top>('/top'), paul.get<Api.Top>('/top')])
+    expect(all.topics.map(({ topic }) => topic)).toEqual(expect.arrayContaining(['open', 'secret']))
+    expect(all.users).toContainEqual(expect.objectContaining({ user: 'admin' }))
+    expect(visible).toMatchObject({ clients: null, users: null, topics: [{ topic: 'open' }], missingBrokers: [] })
+    expect(JSON.stringify(visible)).not.toContain('secret')
+  })
+}, 15_000)
+
 test.each([
   ...[
     '/topics/secret',

@@ -239,7 +239,12 @@ test('brokers, the quorum and reassignments are served; node controls are not', 
   )
   const { partitionDetails } = await api.get<Api.TopicDetail>('/topics/notes')
   const replicas = partitionDetails[0]!.replicas.toReversed()
+  const fewer = { topic: 'notes', partition: 0, replicas: replicas.slice(0, 1) }
+  const plan = await api.send<Api.Plan>('POST', '/dry-run/reassignments', fewer)
+  expect(plan.isDestructive).toBe(true)
   await api.send('POST', '/reassignments', { topic: 'notes', partition: 0, replicas })
+  await matches('/topics/notes', { partitionDetails: [{ replicas }] })
+  expect((await api.call('POST', `/reassignments?plan=${plan.id}`, fewer)).status).toBe(409)
   await matches('/reassignments', { reassignments: [] })
   await api.send('POST', '/leader-elections')
   await matches('/topics/notes', { partitionDetails: [{ leader: replicas[0] }] })

@@ -4,6 +4,7 @@ import type { KafkaClient, TopicView } from '@kavka/client'
 import { similarNames } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
+import { throwIfRestoreRequired } from '../../admin/required-restore.ts'
 import type { Target } from '../plan.ts'
 
 /** Longer than a leader election, and short enough to report an offline partition while the user is still waiting. */
@@ -36,8 +37,10 @@ export function topicTarget({ name, topicId }: TopicView): Target {
 async function missingTopicError(client: KafkaClient, name: string, code: number | undefined): Promise<BrokerError> {
   if (code === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
     return new BrokerError(code, `Not authorized to describe topic ${name}; grant access with kavka acl create`)
-  if (code === ErrorCode.LEADER_NOT_AVAILABLE)
+  if (code === ErrorCode.LEADER_NOT_AVAILABLE) {
+    await throwIfRestoreRequired(client, name)
     return new BrokerError(code, `The metadata of topic ${name} is temporarily unavailable; try again`)
+  }
   const { topics } = await client.refresh('all')
   const near = similarNames(
     name,

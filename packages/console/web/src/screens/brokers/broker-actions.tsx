@@ -2,10 +2,10 @@ import { HardDriveUpload, Wrench } from 'lucide-react'
 import { useState } from 'react'
 import { commands } from '../../api/contracts.ts'
 import type { BrokerList } from '../../api/contracts.ts'
-import { path, request } from '../../api/request.ts'
+import { path } from '../../api/request.ts'
 import { Checkbox } from '../../components/checkbox.tsx'
 import { ActionButton } from '../../components/dialog/action-button.tsx'
-import { ActionDialog } from '../../components/dialog/action-dialog.tsx'
+import { ChangeDialog } from '../../components/dialog/change-dialog.tsx'
 import { plural } from '../../format/quantities.ts'
 import { OperationDialog } from '../rebalancing/operation-dialog.tsx'
 import type { BrokerMode } from './use-broker-modes.ts'
@@ -27,17 +27,19 @@ function MaintenanceDialog({ broker, isOn, onClose }: { broker: Broker; isOn: bo
   const [allProcesses, allProcessesField] = useAllProcesses(broker)
   const body = { enabled, force, allProcesses }
   return (
-    <ActionDialog
+    <ChangeDialog
       title={`${enabled ? 'Start' : 'End'} maintenance of broker ${broker.id}`}
       submitLabel={enabled ? 'Start' : 'End'}
       confirmName={force ? `broker ${broker.id}` : undefined}
       command={commands.setMaintenance(broker.id, body)}
-      run={() => request('PUT', path`/brokers/${broker.id}/maintenance`, body)}
+      method="PUT"
+      resource={path`/brokers/${broker.id}/maintenance`}
+      body={body}
       onClose={onClose}
     >
       <p>
         {enabled
-          ? `This moves the leadership of ${plural(broker.leaders, 'partition')} to other in-sync replicas, so that you can stop the broker. It keeps its ${plural(broker.replicas, 'replica')}, and no data is copied.`
+          ? `This moves its leaderships to other in-sync replicas, so that you can stop the broker. It keeps its ${plural(broker.replicas, 'replica')}, and no data is copied.`
           : 'The broker becomes the leader of its preferred partitions again, and receives new replicas.'}
       </p>
       {allProcessesField}
@@ -48,7 +50,7 @@ function MaintenanceDialog({ broker, isOn, onClose }: { broker: Broker; isOn: bo
           onChange={setForce}
         />
       )}
-    </ActionDialog>
+    </ChangeDialog>
   )
 }
 
@@ -86,18 +88,19 @@ export function RecommissionButton({ id }: { id: number }) {
       label="Recommission"
       clusterOperation="ALTER"
       dialog={(close) => (
-        <ActionDialog
+        <ChangeDialog
           title={`Recommission broker ${id}`}
           submitLabel="Recommission"
           command={commands.recommission(id)}
-          run={() => request('POST', path`/brokers/${id}/recommission`)}
+          method="POST"
+          resource={path`/brokers/${id}/recommission`}
           onClose={close}
         >
           <p>
             The broker may register and receive replicas again. Rebalance the cluster to fill it. If the node has left
             the controller quorum, <code>kavka quorum add</code> makes it a voter again.
           </p>
-        </ActionDialog>
+        </ChangeDialog>
       )}
     />
   )

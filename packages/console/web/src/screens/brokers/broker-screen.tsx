@@ -33,7 +33,8 @@ const columnsOf = (broker: number): Column<BrokerList['brokers'][number]['logDir
 export function BrokerScreen() {
   const { id } = useParams({ from: '/brokers/$id' })
   const can = useClusterPermissions()
-  const broker = useResource<BrokerList>('/brokers').data?.brokers.find((one) => String(one.id) === id)
+  const list = useResource<BrokerList>('/brokers').data
+  const broker = list?.brokers.find((one) => String(one.id) === id)
   const overview = useResource<Overview>('/overview').data
   const mode = useBrokerModes().get(Number(id))
   return (
@@ -62,7 +63,11 @@ export function BrokerScreen() {
             rows={broker.logDirs}
             columns={columnsOf(broker.id)}
             rowKey={(dir) => dir.path}
-            empty="The log directories are unavailable: the broker is down, or you lack permission."
+            empty={
+              list?.unreachableBrokers.includes(broker.id) === true
+                ? `Broker ${id} did not respond, so its log directories are missing.`
+                : 'The log directories require Describe on the cluster.'
+            }
           />
         </div>
       )}

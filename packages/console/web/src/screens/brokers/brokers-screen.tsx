@@ -4,6 +4,7 @@ import { StateBadge } from '../../components/state-badge.tsx'
 import type { Column } from '../../components/table/columns.ts'
 import { ListPage } from '../../components/table/list-page.tsx'
 import { numberColumn } from '../../components/table/number-column.ts'
+import { UnreachableBrokers } from '../../components/unreachable-brokers.tsx'
 import { formatBytes } from '../../format/quantities.ts'
 import { BrokerLink } from '../../navigation/broker-link.tsx'
 import { RebalanceButton } from '../rebalancing/rebalance-button.tsx'
@@ -57,6 +58,8 @@ export function BrokersScreen() {
           <RebalanceButton />
         </>
       }
-    />
+    >
+      <UnreachableBrokers ids={query.data?.unreachableBrokers} omitted="some log sizes" />
+    </ListPage>
   )
 }

@@ -1,9 +1,9 @@
 import type { ClientList } from '../../api/contracts.ts'
 import { useResource } from '../../api/use-resource.ts'
-import { Notice } from '../../components/notice.tsx'
 import type { Column } from '../../components/table/columns.ts'
 import { ListPage } from '../../components/table/list-page.tsx'
 import { numberColumn } from '../../components/table/number-column.ts'
+import { UnreachableBrokers } from '../../components/unreachable-brokers.tsx'
 
 const COLUMNS: Column<ClientList['clients'][number]>[] = [
   { title: 'Client ID', value: (client) => client.clientId || null },
@@ -20,7 +20,6 @@ const COLUMNS: Column<ClientList['clients'][number]>[] = [
 
 export function ClientsScreen() {
   const query = useResource<ClientList>('/clients')
-  const missing = query.data?.unreachableBrokers ?? []
   return (
     <ListPage
       title="Clients"
@@ -30,9 +29,7 @@ export function ClientsScreen() {
       rowKey={(client) => JSON.stringify({ ...client, connections: 0 })}
       empty="No client is connected."
     >
-      {missing.length > 0 && (
-        <Notice tone="warning" title={`The list omits the clients of unreachable brokers: ${missing.join(', ')}.`} />
-      )}
+      <UnreachableBrokers ids={query.data?.unreachableBrokers} omitted="some clients" />
     </ListPage>
   )
 }

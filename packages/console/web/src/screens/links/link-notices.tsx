@@ -3,6 +3,7 @@ import type { LinkDetail } from '../../api/contracts.ts'
 import { CodeText } from '../../components/code-text.tsx'
 import { Command } from '../../components/command.tsx'
 import { Notice } from '../../components/notice.tsx'
+import { UnreachableBrokers } from '../../components/unreachable-brokers.tsx'
 import { plural } from '../../format/quantities.ts'
 
 const SHOWN_MAX = 10
@@ -18,10 +19,12 @@ function Omitted({ of, link }: { of: readonly unknown[]; link: string }) {
 }
 
 /** The stopped partitions with their choices, and the errors that the brokers are retrying. */
-export function LinkNotices({ link: { name, stops, stoppedPartitions, findings } }: { link: LinkDetail }) {
+export function LinkNotices({ link }: { link: LinkDetail }) {
+  const { name, stops, stoppedPartitions, findings } = link
   const problems = findings.filter(({ level, code }) => level === 'error' && code !== 'partition-stopped')
   return (
     <>
+      <UnreachableBrokers ids={link.unreachableBrokers} omitted="parts of the lag" />
       {stops.length > 0 && (
         <Notice tone="danger" title={`The link has stopped copying ${plural(stoppedPartitions, 'partition')}`}>
           {stops.slice(0, SHOWN_MAX).map(({ topic, partitions, reason, message, choices }, index) => (

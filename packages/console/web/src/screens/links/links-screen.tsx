@@ -5,6 +5,7 @@ import { Command } from '../../components/command.tsx'
 import { Notice } from '../../components/notice.tsx'
 import type { Column } from '../../components/table/columns.ts'
 import { ListPage } from '../../components/table/list-page.tsx'
+import { UnreachableBrokers } from '../../components/unreachable-brokers.tsx'
 import { LinkBadges } from './link-badges.tsx'
 import { PROGRESS_COLUMNS } from './progress-columns.ts'
 
@@ -34,6 +35,10 @@ export function LinksScreen() {
       rowKey={(link) => link.name}
       empty="The cluster has no links."
     >
+      <UnreachableBrokers
+        ids={[...new Set(query.data?.links.flatMap((link) => link.unreachableBrokers))]}
+        omitted="parts of the lag"
+      />
       {query.data?.links.length === 0 && (
         <Notice tone="info" title="A cluster link copies a Kafka or Kavka cluster with the same offsets">
           <p>Use it for a migration or a standby. This command shows what a link would copy:</p>

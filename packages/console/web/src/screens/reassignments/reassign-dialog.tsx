@@ -1,9 +1,8 @@
 import { useState } from 'react'
 import { commands } from '../../api/contracts.ts'
 import type { Reassignment } from '../../api/contracts.ts'
-import { request } from '../../api/request.ts'
 import { useBootstrap } from '../../api/use-bootstrap.ts'
-import { ActionDialog } from '../../components/dialog/action-dialog.tsx'
+import { ChangeDialog } from '../../components/dialog/change-dialog.tsx'
 import { TextField } from '../../components/text-field.tsx'
 
 export function ReassignDialog({ initial, onClose }: { initial?: Reassignment; onClose: () => void }) {
@@ -12,11 +11,13 @@ export function ReassignDialog({ initial, onClose }: { initial?: Reassignment; o
   const [replicas, setReplicas] = useState(initial?.replicas?.join(', ') ?? '')
   const body = { topic, partition: Number(partition), replicas: (replicas.match(/\d+/g) ?? []).map(Number) }
   return (
-    <ActionDialog
+    <ChangeDialog
       title="Reassign partition"
       submitLabel="Reassign"
       command={commands.reassign(body, useBootstrap())}
-      run={() => request('POST', '/reassignments', body)}
+      method="POST"
+      resource="/reassignments"
+      body={topic === '' || partition === '' || body.replicas.length === 0 ? null : body}
       onClose={onClose}
     >
       <div className="fields">
@@ -31,6 +32,6 @@ export function ReassignDialog({ initial, onClose }: { initial?: Reassignment; o
         value={replicas}
         onChange={setReplicas}
       />
-    </ActionDialog>
+    </ChangeDialog>
   )
 }

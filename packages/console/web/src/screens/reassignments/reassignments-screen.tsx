@@ -1,11 +1,10 @@
 import { Plus, X } from 'lucide-react'
 import { commands } from '../../api/contracts.ts'
 import type { ReassignmentList } from '../../api/contracts.ts'
-import { request } from '../../api/request.ts'
 import { useBootstrap } from '../../api/use-bootstrap.ts'
 import { useResource } from '../../api/use-resource.ts'
 import { ActionButton } from '../../components/dialog/action-button.tsx'
-import { ActionDialog } from '../../components/dialog/action-dialog.tsx'
+import { ChangeDialog } from '../../components/dialog/change-dialog.tsx'
 import type { Column } from '../../components/table/columns.ts'
 import { ListPage } from '../../components/table/list-page.tsx'
 import { TopicLink } from '../../navigation/topic-link.tsx'
@@ -43,15 +42,17 @@ export function ReassignmentsScreen() {
             variant="quiet"
             clusterOperation="ALTER"
             dialog={(close) => (
-              <ActionDialog
+              <ChangeDialog
                 title={title}
                 submitLabel="Cancel reassignment"
                 command={commands.reassign(body, bootstrap)}
-                run={() => request('POST', '/reassignments', body)}
+                method="POST"
+                resource="/reassignments"
+                body={body}
                 onClose={close}
               >
                 <p>The partition returns to its original replicas.</p>
-              </ActionDialog>
+              </ChangeDialog>
             )}
           />
         )

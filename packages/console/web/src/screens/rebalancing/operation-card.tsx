@@ -84,9 +84,9 @@ function Progress({
 }) {
   if (progress === null) return <progress aria-label="Planning" />
   const { movesDone, bytesDone, startedAtMs } = operation
-  const { movesLeft, movesInFlight, bytesLeft, secondsLeft, stall } = progress
-  // The bytes done leave out the moves in flight, so the share errs on the low side.
-  const share = bytesLeft > 0 ? bytesDone / (bytesDone + bytesLeft) : movesDone / Math.max(1, movesDone + movesLeft)
+  const { movesLeft, movesInFlight, bytesLeft, bytesInFlight = 0, secondsLeft, stall } = progress
+  const copied = bytesDone + bytesInFlight
+  const share = bytesLeft > 0 ? copied / (copied + bytesLeft) : movesDone / Math.max(1, movesDone + movesLeft)
   return (
     <>
       {stall !== null && (
@@ -104,11 +104,7 @@ function Progress({
             value: `${formatCount(movesDone)} of ${formatCount(movesDone + movesLeft)}`,
             detail: `${formatCount(movesInFlight)} in flight`,
           },
-          {
-            label: 'Left to copy',
-            value: formatBytes(bytesLeft),
-            detail: `${formatBytes(bytesDone)} in finished moves`,
-          },
+          { label: 'Left to copy', value: formatBytes(bytesLeft), detail: `${formatBytes(copied)} copied` },
           {
             label: 'Time left',
             value: secondsLeft === null || stall !== null ? 'Unknown' : formatSeconds(secondsLeft),

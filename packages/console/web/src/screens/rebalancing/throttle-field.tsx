@@ -1,10 +1,10 @@
 import { TextField } from '../../components/text-field.tsx'
 
-const MEGABYTE = 1_000_000
+const MEBIBYTE = 1024 * 1024
 
 /** Undefined for an empty or invalid field. */
 export function bytesPerSecondIn(text: string): number | undefined {
-  const rate = Math.round(Number(text) * MEGABYTE)
+  const rate = Math.round(Number(text) * MEBIBYTE)
   return rate >= 1 ? rate : undefined
 }
 
@@ -18,11 +18,11 @@ interface Props {
 export function ThrottleField({ usual, value, onChange }: Props) {
   return (
     <TextField
-      label="Throttle in MB/s per broker"
+      label="Throttle in MiB/s per broker"
       type="number"
       min={0.001}
       step="any"
-      placeholder={usual === undefined ? '' : String(Number((usual / MEGABYTE).toPrecision(3)))}
+      placeholder={usual === undefined ? '' : String(Number((usual / MEBIBYTE).toPrecision(3)))}
       value={value}
       onChange={onChange}
     />
