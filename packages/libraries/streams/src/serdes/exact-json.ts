@@ -1,4 +1,4 @@
-/** Finds the values that `JSON.stringify` and `JSON.parse` change without an error. */
+/** Finds the values that `JSON.stringify` changes without an error. */
 import { types } from 'node:util'
 
 export interface LostValue {
@@ -32,19 +32,4 @@ function search(given: unknown, key: string): LostValue | null {
 /** Such as a Map, a Set, an iterator, a Promise or an Error. */
 function hasHiddenContent(value: object): boolean {
   return !Array.isArray(value) && Object.prototype.toString.call(value) !== '[object Object]'
-}
-
-/** Smaller integers, such as times in microseconds, are exact. The pattern excludes the digits of fractions. */
-const LARGE_NUMBER = /(?<![\d."])(?:9\d{15}|\d{17})/
-
-/** Returns the first integer of a valid JSON text that would have other digits after it is read and written. */
-export function roundedIntegerIn(text: string): string | null {
-  if (!LARGE_NUMBER.test(text)) return null
-  let rounded: string | null = null
-  JSON.parse(text, (_, value: unknown, { source = '' }) => {
-    const isLarge = typeof value === 'number' && !Number.isSafeInteger(value) && /^-?\d+$/.test(source)
-    if (isLarge && String(value) !== source) rounded ??= source
-    return value
-  })
-  return rounded
 }

@@ -5,6 +5,7 @@ import { failure, type Result, success } from '@kavka/kernel'
 import { type Payload, protobufMessages, readAvroValue, type Schema, type SchemaType } from '@kavka/schemas'
 
 import { TopologyError } from '../types/errors.ts'
+import { parseExactly } from './long-numbers.ts'
 
 export interface Format {
   readonly type: SchemaType
@@ -74,7 +75,7 @@ export function jsonTextOf(value: unknown, type: SchemaType): string {
 }
 
 function parsed(json: Result<string, string>): Result<unknown, string> {
-  return json.ok ? success(JSON.parse(json.value)) : json
+  return json.ok ? success(parseExactly(json.value)) : json
 }
 
 function findMessage(schema: Schema, name: string | undefined): readonly number[] {

@@ -71,6 +71,12 @@ describe('formats', () => {
     expect(() => convert(json, registry.avro({ schema: '"int"' }), { id: 1 })).toThrow('has the type JSON')
   })
 
+  test('a JSON Schema value keeps its long numbers', () => {
+    const json = mock().jsonSchema({ schema: { type: 'object', properties: { id: { type: 'integer' } } } })
+    const bytes = json.serialize({ id: 9007199254740993n }, 't')
+    expect(String(json.serialize(json.deserialize(bytes, 't'), 't'))).toContain('{"id":9007199254740993}')
+  })
+
   test.each([
     ['url must start with http', () => new SchemaRegistry({ url: 'localhost:8081' })],
     ['url must start with http', () => new SchemaRegistry({} as never)],
@@ -91,7 +97,9 @@ test('the test driver runs joins and tables with registry keys and values on a m
   const builder = new StreamsBuilder()
   builder
     .stream('a', serdes)
-    .leftJoin(builder.stream('b', serdes), (a, b) => ({ n: a.n + (b?.n ?? 0) }), JoinWindows.of(5), { name: 'j' })
+    .leftJoin(builder.stream('b', serdes), (a, b) => ({ n: a.n + (b?.n ?? 0) }), JoinWindows.of(5, { grace: 0 }), {
+      name: 'j',
+    })
     .toTable({ store: 'sums', ...serdes })
     .groupBy((_, sum) => [String(sum.n), sum], serdes)
     .count({ store: 'counts' })

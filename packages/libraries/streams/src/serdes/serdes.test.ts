@@ -73,19 +73,37 @@ test('Serdes.json names the property that it would lose, and accepts real nulls'
   expect(Serdes.json().serialize(value, 't').toString()).toBe(JSON.stringify(value))
 })
 
-test('Serdes.json reports a rounded integer once per topic, and reads every number that it wrote', () => {
-  for (const text of ['9007199254740993', '{"id":-1234567890123456789}']) {
-    const warn = jest.spyOn(process, 'emitWarning').mockClear().mockReturnValue()
-    expect(() => Serdes.json({ roundLargeIntegers: false }).deserialize(Buffer.from(text), 't')).toThrow(
-      'cannot represent',
-    )
-    for (const serde of [Serdes.json(), Serdes.json(), Serdes.json({ roundLargeIntegers: true })])
-      expect(serde.deserialize(Buffer.from(text), text)).toEqual(JSON.parse(text))
-    expect(warn.mock.calls).toEqual([[expect.stringContaining(`of topic ${text} as a number`)]])
-  }
+const read = (text: string, serde = Serdes.json<{ id: number }>()) => serde.deserialize(Buffer.from(text), 't')
+const written = (value: unknown): string => Serdes.json().serialize(value, 't').toString()
+
+test.each([
+  '9007199254740993',
+  '-1234567890123456789',
+  '100000000000000000000000',
+  '0.1234567890123456789',
+  '12345678901234567.89',
+  '1.00000000000000000001E+5',
+  '1e400',
+  '-1e-400',
+])('Serdes.json keeps the number %s', (number) => {
+  const text = `{"id":${number},"all":[${number},null]}`
+  const value = read(text)
+  expect([written(value), written({ ...value }), written(read(number))]).toEqual([text, text, number])
+  expect([written({ other: value.id }), String(value.id)]).toEqual([`{"other":${number}}`, number])
+  expect(value.id / 2).toBe(Number(number) / 2)
+  expect(value.id).toBe(read(text).id)
+})
+
+test('Serdes.json reads all other numbers as plain numbers', () => {
+  const exact =
+    '[9223372036854776000,1e+300,0.30000000000000004,1700000000000000,1.50000000000000000,1.0E10,-0,"a 1e999"]'
+  expect(read(exact)).toStrictEqual(JSON.parse(exact))
+  expect(Object.values(read(`{"id":9007199254740993,"exact":${exact}}`))[1]).toStrictEqual(JSON.parse(exact))
   expect(Serdes.json()).toBe(Serdes.json())
-  const value = [2 ** 63, 1e30, 0.1 + 0.2, 'id 1234567890123456789']
-  expect(Serdes.json({ roundLargeIntegers: false }).deserialize(Serdes.json().serialize(value, 't'), 't')).toEqual(
-    value,
-  )
+})
+
+test('roundLargeIntegers rounds or rejects a long integer', () => {
+  const text = '{"id":9007199254740993}'
+  expect(read(text, Serdes.json({ roundLargeIntegers: true }))).toEqual({ id: 2 ** 53 })
+  expect(() => read(text, Serdes.json({ roundLargeIntegers: false }))).toThrow('cannot represent 9007199254740993')
 })

@@ -2,7 +2,8 @@ import { isUtf8 } from 'node:buffer'
 import { inspect } from 'node:util'
 
 import type { Serde } from '../types/serde.ts'
-import { lostValueIn, roundedIntegerIn } from './exact-json.ts'
+import { lostValueIn } from './exact-json.ts'
+import { isInteger, LongNumber, parseExactly } from './long-numbers.ts'
 
 const TWO_TO_32 = 2 ** 32
 
@@ -55,7 +56,8 @@ const integer: Serde<number> = {
 
 const double: Serde<number> = {
   serialize(value) {
-    if (typeof value !== 'number') throw wrongValue('double', 'a number', value)
+    if (typeof value !== 'number' && !((value as unknown) instanceof LongNumber))
+      throw wrongValue('double', 'a number', value)
     const bytes = Buffer.allocUnsafe(8)
     bytes.writeDoubleBE(value)
     return bytes
@@ -81,37 +83,37 @@ function jsonBytes(value: unknown): Buffer {
   throw wrongValue('json', lost.expected + where, lost.value)
 }
 
-/** By default, rounding is only reported, because an application may never use the integer. */
 function json(roundsLargeIntegers: boolean | undefined): Serde<unknown> {
-  const reportedTopics = new Set<string>()
   return {
     serialize: jsonBytes,
     deserialize(bytes, topic) {
       const text = textOf('json', bytes)
-      const value = parseJson(text)
-      const rounded = roundsLargeIntegers === true || reportedTopics.has(topic) ? null : roundedIntegerIn(text)
-      if (rounded === null) return value
-      const problem = `Serdes.json cannot represent ${rounded} of topic ${topic} as a number; write it as a string`
-      if (roundsLargeIntegers === false) throw new RangeError(problem)
-      reportedTopics.add(topic)
-      process.emitWarning(
-        `${problem}. Such integers are rounded. Set roundLargeIntegers to false to fail their records, or to true to accept the rounding`,
-      )
-      return value
+      try {
+        if (roundsLargeIntegers === true) return JSON.parse(text)
+        return parseExactly(text, roundsLargeIntegers === false ? (source) => rejectInteger(source, topic) : undefined)
+      } catch (cause) {
+        if (!(cause instanceof RoundedIntegerError)) throw syntaxError(text, cause)
+        throw cause
+      }
     },
   }
+}
+
+class RoundedIntegerError extends RangeError {}
+
+function rejectInteger(source: string, topic: string): LongNumber {
+  if (!isInteger(source)) return LongNumber.of(source)
+  throw new RoundedIntegerError(
+    `Serdes.json cannot represent ${source} of topic ${topic} as a number; remove roundLargeIntegers to keep its digits`,
+  )
 }
 
 /** A merged stream inherits a serde only if both sides have the same object. */
 const JSON_SERDES = new Map([undefined, false, true].map((rounds) => [rounds, json(rounds)]))
 
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch (cause) {
-    const hint = text[0] === '\0' ? "; it starts like the schema registry's wire format, so use a registry serde" : ''
-    throw new SyntaxError(`Serdes.json cannot parse the data: ${(cause as Error).message}${hint}`, { cause })
-  }
+function syntaxError(text: string, cause: unknown): SyntaxError {
+  const hint = text[0] === '\0' ? "; it starts like the schema registry's wire format, so use a registry serde" : ''
+  return new SyntaxError(`Serdes.json cannot parse the data: ${(cause as Error).message}${hint}`, { cause })
 }
 
 /** Strings and numbers have the formats of Java's serdes: UTF-8, and big-endian. */
@@ -124,7 +126,11 @@ export const Serdes = {
   integer,
   double,
   bytes: binary,
-  /** `T` is not checked at run time. Keys are equal only if their properties are in the same order. */
+  /**
+   * `T` is not checked at run time. Keys are equal only if their properties are in the same order. A number that
+   * JavaScript would round is a `Number` object that keeps its digits. With `roundLargeIntegers`, such an integer is
+   * rounded (true) or fails its record (false).
+   */
   json: <T = unknown>(options?: { readonly roundLargeIntegers?: boolean }): Serde<T> =>
     (JSON_SERDES.get(options?.roundLargeIntegers) ?? JSON_SERDES.get(undefined)) as Serde<T>,
 } as const
