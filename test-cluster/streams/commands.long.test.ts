@@ -122,6 +122,7 @@ test(
       stderr: expect.stringContaining('both the original and the redriven record'),
     })
     const failed = (await world.read('failed'))[0]!
+    expect(failed.timestamp).toBeGreaterThanOrEqual(timestamp + 60_000)
     await producer.send({ ...failed, headers: failed.headers.filter(({ key }) => /topic|partition|offset/.test(key)) })
     expect((await kavka('streams redrive failed')).stderr).toContain('Skipping late records')
     expect((await kavka('streams redrive failed')).stdout).toBe('No records to redrive.\n')

@@ -25,7 +25,7 @@ export interface DeadLetterOrigin {
   readonly offset: number
   /** Null in dead-letter records written by earlier versions. */
   readonly topicId: string | null
-  /** The timestamp of the original. Only references have it. */
+  /** The timestamp of the original. Only references and the records of streams applications have it. */
   readonly timestamp?: number
 }
 
@@ -82,7 +82,8 @@ export function withoutOrigin(
   return headers.filter(({ key }) => !key.startsWith(prefix))
 }
 
-/** The timestamp is the event time, which selects the record's window. */
+/** Restores the event time, which selects the record's window. Without the header, it is the record's timestamp. */
 export function streamsInputOf({ key, value, timestamp, headers }: ConsumerRecord) {
-  return { key, value, timestamp, headers: withoutOrigin(headers, STREAMS_PREFIX) }
+  const eventTime = originOf({ headers })?.timestamp ?? timestamp
+  return { key, value, timestamp: eventTime, headers: withoutOrigin(headers, STREAMS_PREFIX) }
 }

@@ -14,13 +14,17 @@ export function deadLetterRecord(
 ): OutputRecord {
   const { name, message, stack = '' } = error instanceof Error ? error : new Error(String(error))
   const cause = [header('exception', name), header('message', message), header('stacktrace', stack)]
-  return { ...divertedRecord(topic, failed, cause), timestamp: failed.timestamp < 0 ? nowMs : failed.timestamp }
+  return divertedRecord(topic, failed, nowMs, cause)
 }
 
-/** A record for the dead-letter or late-record topic. Its headers name its origin. */
+/**
+ * A record for the dead-letter or late-record topic. Its headers name its origin and its original timestamp. Its own
+ * timestamp is the present, because the topic's retention would delete the records of a backlog at once.
+ */
 export function divertedRecord(
   topic: string,
   from: InputRecord | WindowResult,
+  nowMs: number,
   cause: readonly Header[] = [],
 ): OutputRecord {
   const headers =
@@ -33,7 +37,8 @@ export function divertedRecord(
           header('partition', from.partition),
           header('offset', from.offset),
         ]
-  return { topic, key: from.key, value: from.value, timestamp: from.timestamp, headers }
+  if (from.timestamp >= 0) headers.push(header('timestamp', from.timestamp))
+  return { topic, key: from.key, value: from.value, timestamp: Math.floor(nowMs), headers }
 }
 
 /** The limit keeps an error that quotes a large record from making the dead-letter record too large. */

@@ -41,7 +41,7 @@ describe('without a dead-letter topic', () => {
 
   it.each([
     ['a plain', (stream: Numbers) => stream.groupByKey()],
-    ['a windowed', (stream: Numbers) => stream.groupByKey().windowedBy(TimeWindows.of(60_000))],
+    ['a windowed', (stream: Numbers) => stream.groupByKey().windowedBy(TimeWindows.of(60_000, { grace: 0 }))],
   ])('%s aggregate whose callback returns nothing stops the task instead of losing its value', (_, group) => {
     const { input } = open((stream) => void group(stream).reduce((() => {}) as never, { store: 'sums' }))
     input.pipe('k', '1', 1)
@@ -78,7 +78,7 @@ describe('with a dead-letter topic', () => {
 
     expect([values('out'), values('all')].join(' ')).toBe('1,3 1,3')
     const failed = driver.output('dlq', text).read()
-    expect(failed).toMatchObject([{ key: 'k', value: '2', timestamp: 5 }, { value: '{' }])
+    expect(failed).toMatchObject([{ key: 'k', value: '2' }, { value: '{' }])
     expect(Object.fromEntries(failed[0]?.headers.map(({ key, value }) => [key, String(value)]) ?? [])).toEqual({
       trace: 'null',
       '__streams.errors.exception': 'RangeError',
@@ -87,6 +87,7 @@ describe('with a dead-letter topic', () => {
       '__streams.errors.topic': 'in',
       '__streams.errors.partition': '0',
       '__streams.errors.offset': '1',
+      '__streams.errors.timestamp': '5',
     })
   })
 
@@ -122,18 +123,26 @@ describe('with a dead-letter topic', () => {
         (stream) =>
           stream
             .groupByKey()
-            .windowedBy(TimeWindows.of(10, { advance: 5 }), { emit: 'close' })
+            .windowedBy(TimeWindows.of(10, { advance: 5, grace: 0 }), { emit: 'close' })
             .count(store)
             .toStream(),
       ],
-      ['sessions', (stream) => stream.groupByKey().windowedBy(SessionWindows.of(20)).count(store).toStream()],
+      [
+        'sessions',
+        (stream) =>
+          stream
+            .groupByKey()
+            .windowedBy(SessionWindows.of(20, { grace: 0 }))
+            .count(store)
+            .toStream(),
+      ],
       [
         'a left join',
         (stream) =>
           stream.leftJoin(
             stream.filter((_key, value) => value === 3),
             (...pair) => pair,
-            JoinWindows.of(5),
+            JoinWindows.of(5, { grace: 0 }),
             { name: 'j' },
           ),
       ],
@@ -177,7 +186,7 @@ describe('with a dead-letter topic', () => {
     ['an asynchronous call', (stream) => stream.mapValuesAsync(async (value) => rejectTwo(value))],
   ])('a window result that fails in %s goes there instead of the record that closed the window', async (_, check) => {
     const { driver, input, values } = open((stream) => {
-      const windows = stream.groupByKey().windowedBy(TimeWindows.of(10), { emit: 'close' })
+      const windows = stream.groupByKey().windowedBy(TimeWindows.of(10, { grace: 0 }), { emit: 'close' })
       const sums = windows.reduce((sum, value) => sum + (value ?? 0), { store: 'sums' }).toStream()
       check(sums.selectKey(({ key }) => key)).to('out', numbers)
     }, 'dlq')
@@ -191,8 +200,11 @@ describe('with a dead-letter topic', () => {
       input.pipe(key, value, time)
     await driver.settled()
     expect(values('out')).toEqual(['5', '7'])
-    const headers = expect.arrayContaining([{ key: '__streams.errors.store', value: Buffer.from('sums') }])
-    expect(driver.output('dlq', text).read()).toEqual([{ key: 'a', value: '2', timestamp: 2, headers }])
+    const headers = expect.arrayContaining([
+      { key: '__streams.errors.store', value: Buffer.from('sums') },
+      { key: '__streams.errors.timestamp', value: Buffer.from('2') },
+    ])
+    expect(driver.output('dlq', text).read()).toMatchObject([{ key: 'a', value: '2', headers }])
   })
 
   it('a promise from a synchronous operator still stops the task', () => {

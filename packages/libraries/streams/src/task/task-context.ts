@@ -170,10 +170,7 @@ export class TaskContext implements TaskServices, Watermarks {
     if (reason !== 'late' || lateRecordTopic === undefined || late === null) return
     // A record can be late for several windows and operators.
     if (this.effects.hasSent(lateRecordTopic, this)) return
-    this.effects.send(
-      { ...divertedRecord(lateRecordTopic, late), timestamp: late.timestamp < 0 ? this.timestamp : late.timestamp },
-      this,
-    )
+    this.effects.send(divertedRecord(lateRecordTopic, late, this.now()), this)
   }
 
   keepOrder(topic: string): void {
