@@ -53,6 +53,8 @@ export interface GroupRules {
   deleteErrorOf(): number
   /** Offsets of topics that members subscribe to neither expire nor can be deleted. */
   isReading(topic: string): boolean
+  /** Whether the topic's offsets last until they are deleted, even if the group has no members. */
+  keepsOffsetsOf?(topic: string): boolean
   /** Returns when the offset's retention period started, or null if it cannot expire in the current state. */
   retentionStartMs(committed: CommittedOffset): number | null
   /** Whether the group has no members and no pending members. Such a group is deleted together with its last offset. */

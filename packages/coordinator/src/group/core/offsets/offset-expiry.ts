@@ -15,7 +15,7 @@ export function expiredOffsets(
 ): (readonly [topic: string, partition: number])[] {
   const expired: (readonly [string, number])[] = []
   for (const [topic, partitions] of offsets.topics()) {
-    if (group.isReading(topic) || isTrashedName(topic)) continue
+    if (group.isReading(topic) || group.keepsOffsetsOf?.(topic) === true || isTrashedName(topic)) continue
     // Without these offsets, the next redrive would send the whole DLQ again. The offsets are deleted together with the
     // topic.
     if (group.groupId === redriveGroupOf(topic)) continue

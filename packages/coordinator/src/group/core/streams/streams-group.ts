@@ -134,6 +134,11 @@ export class StreamsGroup extends CommittingGroup<HeldTasks, StreamsParts, OwnSt
     return this.memberCount > 0 && this.#readers.has(topic)
   }
 
+  /** The application's state and output do not expire. Without its offsets, it would process its input again. */
+  keepsOffsetsOf(topic: string): boolean {
+    return this.#readers.has(topic)
+  }
+
   /** Whether the group's topology uses any of the topics. */
   isMadeOf(topics: ReadonlySet<string>): boolean {
     return this.#topology !== null && !requiredTopics(this.#topology).isDisjointFrom(topics)

@@ -43,7 +43,8 @@ export function configured(topology: Topology, { topics: { byName } }: MetadataI
     })
   }
   const counts = new Map(Array.from(sources, (name) => [name, byName.get(name)!.partitions.length]))
-  const mismatch = derivePartitionCounts(topology, counts) ?? mismatchOf(existing, counts)
+  const existingCounts = new Map(existing.map(({ name, partitions }) => [name, partitions.length]))
+  const mismatch = derivePartitionCounts(topology, counts, existingCounts) ?? mismatchOf(existing, counts)
   if (mismatch !== null) return unusable(mismatch)
   const subtopologies = topology.subtopologies.map((subtopology) => counted(subtopology, counts))
   const internal = subtopologies.flatMap(({ repartitionSourceTopics, stateChangelogTopics }) => [
