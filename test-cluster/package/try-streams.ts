@@ -29,7 +29,7 @@ const ROUNDS: readonly Round[] = [
     extension: 'mts',
     input: [
       ['lines', 'a', 'To be or not to be'],
-      ...['12:00:01', '12:01:05', '12:00:59', '12:01:10'].map(view),
+      ...['12:00:01', '12:01:05', '12:00:59', '12:02:30'].map(view),
       ['orders', 'A-1', '{"item":"pear"}'],
       ['orders', 'A-2', '{"item":"plum"}'],
       ['payments', 'A-1', '{"cents":120}'],
@@ -43,7 +43,11 @@ const ROUNDS: readonly Round[] = [
   {
     extension: 'cts',
     // The first view is late.
-    input: [['lines', 'a', 'Be'], ...['12:00:30', '12:02:10'].map(view), ['payments', 'A-2', '{"cents":80}']],
+    input: [
+      ['lines', 'a', 'Be'],
+      ...['12:00:30', '12:01:10', '12:03:30'].map(view),
+      ['payments', 'A-2', '{"cents":80}'],
+    ],
     output: ['be 3', '/home {"minute":"2025-01-01T12:01:00.000Z","views":2}', 'A-2 {"item":"plum","cents":80}'],
   },
 ]

@@ -330,7 +330,7 @@ const countWindows =
   (input) =>
     input
       .groupByKey()
-      .windowedBy(TimeWindows.of(size))
+      .windowedBy(TimeWindows.of(size, { grace: 0 }))
       .count({ store: 'counts' })
       .toStream()
       .selectKey(({ key }) => key)

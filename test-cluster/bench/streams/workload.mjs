@@ -30,13 +30,13 @@ const topologies = {
   window: () =>
     input('events')
       .groupByKey()
-      .windowedBy(TimeWindows.of(60_000))
+      .windowedBy(TimeWindows.of(60_000, { grace: 0 }))
       .count({ store: 'counts' })
       .toStream()
       .to(applicationId, { key: WindowedSerdes.time(Serdes.string, 60_000) }),
   join: () =>
     input('left')
-      .join(input('right'), (_, right) => right, JoinWindows.of(1_000), { name: 'pairs' })
+      .join(input('right'), (_, right) => right, JoinWindows.of(1_000, { grace: 0 }), { name: 'pairs' })
       .to(applicationId, { value: Serdes.bytes }),
 }
 topologies[workload]()

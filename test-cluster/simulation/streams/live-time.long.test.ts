@@ -57,7 +57,7 @@ const KEYINGS = [
 function sums(stream: Numbers, emit: 'update' | 'close'): void {
   stream
     .groupByKey(NUMBERS)
-    .windowedBy(TimeWindows.of(SECOND), { emit })
+    .windowedBy(TimeWindows.of(SECOND, { grace: 0 }), { emit })
     .reduce((sum, value) => sum + value, { store: 'sums' })
     .toStream()
     .map((_, sum): [string, number] => [String(sum), 1])
@@ -76,8 +76,8 @@ const counts =
       .to('out', NUMBERS)
 
 const UPDATING: readonly (readonly [string, Define])[] = [
-  ['time window', counts(TimeWindows.of(SECOND))],
-  ['session', counts(SessionWindows.of(SECOND))],
+  ['time window', counts(TimeWindows.of(SECOND, { grace: 0 }))],
+  ['session', counts(SessionWindows.of(SECOND, { grace: 0 }))],
   [
     'join',
     (builder) => {
@@ -85,7 +85,7 @@ const UPDATING: readonly (readonly [string, Define])[] = [
       const matches = new Map<number, number>()
       // In a self-join, n records of one time have n * n matches.
       const count = (value: number): number => Math.sqrt(matches.set(value, (matches.get(value) ?? 0) + 1).get(value)!)
-      stream.join(stream, count, JoinWindows.of(SECOND), { name: 'j' }).to('out', NUMBERS)
+      stream.join(stream, count, JoinWindows.of(SECOND, { grace: 0 }), { name: 'j' }).to('out', NUMBERS)
     },
   ],
 ]
@@ -141,7 +141,9 @@ test('a record whose partner was emitted without a match is late', () =>
   withLiveInput(async ({ world, startMs, put, expectResults, expectLate }) => {
     const define: Define = (builder) =>
       source(builder)
-        .leftJoin(source(builder, 'b'), (left, right) => `${left} ${right}`, JoinWindows.of(SECOND), { name: 'j' })
+        .leftJoin(source(builder, 'b'), (left, right) => `${left} ${right}`, JoinWindows.of(SECOND, { grace: 0 }), {
+          name: 'j',
+        })
         .map((_, name): [string, number] => [name, 1])
         .to('out', NUMBERS)
     world.spawn(define, GUESSING)

@@ -17,7 +17,7 @@ const define: Define = (builder) =>
   builder
     .stream('in', TEXT)
     .groupBy(() => 'all', TEXT)
-    .windowedBy(TimeWindows.of(1_000), { emit: 'close' })
+    .windowedBy(TimeWindows.of(1_000, { grace: 0 }), { emit: 'close' })
     .count({ store: 's' })
     .toStream()
     .map((_, count): [string, string] => ['k', String(count)])

@@ -46,7 +46,7 @@ function withBacklog(scenario: (script: Script) => Promise<void>): Promise<void>
       hourlyCounts: (stream) =>
         stream
           .groupBy(() => 'all', NUMBERS)
-          .windowedBy(TimeWindows.of(HOUR), { emit: 'close' })
+          .windowedBy(TimeWindows.of(HOUR, { grace: 0 }), { emit: 'close' })
           .count({ store: 'counts' })
           .toStream()
           .selectKey(({ window }) => hourOf(window.start))
@@ -83,7 +83,7 @@ test('a left join waits for its repartitioned side', () =>
       const right = input(builder, host).selectKey((key) => key)
       builder
         .stream('other', NUMBERS)
-        .leftJoin(right, (hour, match) => `${hour} ${match}`, JoinWindows.of(1), {
+        .leftJoin(right, (hour, match) => `${hour} ${match}`, JoinWindows.of(1, { grace: 0 }), {
           name: 'j',
           otherValue: NUMBERS.value,
         })
@@ -113,7 +113,10 @@ test('a windowed table keeps its windows for a join with a slower one', () =>
     await world.topics.write('other', events('slow', HOURS))
     world.spawn((builder, host) => {
       const count = (stream: Numbers, store: string) =>
-        stream.groupByKey(NUMBERS).windowedBy(TimeWindows.of(HOUR)).count({ store })
+        stream
+          .groupByKey(NUMBERS)
+          .windowedBy(TimeWindows.of(HOUR, { grace: 0 }))
+          .count({ store })
       count(builder.stream('other', NUMBERS) as Numbers, 'left')
         .join(
           count(

@@ -75,7 +75,11 @@ describe('topologies in the test driver', () => {
   it('counts dropped records by reason, and writes windowed keys and stores', async () => {
     const builder = new StreamsBuilder()
     const grouped = builder.stream('in', text).groupByKey()
-    grouped.windowedBy(TimeWindows.of(10)).count({ store: 'tens' }).toStream().to('tens')
+    grouped
+      .windowedBy(TimeWindows.of(10, { grace: 0 }))
+      .count({ store: 'tens' })
+      .toStream()
+      .to('tens')
     const sessions = grouped.windowedBy(SessionWindows.of(5, { grace: 100 }))
     sessions.count({ store: 'visits' }).toStream().to('visits')
     const driver = new TopologyTestDriver(builder.build())
@@ -97,7 +101,11 @@ describe('topologies in the test driver', () => {
   it('joins two windowed tables by window', () => {
     const builder = new StreamsBuilder()
     const perWindow = (topic: string) =>
-      builder.stream(topic, text).groupByKey().windowedBy(TimeWindows.of(10)).count({ store: topic })
+      builder
+        .stream(topic, text)
+        .groupByKey()
+        .windowedBy(TimeWindows.of(10, { grace: 0 }))
+        .count({ store: topic })
     perWindow('clicks')
       .join(perWindow('views'), (clicks, views) => `${clicks}/${views}`)
       .toStream()
@@ -116,7 +124,9 @@ describe('topologies in the test driver', () => {
     builder
       .stream('orders', text)
       .selectKey((_, order) => order)
-      .leftJoin(builder.stream('payments', text), (a, b) => `${a}+${b}`, JoinWindows.of(10), { name: 'paid' })
+      .leftJoin(builder.stream('payments', text), (a, b) => `${a}+${b}`, JoinWindows.of(10, { grace: 0 }), {
+        name: 'paid',
+      })
       .leftJoin(names, (paid, name) => `${paid}:${name}`)
       .to('out', text)
     const driver = new TopologyTestDriver(builder.build())

@@ -5,6 +5,7 @@ import { timeWindowAggregate } from '../operators/windowed/time-window-aggregate
 import { windowReader } from '../operators/windowed/window-reader.ts'
 import { windowedStoreSpec } from '../operators/windowed/windowed-aggregate.ts'
 import { WindowedSerdes } from '../serdes/windowed-serde.ts'
+import { statedGraceOf } from '../time/default-grace.ts'
 import type { SessionWindows, TimeWindows } from '../types/windows.ts'
 import { callbackOf, integerOf, invalid, nameOf, optionsOf } from './arguments.ts'
 import { extend, serdesOf } from './flow.ts'
@@ -63,7 +64,7 @@ export class WindowedStream {
     const given = optionsOf(operator, options, [...STORE_OPTIONS, 'retention'])
     const windows = this.#windows
     const name = nameOf(operator, 'store', given.store)
-    const retentionMin = (windows.kind === 'time' ? windows.size : windows.gap) + windows.grace
+    const retentionMin = (windows.kind === 'time' ? windows.size : windows.gap) + statedGraceOf(windows)
     const retention = integerOf(operator, 'retention', given.retention ?? retentionMin, retentionMin)
     const flow = aggregateSerdes(operator, this.#input(operator, name), given)
     const serdes = serdesOf(operator, flow)
@@ -72,7 +73,7 @@ export class WindowedStream {
     const isTime = windows.kind === 'time'
     const create = isTime ? timeWindowAggregate({ ...common, windows }) : sessionAggregate({ ...common, windows })
     return new Table({
-      ...extend(flow, `windowed ${operator}`, create, { stores: [store] }),
+      ...extend(flow, `windowed ${operator}`, create, { stores: [store], keyedBy: flow.sources }),
       key: isTime ? WindowedSerdes.time(serdes.key, windows.size) : WindowedSerdes.session(serdes.key),
       reader: windowReader(store),
       stores: [store],

@@ -32,7 +32,7 @@ export class JoinStore implements LoggedStore {
   readonly #changelog: Changelog
 
   constructor(spec: SegmentedStoreSpec, cells: Cells, changelog: Changelog) {
-    this.segments = new Segments(cells, spec.retentionMs)
+    this.segments = new Segments(cells, spec)
     this.#name = spec.name
     this.#cells = cells
     this.#changelog = changelog

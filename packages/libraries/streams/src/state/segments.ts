@@ -2,6 +2,7 @@ import { int64, INT64_BYTES, readInt64 } from './binary-string.ts'
 import type { CellReader, Cells } from './cells.ts'
 import type { KeyRange } from './disk.ts'
 import { SortedMap, SortedMapView } from './sorted-map.ts'
+import type { SegmentedStoreSpec } from './store-spec.ts'
 
 /** The store's time, followed by its watermark if it has one. */
 const STORE_TIME = 't'
@@ -43,9 +44,9 @@ export class Segments {
   /** The last cell that was read or written. Each record needs it several times. */
   #decoded = timesOf(null)
 
-  constructor(cells: CellReader, retentionMs: number) {
+  constructor(cells: CellReader, { retentionMs, extraRetentionMs = 0 }: SegmentedStoreSpec) {
     this.#cells = cells
-    this.#retentionMs = retentionMs
+    this.#retentionMs = retentionMs + extraRetentionMs
     this.#segmentMs = segmentMsOf(retentionMs)
   }
 

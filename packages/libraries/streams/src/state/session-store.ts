@@ -35,7 +35,7 @@ export class SessionView {
   readonly #cells: CellReader
 
   constructor(spec: SegmentedStoreSpec, cells: CellReader) {
-    this.segments = new Segments(cells, spec.retentionMs)
+    this.segments = new Segments(cells, spec)
     this.#cells = cells
   }
 

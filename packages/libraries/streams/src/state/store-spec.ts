@@ -7,6 +7,8 @@ export interface SegmentedStoreSpec {
   readonly name: string
   /** Measured from the highest time in the store: a window's start, a session's end or a record's timestamp. */
   readonly retentionMs: number
+  /** Extends the retention without a change of the segments on disk or of the changelog's settings. */
+  readonly extraRetentionMs?: number
   /** Adds the index by time that emitting on window close needs. */
   readonly indexedByTime?: boolean
 }

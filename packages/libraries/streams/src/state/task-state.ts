@@ -96,8 +96,8 @@ export class TaskState {
   }
 
   /** A purge must not rely on a write that can still be undone. */
-  committedSegments({ name, retentionMs }: SegmentedStoreSpec): Segments {
-    return new Segments(this.#open(name).cells.committed, retentionMs)
+  committedSegments(spec: SegmentedStoreSpec): Segments {
+    return new Segments(this.#open(spec.name).cells.committed, spec)
   }
 
   /** Measures a store's retention from this time instead of its newest entry. Undefined removes the watermark. */

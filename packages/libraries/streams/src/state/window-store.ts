@@ -31,7 +31,7 @@ export class WindowView {
   readonly #cells: CellReader
 
   constructor(spec: SegmentedStoreSpec, cells: CellReader) {
-    this.segments = new Segments(cells, spec.retentionMs)
+    this.segments = new Segments(cells, spec)
     this.#cells = cells
   }
 

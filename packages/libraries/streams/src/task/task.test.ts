@@ -238,12 +238,23 @@ describe('event time', () => {
   it.each<[string, (stream: KStream<string | null, string | null>) => void]>([
     [
       'time windows',
-      (stream) => stream.groupByKey().windowedBy(TimeWindows.of(10), close).count({ store: 's' }).toStream().to('out'),
+      (stream) =>
+        stream
+          .groupByKey()
+          .windowedBy(TimeWindows.of(10, { grace: 0 }), close)
+          .count({ store: 's' })
+          .toStream()
+          .to('out'),
     ],
     [
       'sessions',
       (stream) =>
-        stream.groupByKey().windowedBy(SessionWindows.of(10), close).count({ store: 's' }).toStream().to('out'),
+        stream
+          .groupByKey()
+          .windowedBy(SessionWindows.of(10, { grace: 0 }), close)
+          .count({ store: 's' })
+          .toStream()
+          .to('out'),
     ],
     [
       'a left join',
@@ -252,7 +263,7 @@ describe('event time', () => {
           .leftJoin(
             stream.filter(() => false),
             String,
-            JoinWindows.of(10),
+            JoinWindows.of(10, { grace: 0 }),
             { name: 'j' },
           )
           .to('out', text),
@@ -275,7 +286,7 @@ describe('event time', () => {
     const { task, add, values } = open((builder) =>
       builder
         .stream('a', text)
-        .join(builder.stream('b', text), (left, right) => left + right, JoinWindows.of(1), { name: 'j' })
+        .join(builder.stream('b', text), (left, right) => left + right, JoinWindows.of(1, { grace: 0 }), { name: 'j' })
         .to('out', text),
     )
     add('a', 10, 40)
@@ -290,7 +301,7 @@ describe('event time', () => {
       const stream = builder.stream('a', text)
       stream
         .mapValuesAsync(async (value) => value)
-        .join(stream, (left, right) => left + right, JoinWindows.of(1), { name: 'j', ...text })
+        .join(stream, (left, right) => left + right, JoinWindows.of(1, { grace: 0 }), { name: 'j', ...text })
         .to('out', text)
     })
     add('a', 10, 40)

@@ -17,7 +17,7 @@ import {
 } from './oracle-parts.ts'
 
 const WINDOWS = JoinWindows.of(10, { grace: 5 })
-const NO_GRACE = JoinWindows.of(5)
+const NO_GRACE = JoinWindows.of(5, { grace: 0 })
 const SKEWED = JoinWindows.of(10, { grace: 5, before: 1 })
 const NAMED = { name: 'j', ...STRINGS }
 

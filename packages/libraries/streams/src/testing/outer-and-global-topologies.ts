@@ -22,7 +22,7 @@ const rowKey = (key: Text, value: Text): Text => (isOdd(value) ? 'k' : key)
 
 export const outerAndGlobalTopologies: Definitions = {
   'stream-stream-outer': outerJoin(JoinWindows.of(10, { grace: 5 })),
-  'stream-stream-outer-no-grace': outerJoin(JoinWindows.of(5)),
+  'stream-stream-outer-no-grace': outerJoin(JoinWindows.of(5, { grace: 0 })),
   'stream-stream-outer-skewed': outerJoin(JoinWindows.of(10, { grace: 5, before: 1 })),
   'table-table-outer': (builder) => emit(outerTables(builder)),
   'table-table-outer-stored': (builder) => emit(table(builder).outerJoin(table(builder, 'b'), both, STORE)),

@@ -56,8 +56,8 @@ export const windowTopologies: Definitions = {
   ...variants('tumbling', TUMBLING),
   ...variants('hopping', TimeWindows.of(10, { grace: 5, advance: 4 })),
   ...variants('session', SESSIONS),
-  ...variants('strict', TimeWindows.of(10), ['count']),
-  ...variants('strictSession', SessionWindows.of(10), ['count']),
+  ...variants('strict', TimeWindows.of(10, { grace: 0 }), ['count']),
+  ...variants('strictSession', SessionWindows.of(10, { grace: 0 }), ['count']),
   ...variants('rekeyed', TUMBLING, ['count']),
   'time-window-serde': (builder) =>
     stream(builder).groupByKey().windowedBy(TUMBLING).count({ store: 's' }).toStream().to('out'),

@@ -4,6 +4,8 @@ export interface TimeWindows {
   readonly size: number
   readonly advance: number
   readonly grace: number
+  /** Set if no `grace` was given. */
+  readonly hasDefaultGrace?: boolean
 }
 
 /** Create it with `SessionWindows.of`. */
@@ -11,6 +13,8 @@ export interface SessionWindows {
   readonly kind: 'session'
   readonly gap: number
   readonly grace: number
+  /** Set if no `grace` was given. */
+  readonly hasDefaultGrace?: boolean
 }
 
 /** Create it with `JoinWindows.of`. A record at time t matches other records from t - before to t + after. */
@@ -19,4 +23,6 @@ export interface JoinWindows {
   readonly before: number
   readonly after: number
   readonly grace: number
+  /** Set if no `grace` was given. */
+  readonly hasDefaultGrace?: boolean
 }

@@ -10,6 +10,8 @@ interface Windows {
   readonly emittedAt?: number
   /** Whether a closed window takes no more records, because its only result has been emitted. */
   readonly isFinal: boolean
+  /** If true, and the result is not final, a record is late only if its window is no longer stored. */
+  readonly hasDefaultGrace: boolean | undefined
   /** Emits the results of the windows that are closed at this time. */
   readonly close: ((time: number) => void) | undefined
 }
@@ -52,6 +54,11 @@ export class OperatorTime implements WatermarkFollower {
     return this.#context.metadata.get(this.#entry) ?? -1
   }
 
+  /** The close time of the emitted final results. It is ahead of the operator after the grace period was raised. */
+  get emittedTo(): number {
+    return this.#windows.isFinal ? (this.#context.metadata.get(this.store) ?? -Infinity) : -Infinity
+  }
+
   /** The oldest window start, session end or join timestamp that a record can still update. */
   get retainedFrom(): number {
     if (!this.followsWatermark) return -Infinity
@@ -72,6 +79,7 @@ export class OperatorTime implements WatermarkFollower {
   lateTimeOf(timestamp: number): number {
     const { watermarks } = this.#context
     if (!this.followsWatermark || watermarks === undefined) return this.current
+    if (this.#windows.hasDefaultGrace === true && !this.#windows.isFinal) return -Infinity
     // A watermark can be a guess, so an updating result depends only on the record's own partition.
     const sourceTime = Math.min(watermarks.sourceTimeOf(timestamp), watermarks.presentMs)
     return this.#windows.isFinal ? Math.max(sourceTime, this.current) : sourceTime

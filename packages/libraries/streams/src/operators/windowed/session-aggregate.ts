@@ -1,4 +1,5 @@
 import { SessionStore } from '../../state/session-store.ts'
+import { statedGraceOf } from '../../time/default-grace.ts'
 import type { SessionWindows } from '../../types/windows.ts'
 import type { Forward, Operator, OperatorContext } from '../operator.ts'
 import { withTiming } from '../operator.ts'
@@ -36,12 +37,14 @@ class SessionAggregate {
     this.#forward = forward
     this.#store = context.state.store(options.store, SessionStore)
     this.#serdes = new StoreSerdes(context.applicationId, options)
-    const emittedAt = (context.metadata.get(options.store) ?? -Infinity) + options.windows.gap + options.windows.grace
+    const emittedAt =
+      (context.metadata.get(options.store) ?? -Infinity) + options.windows.gap + statedGraceOf(options.windows)
     this.#time = new OperatorTime(context, {
       store: options.store,
       segments: new Map([[options.store, this.#store.segments]]),
       emittedAt,
       isFinal: options.emit === 'close',
+      hasDefaultGrace: options.windows.hasDefaultGrace,
       close:
         options.emit === 'close'
           ? (time) => this.#emitClosed(time - options.windows.gap - options.windows.grace)
@@ -52,14 +55,14 @@ class SessionAggregate {
   process(key: unknown, input: unknown, timestamp: number): void {
     if (key === null) return this.#context.dropped('null-key')
     const { windows, emit, initializer, merger, aggregator } = this.#options
-    const closeTime = this.#time.advance(timestamp) - windows.gap - windows.grace
+    const closeTime = Math.max(this.#time.advance(timestamp) - windows.gap - windows.grace, this.#time.emittedTo)
     // This precedes the write, which can expire the closed sessions. Java writes first, and loses their results.
     if (emit === 'close') this.#emitClosed(closeTime)
     const keyBytes = this.#serdes.keyBytes(key)
     const sessions = this.#store.find(keyBytes, timestamp - windows.gap, timestamp + windows.gap)
     const start = Math.min(timestamp, sessions[0]?.start ?? timestamp)
     const end = Math.max(timestamp, sessions.at(-1)?.end ?? timestamp)
-    const lateTime = this.#time.lateTimeOf(timestamp) - windows.gap - windows.grace
+    const lateTime = Math.max(this.#time.lateTimeOf(timestamp) - windows.gap - windows.grace, this.#time.emittedTo)
     const joinsEmitted = emit === 'close' && this.#time.followsWatermark && (sessions[0]?.end ?? Infinity) < closeTime
     if (end < lateTime || end < this.#time.retainedFrom || joinsEmitted) return this.#context.dropped('late')
 

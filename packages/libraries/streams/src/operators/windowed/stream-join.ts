@@ -1,6 +1,7 @@
 import { JoinStore } from '../../state/join-store.ts'
 import type { StoreSpec } from '../../state/store-spec.ts'
 import { UnmatchedStore } from '../../state/unmatched-store.ts'
+import { defaultGraceOf, statedGraceOf } from '../../time/default-grace.ts'
 import type { Serde } from '../../types/serde.ts'
 import type { JoinWindows } from '../../types/windows.ts'
 import type { Forward, JoinCounts, JoinOperator, OperatorContext } from '../operator.ts'
@@ -35,10 +36,11 @@ export function joinStoreSpecs({ name, windows, isLeft, isOuter }: StreamJoinOpt
   right: StoreSpec
   unmatched: StoreSpec | undefined
 } {
-  const retentionMs = windows.before + windows.after + windows.grace
+  const retentionMs = windows.before + windows.after + statedGraceOf(windows)
+  const retention = { retentionMs, extraRetentionMs: defaultGraceOf(windows) }
   return {
-    left: { kind: 'join', name: `${name}${isOuter ? '-outer' : ''}-this-join-store`, retentionMs },
-    right: { kind: 'join', name: `${name}${isLeft ? '-outer' : ''}-other-join-store`, retentionMs },
+    left: { kind: 'join', name: `${name}${isOuter ? '-outer' : ''}-this-join-store`, ...retention },
+    right: { kind: 'join', name: `${name}${isLeft ? '-outer' : ''}-other-join-store`, ...retention },
     unmatched: isLeft
       ? { kind: 'unmatched', name: `${name}-${isOuter ? 'outer' : 'left'}-shared-join-store` }
       : undefined,
@@ -102,6 +104,7 @@ class StreamJoin {
         [right.name, this.#right.store.segments],
       ]),
       isFinal: false,
+      hasDefaultGrace: options.windows.hasDefaultGrace,
       close: unmatched && ((time) => this.#emitUnmatched(time)),
     })
   }

@@ -1,4 +1,5 @@
 import { WindowStore } from '../../state/window-store.ts'
+import { statedGraceOf } from '../../time/default-grace.ts'
 import { TopologyError } from '../../types/errors.ts'
 import type { TimeWindows } from '../../types/windows.ts'
 import type { Forward, Operator, OperatorContext } from '../operator.ts'
@@ -42,12 +43,13 @@ class TimeWindowAggregate {
     this.#store = context.state.store(options.store, WindowStore)
     this.#serdes = new StoreSerdes(context.applicationId, options)
     this.#checkWindowSize()
-    const emittedAt = (context.metadata.get(options.store) ?? -Infinity) + options.windows.grace
+    const emittedAt = (context.metadata.get(options.store) ?? -Infinity) + statedGraceOf(options.windows)
     this.#time = new OperatorTime(context, {
       store: options.store,
       segments: new Map([[options.store, this.#store.segments]]),
       emittedAt,
       isFinal: options.emit === 'close',
+      hasDefaultGrace: options.windows.hasDefaultGrace,
       close: options.emit === 'close' ? (time) => this.#emitClosed(time - options.windows.grace) : undefined,
     })
   }
@@ -58,7 +60,7 @@ class TimeWindowAggregate {
     const closeTime = this.#time.advance(timestamp) - grace
     // This precedes the write, which can expire the closed windows. Java writes first, and loses their results.
     if (this.#options.emit === 'close') this.#emitClosed(closeTime)
-    const lateTime = this.#time.lateTimeOf(timestamp) - grace
+    const lateTime = Math.max(this.#time.lateTimeOf(timestamp) - grace, this.#time.emittedTo)
     const keyBytes = this.#serdes.keyBytes(key)
     // An exception in one window must leave all of the record's windows unchanged.
     const updates: Update[] = []
@@ -84,7 +86,7 @@ class TimeWindowAggregate {
     if (committed !== windows.size && this.#store.segments.storeTime >= 0) {
       throw new TopologyError(
         `Store ${store} has windows of ${committed} ms, but the topology now uses ${windows.size} ms. ` +
-          'Give the store a new name, or reset the application',
+          'Reset the application (kavka streams reset), or give the store a new name and list it in emptyStores',
       )
     }
     this.#context.metadata.set(entry, windows.size)

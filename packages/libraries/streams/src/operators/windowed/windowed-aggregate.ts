@@ -1,4 +1,5 @@
 import type { SegmentedStoreSpec } from '../../state/store-spec.ts'
+import { defaultGraceOf, statedGraceOf } from '../../time/default-grace.ts'
 import type { SessionWindows, TimeWindows } from '../../types/windows.ts'
 import type { StoreSerdeOptions } from '../store-serdes.ts'
 
@@ -19,7 +20,8 @@ export function windowedStoreSpec(
   return {
     kind: windows.kind === 'time' ? 'window' : 'session',
     name: options.store,
-    retentionMs: options.retention ?? (windows.kind === 'time' ? windows.size : windows.gap) + windows.grace,
+    retentionMs: options.retention ?? (windows.kind === 'time' ? windows.size : windows.gap) + statedGraceOf(windows),
+    extraRetentionMs: defaultGraceOf(windows),
     indexedByTime: options.emit === 'close',
   }
 }
