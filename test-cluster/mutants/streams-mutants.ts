@@ -120,10 +120,18 @@ export const streamsMutants: readonly Mutant[] = [
   {
     name: 'live stream: a table join does not wait for records in flight',
     file: 'packages/libraries/streams/src/runtime/time/arrival-times.ts',
-    find: 'wallMs - this.#delayMs',
-    replace: 'wallMs + this.#delayMs',
+    find: 'writtenMs - this.#delayMs',
+    replace: 'writtenMs + this.#delayMs',
     test: liveTest,
     title: 'a live join sees the row',
+  },
+  {
+    name: 'live stream: a failover advances the time of a joined table',
+    file: 'packages/libraries/streams/src/runtime/time/write-outages.ts',
+    find: 'completedMs - previousMs > GAP_MS',
+    replace: 'completedMs - previousMs > Infinity',
+    test: 'test-cluster/simulation/streams/broker-failures.long.test.ts',
+    title: 'leader is frozen',
   },
   {
     name: 'a failed record keeps its store writes',

@@ -117,6 +117,19 @@ export class Lookups {
     return this.#retry(() => offsetsAt(this.#environment.admin, partitions, OffsetTime.LATEST, options))
   }
 
+  /** Includes the records that the followers have not acknowledged. */
+  async logEnds(partitions: readonly TopicPartition[]): Promise<readonly number[]> {
+    if (partitions.length === 0) return []
+    const options = { ...ATTEMPT, isLogEnd: true }
+    return this.#retry(() => offsetsAt(this.#environment.admin, partitions, OffsetTime.LATEST, options))
+  }
+
+  /** The next committed records. If `offset` is out of range, `nextOffset` is the log start offset. */
+  page(partition: TopicPartition, offset: number): Promise<{ records: readonly InputRecord[]; nextOffset: number }> {
+    const source = leaderSource(this.#environment.admin, partition, ATTEMPT)
+    return this.#retry(() => readRecords(source, offset, FIRST_RECORDS))
+  }
+
   /** Omits topics that do not exist. */
   partitions(names: readonly string[]): Promise<TopicPartition[]> {
     return this.#retry(() => this.#partitions(names))

@@ -3,6 +3,7 @@
  * written. Those outputs thus precede any end offset that is read after the committed offsets.
  */
 import { abortable } from '@kavka/client-api/connection'
+import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import type { GroupSupport } from '../../task/task-time.ts'
 import type { Environment } from '../base/environment.ts'
@@ -12,6 +13,7 @@ import type { RunningTask } from '../tasks/running-task.ts'
 import { ArrivalTimes } from './arrival-times.ts'
 import { snapshotOf } from './group-snapshot.ts'
 import { WindowWatermarks } from './window-watermarks.ts'
+import { WriteOutages } from './write-outages.ts'
 
 const POLL_MS = 500
 /** Members and partition counts rarely change. */
@@ -25,6 +27,7 @@ export class WatermarkPoller {
   readonly #topics: ReadonlySet<string>
   readonly #watermarks: WindowWatermarks
   readonly #arrivals: ArrivalTimes
+  readonly #outages: WriteOutages
   #partitions: readonly TopicPartition[] = []
   #support: GroupSupport = { hasWatermarks: true, hasOrderedJoins: true }
 
@@ -37,6 +40,7 @@ export class WatermarkPoller {
     this.#topics = new Set([...this.#windowTopics, ...timePlan.joinedTopics])
     this.#watermarks = new WindowWatermarks(timePlan, settings.partitionIdleMs)
     this.#arrivals = new ArrivalTimes(timePlan, settings.tableJoinDelayMs)
+    this.#outages = new WriteOutages(settings.partitionIdleMs)
   }
 
   /** Polls until the signal aborts. Sends no request if no task depends on the time of other partitions. */
@@ -46,13 +50,14 @@ export class WatermarkPoller {
   }
 
   async #run(running: () => readonly RunningTask[]): Promise<void> {
-    const { admin, wake } = this.#environment
+    const { admin, wake, scheduler } = this.#environment
     for (let polls = 0; ; await abortable(admin.pause(POLL_MS), this.#signal)) {
       const tasks = running()
       if (tasks.length === 0) continue
+      const startedMs = Math.floor(scheduler.wallMs())
       if (polls++ % POLLS_PER_DESCRIBE === 0) await this.#describe()
       for (const { time } of tasks) time.adaptTo(this.#support)
-      if (this.#support.hasWatermarks) await this.#poll(tasks)
+      if (this.#support.hasWatermarks) await this.#poll(tasks, startedMs)
       wake()
     }
   }
@@ -86,19 +91,31 @@ export class WatermarkPoller {
   }
 
   /** Waits while any partition cannot be read, so such a partition is never idle. */
-  async #poll(tasks: readonly RunningTask[]): Promise<void> {
-    const { timePlan, scheduler } = this.#environment
+  async #poll(tasks: readonly RunningTask[], startedMs: number): Promise<void> {
+    const { timePlan, scheduler, admin } = this.#environment
     const partitions = this.#partitions
     const wallMs = Math.floor(scheduler.wallMs())
     const committed = await this.#lookups.lastCommitted(partitions)
-    const snapshot = snapshotOf(wallMs, partitions, await this.#lookups.ends(partitions), committed)
+    const joined = partitions.filter(
+      ({ topic }) => timePlan.joinedTopics.includes(topic) && !timePlan.upstream.has(topic),
+    )
+    const [ends, logEnds] = await Promise.all([this.#lookups.ends(partitions), this.#lookups.logEnds(joined)])
+    const snapshot = snapshotOf(wallMs, partitions, ends, committed)
+    const progress = joined.flatMap((one, index) => {
+      const view = admin.cluster.partition(one)
+      const highWatermark = snapshot.topics.get(one.topic)![one.partition]!.end
+      return view === null
+        ? []
+        : { ...view, name: topicPartitionName(one), highWatermark, logEndOffset: logEnds[index]! }
+    })
+    this.#outages.update({ startedMs, completedMs: scheduler.wallMs(), partitions: progress })
     this.#watermarks.update(snapshot, POLL_MS)
-    const arrived = this.#arrivals.update(snapshot)
+    const arrived = this.#arrivals.update(snapshot, this.#outages)
     for (const task of tasks) {
       for (const { topic, partition } of task.offsets) {
         const offset = snapshot.topics.get(topic)?.[partition]?.end
         if (offset === undefined) continue
-        if (arrived.has(topic)) task.addWatermark(topic, 'arrival', { offset, time: arrived.get(topic)! })
+        if (arrived.has(topic)) task.addWatermark(topic, 'arrival', { offset, time: arrived.get(topic)![partition]! })
         if (!this.#windowTopics.has(topic)) continue
         if (timePlan.upstream.has(topic))
           task.addWatermark(topic, 'watermark', { offset, time: this.#watermarks.ofUpstream(topic) })
