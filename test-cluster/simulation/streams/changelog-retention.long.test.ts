@@ -72,7 +72,9 @@ test('a deleted changelog stops the application, and a store with a new name sta
     await first.close()
     await deleteTopics(app.admin, ['app-s-changelog'])
     await expect(app.launch(total)).rejects.toThrow('it was recreated')
-    await app.launch((builder) => emit(grouped(builder).count({ store: 'renamed' })))
+    await app.launch((builder) => emit(grouped(builder).count({ store: 'renamed' })), undefined, {
+      emptyStores: ['renamed'],
+    })
     await app.put('a', 'k', '')
     expect(await app.valuesOf('out', 2)).toEqual(['1', '1'])
   }))

@@ -85,11 +85,15 @@ test.each([
     const keys = Array.from({ length: 30 }, (_, index) => `key${index}`)
     await Promise.all(keys.map((key) => app.put('b', key, '', { partition: PARTITIONERS[right](key), timestamp: 1 })))
     await Promise.all(keys.map((key) => app.put('a', key, '', { partition: PARTITIONERS[left](key) })))
-    const { counters } = await app.launch((builder) => {
-      const input = builder.stream('a', TEXT)
-      const stream = isRekeyed ? input.repartition({ name: 'r' }) : input
-      stream.leftJoin(builder.table('b', { ...TEXT, store: 'b' }), () => '').to('out', TEXT)
-    })
+    const { counters } = await app.launch(
+      (builder) => {
+        const input = builder.stream('a', TEXT)
+        const stream = isRekeyed ? input.repartition({ name: 'r' }) : input
+        stream.leftJoin(builder.table('b', { ...TEXT, store: 'b' }), () => '').to('out', TEXT)
+      },
+      undefined,
+      { partitionerMismatch: 'log' },
+    )
     await app.valuesOf('out', keys.length)
     expect([...counters.mispartitionedTopics]).toEqual(reported)
     expect(app.log.includes('partitioner=murmur2_random')).toBe(reported.length > 0)

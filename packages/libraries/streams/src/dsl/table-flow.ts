@@ -15,11 +15,17 @@ export interface TableFlow extends Flow {
 
 type StoreOperator = (store: StoreDeclaration, demand: PreviousDemand) => TaskOperator
 
-function storedTable(operator: string, flow: Flow, name: string, create: StoreOperator): TableFlow {
+function storedTable(
+  operator: string,
+  flow: Flow,
+  name: string,
+  create: StoreOperator,
+  isTopicTable = false,
+): TableFlow {
   const store = flow.graph.declareStore(operator, { kind: 'keyValue', name }, serdesOf(operator, flow))
   const demand = { needsPrevious: false }
   return {
-    ...extend(flow, operator, create(store, demand), { stores: [store] }),
+    ...extend(flow, operator, create(store, demand), { stores: [store], keyedBy: flow.sources, isTopicTable }),
     reader: storeReader(store),
     stores: [store],
     requirePrevious: () => void (demand.needsPrevious = true),
@@ -28,7 +34,7 @@ function storedTable(operator: string, flow: Flow, name: string, create: StoreOp
 
 /** The store has the serdes of `flow`. */
 export function materialized(operator: string, flow: Flow, store: string): TableFlow {
-  return storedTable(operator, flow, store, materialize)
+  return storedTable(operator, flow, store, materialize, flow.node.source?.isInternal === false)
 }
 
 export function aggregated(operator: string, flow: Flow, store: string, fold: Fold): TableFlow {

@@ -44,7 +44,8 @@ export class StoreSerdes {
       return this.#options[part].deserialize(bytes, this.#topic) ?? null
     } catch (cause) {
       const reason = cause instanceof Error ? cause.message : String(cause)
-      const advice = 'If its serde has changed, give the store a new name.'
+      const advice =
+        'If its serde has changed, reset the application (kavka streams reset), or give the store a new name.'
       throw new StreamsError(`Cannot deserialize a ${part} of store ${this.#options.store}: ${reason}. ${advice}`, {
         cause,
       })

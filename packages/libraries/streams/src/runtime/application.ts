@@ -15,7 +15,7 @@ import { timePlanOf } from '../time/time-plan.ts'
 import { compile } from '../topology/compile.ts'
 import type { CompiledTopology } from '../topology/topology.ts'
 import type { CloseOptions, StreamsConfig, StreamsState, TaskMetadata } from '../types/application.ts'
-import { ProcessingError, StreamsError } from '../types/errors.ts'
+import { ProcessingError, StreamsError, TopologyError } from '../types/errors.ts'
 import type { Topology } from '../types/topology.ts'
 import type { Environment } from './base/environment.ts'
 import { Events } from './base/events.ts'
@@ -270,6 +270,7 @@ export class Application implements MetricsSource {
       partitionCount: (topic) => admin.cluster.topic(topic)?.partitions.length ?? 0,
       report: (topic, message) => {
         this.counters.mispartitionedTopics.add(topic)
+        if (this.#settings.partitionerMismatch === 'stop') throw new TopologyError(message)
         this.logger.error(message)
       },
     })

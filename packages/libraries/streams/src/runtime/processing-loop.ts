@@ -10,11 +10,13 @@ import { asError, isRecoverable, UncommittedWorkError } from './base/recoverable
 import { UNLIMITED_MS } from './base/settings.ts'
 import type { Assignment, TaskId } from './base/task-id.ts'
 import { withTimeLimit } from './base/time-limit.ts'
+import { checkForNewStores } from './changelogs/new-stores.ts'
 import { Membership } from './group/membership.ts'
 import type { TaskReport } from './group/membership.ts'
 import { reconcile, reportedTasks } from './group/reconcile.ts'
 import { commitDelayMs } from './tasks/commit-timing.ts'
 import { Purger, tasksWithNewInputs } from './tasks/housekeeping.ts'
+import { surveyKeys } from './tasks/key-survey.ts'
 import { checkForLostOffsets } from './tasks/lost-offsets.ts'
 import { TaskSet } from './tasks/task-set.ts'
 import { Writer } from './tasks/writer.ts'
@@ -67,6 +69,8 @@ export class ProcessingLoop {
     const { halted, logger } = this.#environment
     await this.tasks.load()
     await this.#openWriter()
+    await checkForNewStores(this.#environment, new Lookups(this.#environment, this.#controls.ending))
+    await surveyKeys(this.#environment, this.#controls.ending)
     this.membership.start()
     new WatermarkPoller(this.#environment, this.#controls.ending).start(() => this.tasks.running)
     this.#scheduleHousekeeping()

@@ -134,8 +134,8 @@ export class QueriedStore<K, V> {
   #views<View>(kind: ViewClass<View>): Map<number, View> {
     const { tasks, membership } = this.#started().loop
     const views = new Map<number, View>()
-    for (const { held } of membership.fencing === null ? tasks.running : []) {
-      if (held.subtopology !== this.#subtopology) continue
+    for (const { held, isFilling } of membership.fencing === null ? tasks.running : []) {
+      if (held.subtopology !== this.#subtopology || isFilling) continue
       const view = held.state.view(this.#name)
       assert(view instanceof kind, 'the view has the kind of its store')
       views.set(held.partition, view)

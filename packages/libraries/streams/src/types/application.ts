@@ -22,12 +22,19 @@ export interface StreamsConfig extends KafkaConfig {
   deadLetterTopic?: string | undefined
   /** Receives the late records. Without it, they are only counted and logged. */
   lateRecordTopic?: string | undefined
-  /** How long final results wait for an input partition that receives no records. Default: 120,000 ms. */
+  /**
+   * How long final results wait for an input partition that receives no records, and how long table joins wait for
+   * producers after a failover. Default: 120,000 ms.
+   */
   partitionIdleTimeout?: number | undefined
   /** The event time for which records can still update a window after it has closed. Default: 3,600,000 ms. */
   closedWindowRetention?: number | undefined
   /** How long a join of a stream with a table waits for records that are still being written. Default: 1,000 ms. */
   tableJoinDelay?: number | undefined
+  /** What happens if a join, a table or an aggregate finds equal keys in different partitions. Default: `stop`. */
+  partitionerMismatch?: 'stop' | 'log' | undefined
+  /** The new stores that may start empty, although the application has already processed their input. */
+  emptyStores?: readonly string[] | undefined
   /** The replication factor of internal topics. Default: that of the broker. */
   replicationFactor?: number | undefined
   /** The `host:port` that `queryMetadataForKey` returns for this instance. */

@@ -13,7 +13,7 @@ export class Counters {
   recoveries = 0
   restored = 0
   readonly joins = new Map<string, JoinCounts>()
-  /** The joined topics whose keys are in other partitions than those of the other side. */
+  /** The input topics whose keys are not in the partitions that their operators need. */
   readonly mispartitionedTopics = new Set<string>()
 }
 
@@ -75,7 +75,7 @@ const FAMILIES: readonly Family[] = [
   },
   {
     name: 'kavka_streams_partitioner_mismatch',
-    help: 'A joined topic whose keys are in other partitions than those of the other side, with the value 1.',
+    help: 'An input topic whose keys are not in the partitions that its operators need, with the value 1.',
     labels: ['topic'],
     samples: ({ counters }) => Array.from(counters.mispartitionedTopics, (topic) => [1, { topic }]),
   },

@@ -26,6 +26,8 @@ const OPTIONS: readonly (keyof StreamsConfig)[] = [
   'partitionIdleTimeout',
   'closedWindowRetention',
   'tableJoinDelay',
+  'partitionerMismatch',
+  'emptyStores',
   'replicationFactor',
   'applicationServer',
   'compression',
@@ -43,13 +45,15 @@ export type Settings = ReturnType<typeof settingsOf>
 
 export function settingsOf(config: StreamsConfig) {
   checkNames(config)
-  const { stateDir, deadLetterTopic, lateRecordTopic, registry, signal } = config
+  const { stateDir, deadLetterTopic, lateRecordTopic, registry, signal, emptyStores = [] } = config
   if (stateDir !== undefined && (typeof stateDir !== 'string' || stateDir === ''))
     throw invalid('stateDir', 'a path', stateDir)
   if (registry !== undefined && typeof registry?.registerMetric !== 'function')
     throw invalid('registry', 'a Registry of prom-client', registry)
   if (signal !== undefined && typeof signal?.addEventListener !== 'function')
     throw invalid('signal', 'an AbortSignal', signal)
+  if (!Array.isArray(emptyStores) || emptyStores.some((name) => typeof name !== 'string'))
+    throw invalid('emptyStores', 'an array of store names', emptyStores)
   const applicationId = topicName('applicationId', config.applicationId)
   const state = stateDir === undefined ? defaultStateDir(applicationId) : { path: stateDir, warning: null }
   const isExactlyOnce = oneOf(config, 'processingGuarantee', ['exactly_once', 'at_least_once']) === 'exactly_once'
@@ -68,6 +72,8 @@ export function settingsOf(config: StreamsConfig) {
     partitionIdleMs: integer('partitionIdleTimeout', 120_000),
     closedRetentionMs: integer('closedWindowRetention', 3_600_000),
     tableJoinDelayMs: integer('tableJoinDelay', 1_000),
+    partitionerMismatch: oneOf(config, 'partitionerMismatch', ['stop', 'log'] as const),
+    emptyStores: new Set<string>(emptyStores),
     replicationFactor: config.replicationFactor === -1 ? -1 : integer('replicationFactor', -1, 1),
     endpoint: endpointOf(config.applicationServer),
     compression: oneOf(config, 'compression', COMPRESSION_CODECS),

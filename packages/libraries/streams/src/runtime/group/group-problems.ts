@@ -27,7 +27,8 @@ const PROBLEMS: readonly Problem[] = [
     graceMs: 0,
     advice:
       'Joined topics need equal partition counts, and an internal topic needs the count of its input. ' +
-      'If an input topic has grown, reset the application (kavka streams reset), because new changelog partitions would lack their keys',
+      'If an input topic has gained partitions, its keys have moved. Read it with stream().repartition(), followed by ' +
+      'toTable() for a table, and reset the application (kavka streams reset)',
   },
   {
     name: 'MISSING_INTERNAL_TOPICS',

@@ -2,11 +2,13 @@
 import { resumable } from '../../task/sorted-position.ts'
 import type { Environment } from '../base/environment.ts'
 import { Lookups } from '../base/lookups.ts'
+import { neededOffsetOf } from '../changelogs/needed-offsets.ts'
 import { ChangelogGuard } from './changelog-guard.ts'
 import { inputTopicsOf } from './held-task.ts'
 import type { HeldTask } from './held-task.ts'
 import type { Restoration } from './restoration.ts'
 import type { StartingPoint } from './running-task.ts'
+import type { MissingRows } from './table-fill.ts'
 
 export async function activate(
   environment: Environment,
@@ -37,5 +39,29 @@ export async function activate(
     const offset = committed.find(({ topic }) => topic === input.topic)?.offset
     return { ...input, endOffset, offset: offset ?? (startsAtEnd ? endOffset : await lookups.start(input)) }
   })
-  return { cursors: await Promise.all(cursors), committed, guard }
+  const start = { cursors: await Promise.all(cursors), committed, guard }
+  return { ...start, missingRows: await missingRowsOf(environment, task, lookups, start) }
+}
+
+/** The committed offsets name every store that has written its changelog, apart from one whose fill is incomplete. */
+async function missingRowsOf(
+  { settings }: Environment,
+  { subtopology }: HeldTask,
+  lookups: Lookups,
+  { cursors, committed }: Pick<StartingPoint, 'cursors' | 'committed'>,
+): Promise<MissingRows[]> {
+  const missing: MissingRows[] = []
+  for (const { stores, parents } of subtopology.nodes.filter(({ isTopicTable }) => isTopicTable)) {
+    const store = stores![0]!
+    const source = subtopology.sources.find(({ node }) => node === parents[0])!
+    const cursor = cursors.find(({ topic }) => topic === source.topic)
+    const isComplete =
+      settings.emptyStores.has(store.spec.name) || neededOffsetOf(store.spec.name, committed) !== undefined
+    if (isComplete || cursor === undefined || cursor.offset === 0) continue
+    const from = await lookups.start(cursor)
+    // The task itself reports an offset that is out of range.
+    const to = Math.min(cursor.offset, await lookups.end(cursor, 'read_uncommitted'))
+    if (from < to) missing.push({ store, source, from, to })
+  }
+  return missing
 }

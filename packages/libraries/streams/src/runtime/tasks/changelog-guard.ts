@@ -77,9 +77,11 @@ export class ChangelogGuard {
       throw this.#lostState(store, RECREATED)
   }
 
-  /** Call it after `prepareWrite`. */
-  annotate(offsets: readonly OffsetToCommit[]): OffsetToCommit[] {
-    return offsets.map((offset) => withNeededOffsets(offset, this.#needed))
+  /** Call it after `prepareWrite`. It omits the `incomplete` stores, so that the next owner fills them again. */
+  annotate(offsets: readonly OffsetToCommit[], incomplete: readonly string[]): OffsetToCommit[] {
+    const needed = new Map(this.#needed)
+    for (const store of incomplete) needed.delete(store)
+    return offsets.map((offset) => withNeededOffsets(offset, needed))
   }
 
   /** Moves the needed offsets past expired windows. */
@@ -121,7 +123,8 @@ export class ChangelogGuard {
     return new StreamsError(
       `Cannot restore store ${store} of task ${this.#task.id}, because changelog ${topic}-${partition} has lost ` +
         `state: ${loss}. To recompute the results, stop all instances and run "kavka streams reset ` +
-        `${this.#environment.settings.applicationId}". To continue with empty state, give the store or join a new name`,
+        `${this.#environment.settings.applicationId}". To continue with empty state, give the store or join a new name, ` +
+        'and list it in the option emptyStores',
     )
   }
 

@@ -1,4 +1,4 @@
-/** Committed offsets expire after the last instance has stopped, but the state does not. */
+/** Committed offsets are deleted with their group, and expire on Apache Kafka, but the state stays. */
 import { changelogTopicOf } from '../../operators/store-serdes.ts'
 import { StreamsError } from '../../types/errors.ts'
 import type { Environment } from '../base/environment.ts'

@@ -16,6 +16,8 @@ import type { ChangelogGuard } from './changelog-guard.ts'
 import type { HeldTask } from './held-task.ts'
 import { outOfRangeError } from './out-of-range.ts'
 import type { Cursor, PartitionReader } from './partition-reader.ts'
+import { TableFill } from './table-fill.ts'
+import type { MissingRows } from './table-fill.ts'
 import { UncommittedCounts } from './uncommitted-counts.ts'
 import type { ChangelogWrite, Writer } from './writer.ts'
 
@@ -31,6 +33,7 @@ export interface StartingPoint {
   readonly cursors: readonly Cursor[]
   readonly committed: readonly CommittedOffset[]
   readonly guard: ChangelogGuard
+  readonly missingRows: readonly MissingRows[]
 }
 
 export interface TaskCommit {
@@ -51,6 +54,8 @@ export class RunningTask {
   readonly #cursors: readonly Cursor[]
   readonly #task: Task
   readonly #counts: UncommittedCounts
+  /** The task takes no input until these are done. */
+  readonly #fills: TableFill[]
   #isDirty: boolean
   #stepRecords = 1
   readonly #warnedMs = { late: -Infinity, future: -Infinity }
@@ -91,7 +96,12 @@ export class RunningTask {
       ...(deadLetterTopic !== undefined && { deadLetterTopic }),
     })
     this.time = assertPresent(this.#task.time, 'a task with a time plan keeps time')
+    this.#fills = start.missingRows.map((rows) => new TableFill(environment, held, rows, this.#closing.signal))
     for (const cursor of start.cursors) reader.add(cursor)
+  }
+
+  get isFilling(): boolean {
+    return this.#fills.length > 0
   }
 
   get needsCommit(): boolean {
@@ -111,7 +121,7 @@ export class RunningTask {
 
   /** On the wall clock. */
   get nextTimerMs(): number {
-    return this.#task.nextTimerMs
+    return this.isFilling ? Infinity : this.#task.nextTimerMs
   }
 
   get lags(): PartitionLag[] {
@@ -123,6 +133,7 @@ export class RunningTask {
 
   /** Works for one time slice. Returns whether the task can continue at once. */
   process(): boolean {
+    if (this.isFilling) return this.#fill()
     const { scheduler, counters, wake } = this.#environment
     const startedMs = scheduler.monotonicMs()
     let hasProgressed = this.#feed()
@@ -177,7 +188,10 @@ export class RunningTask {
       }
       return { topic, partition, records: this.guard.prepareWrite(store, records), written }
     })
-    const offsets = this.guard.annotate(reached)
+    const offsets = this.guard.annotate(
+      reached,
+      this.#fills.map(({ storeName }) => storeName),
+    )
     this.#isDirty = false
     const complete = (): Promise<void> => {
       this.offsets = offsets
@@ -207,6 +221,15 @@ export class RunningTask {
         })
         .catch((error: unknown) => signal.aborted || fail(error))
     return { bytesMax: settings.cacheBytesMax / 2, load }
+  }
+
+  #fill(): boolean {
+    const progress = this.#fills[0]!.step()
+    if (progress === 'done') {
+      this.#fills.shift()
+      this.#isDirty = true
+    }
+    return progress !== 'waiting'
   }
 
   #feed(): boolean {

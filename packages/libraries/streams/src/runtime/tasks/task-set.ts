@@ -58,7 +58,8 @@ export class TaskSet {
   }
 
   get isRestoring(): boolean {
-    for (const { held, running } of this.#entries.values()) if (held.role === 'active' && running === null) return true
+    for (const { held, running } of this.#entries.values())
+      if (held.role === 'active' && running?.isFilling !== false) return true
     return false
   }
 
@@ -66,7 +67,7 @@ export class TaskSet {
     return Array.from(this.#entries, ([taskId, { held, running }]) => ({
       taskId,
       role: held.role,
-      isRunning: running !== null,
+      isRunning: running?.isFilling === false,
     }))
   }
 
