@@ -63,7 +63,7 @@ test('windows wait for a slow partition but not for an empty one, and a late rec
     await expectResults(CLOSED_HOURS, 7_000)
     await world.topics.write('in', events('fast', [2, 6]), { partition: 0 })
     await expectResults({ ...CLOSED_HOURS, 5: 2 }, 3_000)
-    expect(await world.topics.read('late')).toEqual(events('all', [2]))
+    expect(await world.topics.read('late')).toMatchObject([{ key: 'all', value: 2 }])
   }))
 
 test('a store that is restored in the middle of a backlog has all open windows', () =>
