@@ -24,7 +24,7 @@ export function count(stream: KStream<string | null, number | null>, store = 's'
   stream.groupByKey(NUMBERS).count({ store, value: Serdes.long }).toStream().to('out', NUMBERS)
 }
 
-export class RemedySteps {
+class RemedySteps {
   readonly #world: SimulatedApplication
 
   constructor(world: SimulatedApplication) {

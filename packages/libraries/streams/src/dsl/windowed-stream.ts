@@ -5,7 +5,7 @@ import { timeWindowAggregate } from '../operators/windowed/time-window-aggregate
 import { windowReader } from '../operators/windowed/window-reader.ts'
 import { windowedStoreSpec } from '../operators/windowed/windowed-aggregate.ts'
 import { WindowedSerdes } from '../serdes/windowed-serde.ts'
-import { statedGraceOf } from '../time/default-grace.ts'
+import { statedGraceOf } from '../operators/windowed/default-grace.ts'
 import type { SessionWindows, TimeWindows } from '../types/windows.ts'
 import { callbackOf, integerOf, invalid, nameOf, optionsOf } from './arguments.ts'
 import { extend, serdesOf } from './flow.ts'

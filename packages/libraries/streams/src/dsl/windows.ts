@@ -1,4 +1,4 @@
-import { DEFAULT_GRACE_MS } from '../time/default-grace.ts'
+import { DEFAULT_GRACE_MS } from '../operators/windowed/default-grace.ts'
 import type * as types from '../types/windows.ts'
 import { integerOf, invalid, optionsOf } from './arguments.ts'
 
@@ -9,8 +9,8 @@ export type JoinWindows = types.JoinWindows
 export const TimeWindows = {
   /**
    * Tumbling windows, or hopping windows if `advance` is less than `size`. A window accepts records until stream time
-   * reaches its end plus `grace`. Without `grace`, a final result waits for 90 s, and an updating result accepts records
-   * for as long as its window is stored. All durations are milliseconds.
+   * reaches its end plus `grace`. Without `grace`, a final result waits for 90 s, and an updating result accepts
+   * records for as long as its window is stored. All durations are milliseconds.
    */
   of(size: number, options?: { readonly grace?: number; readonly advance?: number }): TimeWindows {
     const operator = 'TimeWindows.of'

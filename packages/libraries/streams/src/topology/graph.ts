@@ -25,7 +25,7 @@ export interface GraphNode {
   readonly stores?: readonly StoreDeclaration[]
   /** The source nodes whose topics need equal partition counts. */
   readonly copartitioned?: readonly GraphNode[]
-  /** The source nodes of a table or an aggregate. All records of a key must be in the same partition of their topics. */
+  /** The source nodes of a table or an aggregate. Their topics must have each key in one partition. */
   readonly keyedBy?: readonly GraphNode[]
   /** Whether the operator's store has the latest value of each key of its parent, which is an input topic. */
   readonly isTopicTable?: boolean

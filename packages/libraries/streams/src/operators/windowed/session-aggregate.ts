@@ -1,5 +1,5 @@
 import { SessionStore } from '../../state/session-store.ts'
-import { statedGraceOf } from '../../time/default-grace.ts'
+import { statedGraceOf } from './default-grace.ts'
 import type { SessionWindows } from '../../types/windows.ts'
 import type { Forward, Operator, OperatorContext } from '../operator.ts'
 import { withTiming } from '../operator.ts'

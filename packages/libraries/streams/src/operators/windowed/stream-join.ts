@@ -1,7 +1,7 @@
 import { JoinStore } from '../../state/join-store.ts'
 import type { StoreSpec } from '../../state/store-spec.ts'
 import { UnmatchedStore } from '../../state/unmatched-store.ts'
-import { defaultGraceOf, statedGraceOf } from '../../time/default-grace.ts'
+import { defaultGraceOf, statedGraceOf } from './default-grace.ts'
 import type { Serde } from '../../types/serde.ts'
 import type { JoinWindows } from '../../types/windows.ts'
 import type { Forward, JoinCounts, JoinOperator, OperatorContext } from '../operator.ts'

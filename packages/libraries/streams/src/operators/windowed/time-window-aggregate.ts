@@ -1,5 +1,5 @@
 import { WindowStore } from '../../state/window-store.ts'
-import { statedGraceOf } from '../../time/default-grace.ts'
+import { statedGraceOf } from './default-grace.ts'
 import { TopologyError } from '../../types/errors.ts'
 import type { TimeWindows } from '../../types/windows.ts'
 import type { Forward, Operator, OperatorContext } from '../operator.ts'

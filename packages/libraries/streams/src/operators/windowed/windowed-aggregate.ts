@@ -1,5 +1,5 @@
 import type { SegmentedStoreSpec } from '../../state/store-spec.ts'
-import { defaultGraceOf, statedGraceOf } from '../../time/default-grace.ts'
+import { defaultGraceOf, statedGraceOf } from './default-grace.ts'
 import type { SessionWindows, TimeWindows } from '../../types/windows.ts'
 import type { StoreSerdeOptions } from '../store-serdes.ts'
 

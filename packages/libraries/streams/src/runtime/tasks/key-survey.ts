@@ -1,6 +1,6 @@
 /**
- * A running instance sees only the keys of its own tasks, and only after it has processed earlier ones. Before it joins,
- * it therefore compares the next records of all partitions.
+ * A running instance sees only the keys of its own tasks, and only after it has processed earlier ones. Before it
+ * joins, it therefore compares the next records of all partitions.
  */
 import type { TopicPartition } from '@kavka/protocol'
 import type { Environment } from '../base/environment.ts'
