@@ -59,7 +59,7 @@ export interface Finding {
 export interface Compatibility {
   /** Empty if the reader can read everything that the writer writes. */
   readonly incompatibilities: readonly Finding[]
-  /** Changes that are compatible but silently alter values, such as a decimal's scale. */
+  /** Changes that are compatible but can silently alter some values, such as a narrower type. */
   readonly warnings: readonly Finding[]
 }
 

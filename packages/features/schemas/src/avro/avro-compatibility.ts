@@ -1,13 +1,14 @@
 /**
- * Avro's schema resolution rules, with the verdicts of Apache Avro's `SchemaCompatibility`. One pass decides each pair
- * of types, and a second explains the result, because a branch of a union may fail without being a finding.
+ * Avro's schema resolution rules, with the verdicts of Apache Avro's `SchemaCompatibility`. A change of meaning is
+ * incompatible too. One pass decides each pair of types, and a second explains the result, because a branch of a union
+ * may fail without being a finding.
  */
 import { Findings } from '../findings.ts'
 import type { Compatibility } from '../schema.ts'
 import { holdsForAll, holdsForSome, isPauseDue, mapAll, type Steps, walkAll } from '../steps.ts'
 import { branchName, describeType, isNamed } from './avro-type.ts'
 import type { AvroType, EnumType, Field, NamedType, RecordType, UnionType } from './avro-type.ts'
-import { probableRename, silentChange } from './silent-changes.ts'
+import { changesMeaning, probableRename, silentChange } from './silent-changes.ts'
 
 /** The reader types to which a writer type is promoted. */
 const PROMOTIONS: Partial<Record<AvroType['kind'], readonly string[]>> = {
@@ -133,8 +134,9 @@ class Resolution {
   }
 
   *#explainContent(reader: AvroType, writer: AvroType, path: string, depth: number): Steps<void> {
-    const warning = silentChange(reader, writer, path)
-    if (warning !== null) this.#findings.warn(warning)
+    const change = silentChange(reader, writer, path)
+    if (change !== null && changesMeaning(change)) this.#findings.incompatible(change)
+    else if (change !== null) this.#findings.warn(change)
     if ('element' in reader && 'element' in writer) {
       yield* this.explain(reader.element, writer.element, `${path}${reader.kind === 'array' ? '[]' : '{}'}`, depth)
     } else if (reader.kind === 'record' && writer.kind === 'record') {

@@ -109,6 +109,10 @@ describe('Avro compatibility', () => {
       'AMBIGUOUS_FIELD_ALIAS R.a',
       'alias b',
     ],
+    [field(decimal(9, 2)), field(decimal(9, 4)), 'DECIMAL_SCALE_CHANGED R.a', 'new field'],
+    [field(decimal(9, 2)), field(['null', decimal(9, 0)]), 'DECIMAL_SCALE_CHANGED R.a', 'new field'],
+    [field(decimal(9, 2)), field('bytes'), 'LOGICAL_TYPE_CHANGED R.a', 'new field'],
+    [field(time('millis')), field(time('micros')), 'LOGICAL_TYPE_CHANGED R.a', 'new field'],
     [symbols(['A', 'B']), symbols(['A']), 'MISSING_ENUM_SYMBOLS E', '"default"'],
     [record([], 'x.Old'), record([], 'x.New'), 'NAME_MISMATCH New', '"aliases": ["x.Old"]'],
   ])('explains incompatibility %#', (writer, reader, finding, remedy) => {
@@ -118,10 +122,10 @@ describe('Avro compatibility', () => {
   })
 
   test.each([
-    [field(decimal(9, 2)), field(decimal(9, 4)), ['DECIMAL_SCALE_CHANGED']],
     [field(decimal(9, 2)), field(decimal(5, 2)), ['DECIMAL_PRECISION_NARROWED']],
     [field(decimal(9, 2)), field(decimal(12, 2)), []],
-    [field(time('millis')), field(time('micros')), ['LOGICAL_TYPE_CHANGED']],
+    [field('long'), field(time('millis')), []],
+    [field({ type: 'string', logicalType: 'char' }), field({ type: 'string', logicalType: 'varchar' }), []],
     [field('long'), field('double'), ['PRECISION_LOST']],
     [field('long'), field(['double', 'long']), []],
     [symbols(['A', 'B']), symbols(['A'], { default: 'A' }), ['ENUM_SYMBOLS_READ_AS_DEFAULT']],

@@ -10,9 +10,13 @@ function logicalTypeOf(type: AvroType): string | undefined {
   return typeof name === 'string' ? name : undefined
 }
 
+/** Readers ignore a logical type that the specification does not define, such as `varchar`. */
+const DEFINED =
+  /^(?:(?:big-)?decimal|uuid|date|duration|time-(?:milli|micro)s|(?:local-)?timestamp-(?:milli|micro|nano)s)$/
+
 function numberOf(type: AvroType, key: string): number {
   const value = type.kind === 'union' ? undefined : type.properties.get(key)
-  return value instanceof JsonNumber ? value.value : 0
+  return value instanceof JsonNumber ? value.value : Number(value) || 0
 }
 
 function decimalChange(reader: AvroType, writer: AvroType, path: string): Finding | null {
@@ -28,12 +32,21 @@ function decimalChange(reader: AvroType, writer: AvroType, path: string): Findin
   return { rule: 'DECIMAL_PRECISION_NARROWED', path, message, remedy: `Keep a precision of ${writerDigits}.` }
 }
 
+/** The other rules concern only values that the reader's type cannot represent. */
+const MEANING_RULES: ReadonlySet<string> = new Set(['DECIMAL_SCALE_CHANGED', 'LOGICAL_TYPE_CHANGED'])
+
+/** Whether the reader gets another value than the writer meant, for ordinary values too. */
+export function changesMeaning({ rule }: Finding): boolean {
+  return MEANING_RULES.has(rule)
+}
+
 /** Compares two types that are compatible and are not unions. */
 export function silentChange(reader: AvroType, writer: AvroType, path: string): Finding | null {
   const [read, written] = [logicalTypeOf(reader), logicalTypeOf(writer)]
   if (read === 'decimal' && written === 'decimal') return decimalChange(reader, writer, path)
   // Adding or removing any other logical type only names what the value already meant.
-  if (read !== written && ((read && written) || read === 'decimal' || written === 'decimal')) {
+  const isReplaced = DEFINED.test(read ?? '') && DEFINED.test(written ?? '')
+  if (read !== written && (isReplaced || read?.endsWith('decimal') || written?.endsWith('decimal'))) {
     const message = `The writer has ${written ?? writer.kind} and the reader has ${read ?? reader.kind}. Avro does not convert the value, so its meaning changes.`
     return { rule: 'LOGICAL_TYPE_CHANGED', path, message, remedy: NEW_FIELD }
   }

@@ -31,11 +31,18 @@ export function* compareFurtherKeywords(reader: Subschema, writer: Subschema, ne
     if (format !== undefined && !conjuncts.some((each) => each.format === format)) {
       found.push(unchecked('format', 'Keep the writer\'s "format", or remove it.'))
     }
-    if (content !== undefined && !conjuncts.some((each) => each.content === content)) {
+    if (content !== undefined && !conjuncts.some((each) => each.content?.join() === content.join())) {
       const message =
         'The reader adds or changes "contentEncoding" or "contentMediaType", so strings get another meaning.'
-      const remedy = 'Confirm that the existing data has this form.'
-      found.push([{ ...difference('CONTENT_KEYWORD_CHANGED', reader, message, remedy), isWarning: true }])
+      // Adding the keywords may only name what the strings already meant.
+      const isChanged = conjuncts.some((each) =>
+        each.content?.some((old, at) => old && content[at] && old !== content[at]),
+      )
+      const remedy = isChanged
+        ? 'Keep the keywords, and add a new property.'
+        : 'Confirm that the existing data has this form.'
+      const change = difference('CONTENT_KEYWORD_CHANGED', reader, message, remedy)
+      found.push([isChanged ? change : { ...change, isWarning: true }])
     }
   }
   if (types.includes('object')) {

@@ -137,6 +137,13 @@ describe('JSON Schema compatibility', () => {
       .checkReads(json(writer), { isLenient })
       .incompatibilities.map(({ rule }) => rule)
       .join()
+  test('a content keyword may be added, but not changed', () => {
+    const base64 = { ...string, contentEncoding: 'base64' }
+    expect(rules(string, base64)).toBe('')
+    expect(rules(base64, { ...base64, contentMediaType: 'image/png' })).toBe('')
+    expect(rules(base64, { ...string, contentEncoding: 'base16' })).toBe('CONTENT_KEYWORD_CHANGED')
+  })
+
   const list = (value: object): object => closed({ value, next: { $ref: '#' } })
 
   test.each([

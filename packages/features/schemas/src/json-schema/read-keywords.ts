@@ -132,7 +132,7 @@ export class Keywords {
       return typeof text === 'string' ? text : undefined
     })
     this.#set('format', format)
-    if (content.some((text) => text !== undefined)) this.#into.content = content.join(' ')
+    if (content.some((text) => text !== undefined)) this.#into.content = content
     const pattern = this.#text('pattern')
     if (pattern !== undefined) this.#into.pattern = this.#graph.pattern(pattern, this.#into.location)
   }

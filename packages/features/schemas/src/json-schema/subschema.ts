@@ -58,7 +58,7 @@ export interface Subschema
   /** Kavka does not enforce it, but the validators of some clients do. */
   format?: string
   /** `contentEncoding` and `contentMediaType`, which reject no value. */
-  content?: string
+  content?: readonly (string | undefined)[]
   /** `prefixItems`, or the array form of `items`. */
   tuple?: readonly Subschema[]
   /** The items after the tuple: `items` or `additionalItems`. */

@@ -1,4 +1,7 @@
-/** Confluent's compatibility rules for Protobuf, and warnings about compatible changes that alter values. */
+/**
+ * Confluent's compatibility rules for Protobuf. A change of meaning is incompatible too, and a change that only affects
+ * values that the reader cannot represent is a warning.
+ */
 import { Findings } from '../findings.ts'
 import type { Compatibility } from '../schema.ts'
 import { charge, isPauseDue, type Steps } from '../steps.ts'
@@ -133,7 +136,7 @@ class Comparison {
       const namesake = reader.fieldsByName.get(written.name)
       if (written.extendee === null && namesake?.name === written.name && namesake.number !== written.number) {
         const message = `The field has number ${written.number} in the writer and ${namesake.number} in the reader, so its values are lost.`
-        this.#warn('FIELD_NUMBER_CHANGED', written.fullName, message, 'Keep the field number.')
+        this.#fail('FIELD_NUMBER_CHANGED', written.fullName, message, 'Keep the field number.')
       }
     }
     for (const read of reader.required) {
@@ -149,7 +152,7 @@ class Comparison {
     const [now, before] = [absentValueOf(read, written), absentValueOf(written, read)]
     if (now === before) return
     const message = `An absent value means ${before ?? 'zero'} to the writer, but ${now ?? 'zero'} to the reader.`
-    this.#warn('FIELD_DEFAULT_CHANGED', read.fullName, message, 'Keep the default value.')
+    this.#fail('FIELD_DEFAULT_CHANGED', read.fullName, message, 'Keep the default value.')
   }
 
   /** Returns false if it reported an incompatibility. */
@@ -218,7 +221,7 @@ class Comparison {
       const now = reader.numbers.get(name) ?? before
       if (now === before) continue
       const message = `${name} is ${before} in the writer, but ${now} in the reader, so stored values change their meaning.`
-      this.#warn('ENUM_CONST_CHANGED', `${reader.fullName}.${name}`, message, 'Keep the numbers of enum values.')
+      this.#fail('ENUM_CONST_CHANGED', `${reader.fullName}.${name}`, message, 'Keep the numbers of enum values.')
     }
   }
 

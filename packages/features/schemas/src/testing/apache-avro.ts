@@ -1,4 +1,5 @@
 /** Compares this package with the results of `test-cluster/compat/avro/AvroOracle.java`. */
+import { changesMeaning } from '../avro/silent-changes.ts'
 import { parseSchema } from '../parse-schema.ts'
 import { avroPair } from './avro-pairs.ts'
 
@@ -14,8 +15,9 @@ export function differencesFromApacheAvro(seed: number, line: string): string[] 
     return parsed.ok ? parsed.value : undefined
   })
   if (first === undefined || second === undefined) return differences
-  compare('first reads second', first.checkReads(second).incompatibilities.length === 0, firstReads)
-  compare('second reads first', second.checkReads(first).incompatibilities.length === 0, secondReads)
+  // Apache Avro does not compare logical types.
+  compare('first reads second', first.checkReads(second).incompatibilities.every(changesMeaning), firstReads)
+  compare('second reads first', second.checkReads(first).incompatibilities.every(changesMeaning), secondReads)
   // Avro's JSON encoder writes nothing for a record that holds only empty records.
   if (hex === undefined || !json) return differences
   const decoded = first.decode(Buffer.from(hex, 'hex'), { unions: 'wrapped' })

@@ -94,13 +94,21 @@ test('an incompatible schema is explained, and the level can be changed', async 
   })
 })
 
-test('a change that alters values is accepted with a warning', async () => {
+test('a change of meaning is rejected unless the level is NONE', async () => {
   const at = (logicalType: string): object => avro('Event', { name: 'at', type: { type: 'long', logicalType } })
   await registry.register('events', at('timestamp-millis'))
-  const response = await registry.fetch('POST /subjects/events/versions', at('timestamp-micros'))
+  const change = () => registry.fetch('POST /subjects/events/versions', at('timestamp-micros'))
+  expect((await change()).status).toBe(409)
+  await registry.send('PUT /config/events', { compatibility: 'NONE' })
+  expect((await change()).status).toBe(200)
+})
+
+test('a change that can round values is accepted with a warning', async () => {
+  await registry.register('counts', avro('Count', { name: 'n', type: 'long' }))
+  const response = await registry.fetch('POST /subjects/counts/versions', avro('Count', { name: 'n', type: 'double' }))
   expect([response.status, response.headers.get('kavka-schema-warning')]).toEqual([
     200,
-    expect.stringContaining('micros'),
+    expect.stringContaining('rounds'),
   ])
 })
 
