@@ -26,6 +26,9 @@ import type { GroupOperation, GroupQuery, GroupRequest } from './core/operation.
 import { RebalanceHistory } from './rebalance-history.ts'
 import type { Rebalance } from './rebalance-history.ts'
 
+/** Clients allow a JoinGroup request 5 s more than their rebalance timeout. */
+const LOAD_WAIT_MS = 3_000
+
 export interface GroupCoordinatorOptions extends GroupOptions {
   readonly offsetsTopicNumPartitions: number
   readonly offsetsCommitTimeoutMs: number
@@ -115,6 +118,17 @@ export class LogBackedGroupCoordinator implements GroupCoordinator, MetadataPubl
     const errorCode = operation.errorOf?.(request, this.#options) ?? ErrorCode.NONE
     if (errorCode !== ErrorCode.NONE) return operation.refused(errorCode, request)
     const partition = this.partitionOf(request.groupId)
+    const load = operation.waitsForLoad === true ? this.#coordinator.loadOf(partition, LOAD_WAIT_MS) : null
+    if (load === null) return this.#run(partition, operation, client, request)
+    return load.then(() => this.#run(partition, operation, client, request))
+  }
+
+  #run<Request extends GroupRequest, Answer>(
+    partition: number,
+    operation: GroupOperation<Request, Answer>,
+    client: GroupRequestContext,
+    request: Request,
+  ): Answer | Promise<Answer> {
     if (this.#lacksRoom(partition, operation, request))
       return operation.refused(ErrorCode.COORDINATOR_NOT_AVAILABLE, request)
     const currency =

@@ -23,7 +23,7 @@ export interface CoordinatorPartitionDependencies<Core> {
   /** Clock for session and offset expiry. */
   readonly calendar: Scheduler
   readonly logger: Logger
-  /** Notified when appends have completed or failed, and when the core is unloaded. */
+  /** Notified when appends have completed or failed, and when the core is loaded or unloaded. */
   readonly changes: Signal
   view(): PartitionView | null
   createCore(): Core
@@ -189,6 +189,7 @@ export class CoordinatorPartition<Core extends CoordinatorCore> {
     core.loaded(this.#now())
     this.#dependencies.onLoaded(core, elapsedMs)
     this.#drain()
+    this.#dependencies.changes.notify()
   }
 
   /** After an append with an unknown outcome, discards the in-memory state and rebuilds it from the log. */

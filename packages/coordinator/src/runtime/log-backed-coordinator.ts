@@ -72,7 +72,7 @@ export class LogBackedCoordinator<Core extends CoordinatorCore> {
     return owned === undefined ? refused(ErrorCode.NOT_COORDINATOR) : owned.ask(operation, refused)
   }
 
-  /** Notifies when appends to the partition have completed or failed, and when its core is unloaded. */
+  /** Notifies when appends to the partition have completed or failed, and when its core is loaded or unloaded. */
   changesOf(partition: number): Signal {
     let changes = this.#changes.get(partition)
     if (changes === undefined) this.#changes.set(partition, (changes = new Signal()))
@@ -102,6 +102,12 @@ export class LogBackedCoordinator<Core extends CoordinatorCore> {
   /** Whether this broker leads the partition and has loaded it. */
   isLoaded(partition: number): boolean {
     return this.#partitions.get(partition)?.state === 'active'
+  }
+
+  /** Resolves when the partition's load has ended, or after `timeoutMs`. Null if the partition is not loading. */
+  loadOf(partition: number, timeoutMs: number): Promise<unknown> | null {
+    const hasEnded = (): boolean => this.#partitions.get(partition)?.state !== 'loading'
+    return hasEnded() ? null : this.changesOf(partition).until(hasEnded, this.#dependencies.scheduler, timeoutMs)
   }
 
   get isLoading(): boolean {

@@ -293,6 +293,20 @@ describe('membership', () => {
     expect(await ask(joinGroupHandler, 7, JOIN)).toMatchObject({ protocolName: null })
   })
 
+  test.each([
+    ['finishes loading', 'MEMBER_ID_REQUIRED'],
+    ['resigns', 'NOT_COORDINATOR'],
+  ])('JoinGroup waits until the coordinator %s', async (what, error) => {
+    const { replicas, scheduler, ask } = await setUp()
+    replicas.resign(0, 2)
+    replicas.highWatermark = -1
+    replicas.elect(0, 3)
+    const startedMs = scheduler.monotonicMs()
+    scheduler.after(200, () => (what === 'resigns' ? replicas.resign(0, 4) : (replicas.highWatermark = 0)))
+    expect(errorName((await ask(joinGroupHandler, 9, JOIN)).errorCode)).toBe(error)
+    expect(scheduler.monotonicMs() - startedMs).toBeLessThan(1_000)
+  })
+
   test('while the coordinator is loading, heartbeats succeed and other requests get retriable errors', async () => {
     const world = await setUp()
     world.replicas.resign(0, 2)

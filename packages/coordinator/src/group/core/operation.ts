@@ -39,6 +39,8 @@ export interface GroupOperation<Request extends GroupRequest, Answer> {
    * its leadership through the replicas, because a new coordinator may have reassigned the partitions.
    */
   readonly mustBeCurrent?: true
+  /** Set if the request waits briefly for a loading coordinator, because some clients treat the error as a crash. */
+  readonly waitsForLoad?: true
   /** Builds the error response. */
   refused(errorCode: number, request: Request): Answer
   /** A fast path for classic group requests that write nothing. Returns null if the request needs a write batch. */

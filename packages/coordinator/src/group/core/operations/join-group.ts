@@ -42,6 +42,7 @@ export const joinGroup: GroupOperation<JoinGroupInput, JoinGroupResult> = {
       ? joiningBytes('classic', { groupId, memberId, instanceId }, protocols, table)
       : unusualBytes(protocols)
   },
+  waitsForLoad: true,
   refused: (errorCode, { memberId }) => joinError(errorCode, memberId),
   abandoned: keepSessionAlive,
   runImmediately(context, call) {
