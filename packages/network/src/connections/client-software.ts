@@ -4,3 +4,5 @@ const SOFTWARE_WORD = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
 export function isClientSoftwareWord(text: string): boolean {
   return SOFTWARE_WORD.test(text)
 }
+
+export const JAVA_CLIENT = 'apache-kafka-java'

@@ -14,6 +14,7 @@ import type {
   SessionFetchPartition,
   SessionPartitionName,
 } from '@kavka/replication'
+import { JAVA_CLIENT } from '@kavka/network'
 import type { RequestContext } from '@kavka/network'
 import { expectedOfReads } from '../../meters/expected-errors.ts'
 import type { ApiHandler, HandlerResult } from '../handler.ts'
@@ -258,6 +259,9 @@ class Fetch {
   #tagged({ divergingEpoch, currentLeader }: FetchPartitionResult, endpoints: NodeEndpoints): PartitionData {
     const diverging = divergingEpoch === null ? {} : { divergingEpoch }
     if (currentLeader === null || this.#context.apiVersion < CURRENT_LEADER_VERSION_MIN) return diverging
+    // Java's consumer invalidates its position as soon as it learns the leader from here, even between polls. Until its
+    // next poll, `close` and `commitSync` then silently omit the partition. It asks for metadata instead.
+    if (this.#context.clientSoftware?.name === JAVA_CLIENT) return diverging
     endpoints.add(currentLeader)
     return { ...diverging, currentLeader: leaderIdAndEpoch(currentLeader) }
   }

@@ -7,6 +7,7 @@
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { EndTxnRequest, EndTxnResponse } from '@kavka/protocol'
 import { EPOCH_BUMP_VERSION } from '@kavka/coordinator'
+import { JAVA_CLIENT } from '@kavka/network'
 import type { ConnectionEnd, RequestContext } from '@kavka/network'
 import type { ApiHandler } from '../handler.ts'
 import { fencedFor } from './older-errors.ts'
@@ -14,7 +15,6 @@ import type { TransactionServices } from './transaction-services.ts'
 
 const FENCED_FROM = 2
 const EPOCH_BUMP_FROM = 5
-const JAVA_CLIENT = 'apache-kafka-java'
 
 /** The producer ID and epoch of the last commit that each connection was asked to retry. */
 const retriedCommits = new WeakMap<ConnectionEnd, string>()
