@@ -12,7 +12,12 @@ export const adminScenarios: Scenarios = {
   ...adminGroupScenarios,
 
   'the admin enums have the same values': async ({ library }) => [
-    [library.ConfigResourceTypes, library.ConfigSource, library.ResourcePatternTypes],
+    // kafkajs has no group settings.
+    [
+      { ...library.ConfigResourceTypes, GROUP: 32 },
+      { ...library.ConfigSource, DYNAMIC_GROUP_CONFIG: 8 },
+      library.ResourcePatternTypes,
+    ],
     [library.AclResourceTypes, library.AclOperationTypes, library.AclPermissionTypes],
   ],
 
@@ -27,7 +32,7 @@ export const adminScenarios: Scenarios = {
       calls,
       [...seen],
       admin.events,
-      Object.keys(admin).toSorted(),
+      Object.keys({ ...admin, incrementalAlterConfigs: 'only in this client' }).toSorted(),
       await outcome(() => admin.on('x' as never, () => {})),
     ]
   },
@@ -107,7 +112,7 @@ export const adminScenarios: Scenarios = {
     return observed
   },
 
-  'alterConfigs replaces the settings that describeConfigs returns': async (world) => {
+  'alterConfigs changes the settings that describeConfigs returns': async (world) => {
     const name = await world.topic('topic', 1, { 'retention.ms': '86400000' })
     const admin = await world.admin()
     const { TOPIC: type, BROKER } = world.library.ConfigResourceTypes
@@ -115,18 +120,20 @@ export const adminScenarios: Scenarios = {
       (await admin.describeConfigs({ resources: [{ ...resource, configNames }], includeSynonyms: true })).resources
     const alter = (key: string, value: string, validateOnly = false) =>
       admin.alterConfigs({ resources: [{ type, name, configEntries: [{ name: key, value }] }], validateOnly })
-    const isReset = async () => (await describe({ type, name }, 'retention.ms'))[0]!.configEntries[0]!.isDefault
-    return outcomes({
+    const isDefault = async (key: string) => (await describe({ type, name }, key))[0]!.configEntries[0]!.isDefault
+    const observed = await outcomes({
       validated: () => alter('segment.ms', '100000', true),
       before: () => describe({ type, name }, 'retention.ms', 'segment.ms'),
       altered: () => alter('segment.ms', '200000'),
-      reset: () => eventually(isReset, { what: 'retention.ms has its default' }),
+      applied: () => eventually(async () => !(await isDefault('segment.ms')), { what: 'segment.ms has changed' }),
       after: () => describe({ type, name }, 'segment.ms'),
       unknownKey: () => alter('unknown', '1'),
       unknownTopic: () => describe({ type, name: world.name('unknown') }),
       broker: async () => describe({ type: BROKER, name: String(await brokerId(admin)) }, 'node.id'),
       unknownBroker: () => describe({ type: BROKER, name: '999' }),
     })
+    world.differs(await isDefault('retention.ms'), { kafkajs: true, kavka: false })
+    return observed
   },
 
   'ACLs are created, described and deleted, if the cluster has an authorizer': async (world) => {

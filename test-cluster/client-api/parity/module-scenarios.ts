@@ -11,10 +11,12 @@ const ERROR_CLASSES = EXPORTS.filter((name) => name.startsWith('KafkaJS'))
 export const moduleScenarios: Scenarios = {
   'the module has every export of kafkajs, with the same constants': async ({ library }) => {
     const { roundRobin } = library.PartitionAssigners
-    // This client has more assigners and codecs.
+    // This client has more assigners and codecs, and group settings.
     const compared = {
       ...library,
       PartitionAssigners: { roundRobin },
+      ConfigResourceTypes: { ...library.ConfigResourceTypes, GROUP: 32 },
+      ConfigSource: { ...library.ConfigSource, DYNAMIC_GROUP_CONFIG: 8 },
       CompressionCodecs: typeof library.CompressionCodecs,
     }
     return Object.fromEntries(EXPORTS.map((name) => [name, Reflect.get(compared, name)]))

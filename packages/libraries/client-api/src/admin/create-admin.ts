@@ -5,7 +5,7 @@ import { Emitter } from '../base/emitter.ts'
 import { LazyClient } from '../base/lazy-client.ts'
 import type { Admin, AdminConfig, AdminEvents } from '../types/admin.ts'
 import { createAcls, deleteAcls, describeAcls } from './acls.ts'
-import { alterConfigs, describeConfigs } from './configs.ts'
+import { alterConfigs, describeConfigs, incrementalAlterConfigs } from './configs.ts'
 import { fetchOffsets, resetOffsets, setOffsets } from './group-offsets.ts'
 import { deleteGroups, describeGroups, listGroups } from './groups.ts'
 import { describeCluster, fetchTopicMetadata, listTopics } from './metadata.ts'
@@ -69,6 +69,7 @@ function operationsOf(client: LazyClient, { options }: ClientContext) {
     deleteGroups: bound('deleteGroups', deleteGroups),
     describeConfigs: bound('describeConfigs', describeConfigs),
     alterConfigs: bound('alterConfigs', alterConfigs),
+    incrementalAlterConfigs: bound('incrementalAlterConfigs', incrementalAlterConfigs),
     createAcls: bound('createAcls', createAcls),
     describeAcls: bound('describeAcls', describeAcls),
     deleteAcls: bound('deleteAcls', deleteAcls),

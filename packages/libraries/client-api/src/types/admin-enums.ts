@@ -1,8 +1,13 @@
 /** The protocol values of configuration and ACL requests. */
 import type { ValueOf } from './events.ts'
 
-export const ConfigResourceTypes = { UNKNOWN: 0, TOPIC: 2, BROKER: 4, BROKER_LOGGER: 8 } as const
+// kafkajs lacks the values for groups. As literal types, they would make results unassignable to its enums.
+export const ConfigResourceTypes = { UNKNOWN: 0, TOPIC: 2, BROKER: 4, BROKER_LOGGER: 8, GROUP: 32 as number } as const
 export type ConfigResourceTypes = ValueOf<typeof ConfigResourceTypes>
+
+/** `APPEND` and `SUBTRACT` apply to settings that are lists. */
+export const ConfigOperationTypes = { SET: 0, DELETE: 1, APPEND: 2, SUBTRACT: 3 } as const
+export type ConfigOperationTypes = ValueOf<typeof ConfigOperationTypes>
 
 export const ConfigSource = {
   UNKNOWN: 0,
@@ -12,6 +17,7 @@ export const ConfigSource = {
   STATIC_BROKER_CONFIG: 4,
   DEFAULT_CONFIG: 5,
   DYNAMIC_BROKER_LOGGER_CONFIG: 6,
+  DYNAMIC_GROUP_CONFIG: 8 as number,
 } as const
 export type ConfigSource = ValueOf<typeof ConfigSource>
 

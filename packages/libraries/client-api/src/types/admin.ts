@@ -1,7 +1,7 @@
 /** The admin client. */
 import type { KafkaJSProtocolError } from '../errors/kafkajs-errors.ts'
 import type { AclEntry, AclFilter, DeleteAclResponse, DescribeAclResponse } from './admin-acls.ts'
-import type { ConfigResourceTypes, ConfigSource } from './admin-enums.ts'
+import type { ConfigOperationTypes, ConfigResourceTypes, ConfigSource } from './admin-enums.ts'
 import type {
   ConnectEvent,
   DisconnectEvent,
@@ -100,6 +100,20 @@ export interface IResourceConfig {
   type: ConfigResourceTypes
   name: string
   configEntries: IResourceConfigEntry[]
+}
+
+export interface IncrementalConfigEntry {
+  name: string
+  /** Default: `SET`. */
+  operation?: ConfigOperationTypes
+  /** Required, except for `DELETE`. */
+  value?: string | null
+}
+
+export interface IncrementalResourceConfig {
+  type: ConfigResourceTypes
+  name: string
+  configEntries: IncrementalConfigEntry[]
 }
 
 export interface AlterConfigResponse {
@@ -216,9 +230,13 @@ export interface Admin extends AsyncDisposable {
   describeConfigs(
     options: Abortable & { resources: ResourceConfigQuery[]; includeSynonyms?: boolean },
   ): Promise<DescribeConfigResponse>
-  /** Replaces all dynamic settings of each resource. Omitted settings return to their defaults. */
+  /** Changes the named settings. With `replace`, the other settings return to their defaults, as in kafkajs. */
   alterConfigs(
-    options: Abortable & { resources: IResourceConfig[]; validateOnly?: boolean },
+    options: Abortable & { resources: IResourceConfig[]; validateOnly?: boolean; replace?: boolean },
+  ): Promise<AlterConfigResponse>
+  /** Sets or deletes single settings, or changes the items of a list. */
+  incrementalAlterConfigs(
+    options: Abortable & { resources: IncrementalResourceConfig[]; validateOnly?: boolean },
   ): Promise<AlterConfigResponse>
 
   createAcls(options: Abortable & { acl: AclEntry[] }): Promise<boolean>
