@@ -1,3 +1,4 @@
+import { eventually } from '../../support/process/eventually.ts'
 import { collect, commits, events, filledTopic, reaches, startAt, subscriber } from './consuming.ts'
 import { asDeclared } from './normalize.ts'
 import type { Scenarios } from './scenario.ts'
@@ -171,7 +172,7 @@ export const offsetScenarios: Scenarios = {
     return seen
   },
 
-  'an offset out of range is reset to the beginning or the end': async (world) => {
+  'an offset out of range is reset': async (world) => {
     const topic = await filledTopic(world, 4)
     for (const label of ['group', 'latest']) await startAt(world, topic, '1', world.name(label))
     await world.witness.admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: '2' }] })
@@ -182,7 +183,11 @@ export const offsetScenarios: Scenarios = {
     const values = [await collect(earliest), await collect(latest)]
     await reaches(events(latest, 'FETCH'), 3)
     await world.write(topic, 'new')
-    await Promise.all([commits(world, topic, 5), reaches(values[1]!, 1)])
-    return [values, crashes]
+    await Promise.all([
+      commits(world, topic, 5),
+      eventually(() => values[1]!.includes('new'), { what: 'the new record arrives' }),
+    ])
+    world.differs(values[1], { kafkajs: ['new'], kavka: ['0:2', '0:3', 'new'] })
+    return [values[0], crashes]
   },
 }

@@ -125,7 +125,8 @@ export const producerScenarios: Scenarios = {
       unknownEvent: () => producer.on('producer.nothing' as 'producer.connect', () => {}),
       transactionWithoutId: () => producer.transaction(),
     })
-    return [results, producer.isIdempotent(), await endOffsets(world, topic)]
+    world.differs(producer.isIdempotent(), { kafkajs: false, kavka: true })
+    return [results, await endOffsets(world, topic)]
   },
 
   'send creates an unknown topic unless that is turned off': async (world) => {

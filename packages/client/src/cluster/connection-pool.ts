@@ -19,7 +19,13 @@ import { backoffMs } from './backoff.ts'
  */
 export type Lane = 'main' | 'coordinator' | 'rebalance' | 'fetch'
 
+/** A response is overdue this long after the time for which the broker may hold its request. */
+const OVERDUE_MS = 500
+/** A longer wait counts as overdue, because it would hide a failover. */
+const HELD_MS_MAX = 2_000
+
 interface Entry {
+  readonly lane: Lane
   readonly address: BrokerAddress
   readonly opening: Promise<BrokerConnection>
   connection: BrokerConnection | null
@@ -72,7 +78,7 @@ export class ConnectionPool {
     }
     const failures = this.#failures.get(addressText(address))
     if (failures !== undefined && failures.untilMs > this.#deps.scheduler.monotonicMs()) throw failures.error
-    return this.#open(key, address)
+    return this.#open(key, address, lane)
   }
 
   isOpen(address: BrokerAddress, lane: Lane = 'main'): boolean {
@@ -89,6 +95,27 @@ export class ConnectionPool {
       if (best === null || connection.inFlight < best.inFlight) best = connection
     }
     return best
+  }
+
+  /** True if no request is in flight, or waits for a connection or for the end of a throttle. */
+  get isIdle(): boolean {
+    return this.#entries.values().every(({ connection }) => connection?.inFlight === 0 && !connection.isThrottled)
+  }
+
+  overdueAddresses(): BrokerAddress[] {
+    const nowMs = this.#deps.scheduler.monotonicMs()
+    return [...this.#entries.values()].flatMap(({ address, lane, connection }) => {
+      const oldest = connection?.oldestRequest ?? null
+      if (oldest === null) return []
+      const heldMs = lane === 'rebalance' ? HELD_MS_MAX : Math.min(HELD_MS_MAX, oldest.heldMs)
+      return nowMs - oldest.sentMs >= heldMs + OVERDUE_MS ? [address] : []
+    })
+  }
+
+  /** Closes the open connections to one address. In-flight requests fail with a retriable error. */
+  disconnectFrom(address: BrokerAddress, reason: string): void {
+    for (const { address: other, connection } of this.#entries.values())
+      if (addressText(other) === addressText(address)) connection?.close(new ConnectionLostError(address, reason))
   }
 
   close(): void {
@@ -108,7 +135,7 @@ export class ConnectionPool {
     this.#entries.clear()
   }
 
-  async #open(key: string, address: BrokerAddress): Promise<BrokerConnection> {
+  async #open(key: string, address: BrokerAddress, lane: Lane): Promise<BrokerConnection> {
     const { clientId, requestTimeoutMs, socketConnectionSetupTimeoutMs: setupTimeoutMs } = this.#config
     const abandon = new AbortController()
     const options = {
@@ -120,6 +147,7 @@ export class ConnectionPool {
       onTimeout: () => this.#deps.onTimeout(address),
     }
     const entry: Entry = {
+      lane,
       address,
       opening: this.#deps.connect?.(address, options) ?? BrokerConnection.open(address, options, this.#deps.scheduler),
       connection: null,

@@ -16,6 +16,7 @@ import { ClusterView } from './cluster-view.ts'
 import type { BrokerView } from './cluster-view.ts'
 import { ConnectionPool } from './connection-pool.ts'
 import type { Connect, Lane } from './connection-pool.ts'
+import { FENCING_CHECK_MS, FencingWatch } from './fencing-watch.ts'
 import { findCoordinator } from './find-coordinator.ts'
 import type { Coordinated } from './find-coordinator.ts'
 import { noteRetry, requestWithRetries } from './request-with-retries.ts'
@@ -36,6 +37,8 @@ export interface ClientDeps {
   readonly warnAfterMs?: number
   /** Default: a call is retried until its deadline. */
   readonly retryPolicy?: RetryPolicy
+  /** If true, requests to an unresponsive broker fail with a retriable error as soon as the cluster has fenced it. */
+  readonly watchesFencing?: boolean
   /** Returns the current bootstrap servers. It is called again after no broker was reachable. */
   readonly resolveBootstrap?: () => Promise<readonly BrokerAddress[]>
 }
@@ -49,8 +52,7 @@ export type MetadataTopics = readonly string[] | 'all'
  */
 const REBALANCING: ReadonlySet<ApiName> = new Set(['JoinGroup', 'SyncGroup'])
 
-/** While a broker does not complete a new connection, the client checks this often whether it has been fenced. */
-const FENCING_CHECK_MS = 1_000
+const fencedText = (nodeId: number): string => `broker ${nodeId} does not respond and has left the cluster metadata`
 
 type Options<Name extends ApiName> = CallOptions<ResponseOf<Name>>
 
@@ -63,6 +65,7 @@ export class KafkaClient {
   readonly #resolveBootstrap: ClientDeps['resolveBootstrap']
   readonly #prefersBootstrap: boolean
   readonly #pool: ConnectionPool
+  readonly #watch: FencingWatch | null
   readonly #pauses: Pauses
   readonly #coordinators = new Map<string, number>()
   readonly #calls: CallDeps
@@ -90,6 +93,13 @@ export class KafkaClient {
       connect: deps.connect,
       onTimeout: (address) => this.#suspectBrokerAt(address),
     })
+    const onFenced = (nodeId: number, address: BrokerAddress): void => {
+      this.#suspectId = nodeId
+      this.invalidateMetadata()
+      this.#pool.disconnectFrom(address, fencedText(nodeId))
+    }
+    const watchDeps = { scheduler, pool: this.#pool, cluster: this.cluster, onFenced }
+    this.#watch = deps.watchesFencing === true ? new FencingWatch(watchDeps) : null
     this.#pauses = new Pauses(scheduler)
     this.#learnedMs = scheduler.monotonicMs()
     const reported = new Set<string>()
@@ -203,6 +213,7 @@ export class KafkaClient {
       this.#calls,
     )
     this.cluster.learn(response)
+    this.#watch?.learn(response.brokers)
     this.#learnedMs = this.scheduler.monotonicMs()
     this.#isStale = false
     return response
@@ -247,6 +258,7 @@ export class KafkaClient {
     if (broker === null)
       throw new BrokerError(ErrorCode.LEADER_NOT_AVAILABLE, `Broker ${nodeId} is not in the cluster metadata`)
     if (this.#ageMs > this.config.metadataMaxAgeMs) this.#refreshInBackground()
+    this.#watch?.start()
     if (this.#pool.isOpen(broker, lane) || this.cluster.brokers.length === 1) return this.#pool.get(broker, lane)
     return this.#connectUnlessFenced(broker, lane)
   }
@@ -264,9 +276,7 @@ export class KafkaClient {
         const { brokers } = await this.#fencingCheck
         if (brokers.some(({ nodeId }) => nodeId === broker.nodeId)) return
         timer.cancel()
-        reject(
-          new NotConnectedError(broker, `broker ${broker.nodeId} does not respond and has left the cluster metadata`),
-        )
+        reject(new NotConnectedError(broker, fencedText(broker.nodeId)))
       }
       const timer = every(this.scheduler, FENCING_CHECK_MS, () => void check().catch(() => {}))
       void this.#pool
@@ -300,11 +310,13 @@ export class KafkaClient {
 
   /** Closes all connections and cancels all timers. Pending calls reject with ClientClosedError. */
   close(): void {
+    this.#watch?.close()
     this.#pauses.close()
     this.#pool.close()
   }
 
   #connectToAny(): Promise<BrokerConnection> {
+    this.#watch?.start()
     if (this.#prefersBootstrap) return this.#pool.get(this.#bootstrap[0]!)
     if (this.#allowed.length > 0) return connectToFirst(this.#pool, this.#allowed)
     const connecting = connectToAny({

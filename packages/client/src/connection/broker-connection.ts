@@ -22,6 +22,7 @@ import {
 } from '../errors.ts'
 import type { RequestObserver, SentRequest } from './request-observer.ts'
 import { ResponseQueue } from './response-queue.ts'
+import type { RequestTimes } from './response-queue.ts'
 import { codecsOf } from './api.ts'
 import type { RequestBody, RequestOf, ResponseOf } from './api.ts'
 import { apiVersionsToRetry, ApiVersions } from './api-versions.ts'
@@ -75,6 +76,8 @@ export interface ConnectionOptions {
 
 export interface RequestOptions {
   readonly timeoutMs?: number
+  /** How long a healthy broker may hold the request, as in a long poll. Default: 0. */
+  readonly heldMs?: number
   /** The highest version to use, for callers that need a field that later versions removed. */
   readonly versionMax?: number
   /** Shows the receiver that another broker of its cluster sends the request. */
@@ -170,6 +173,10 @@ export class BrokerConnection {
     return this.#responses.length
   }
 
+  get oldestRequest(): RequestTimes | null {
+    return this.#responses.oldest
+  }
+
   /** When the connection was last used, on the monotonic clock. */
   get usedMs(): number {
     return this.#usedMs
@@ -197,7 +204,7 @@ export class BrokerConnection {
     const version = versions.pick(name, addressText(this.address), options.versionMax)
     const fields = bodyOf(body, version)
     if (brokerProof === null || versions.hasExtensions)
-      return this.#exchange(name, { apiVersion: version, request: fields, brokerProof }, timeoutMs)
+      return this.#exchange(name, { apiVersion: version, request: fields, brokerProof }, timeoutMs, options.heldMs)
     return this.requestInVersion(
       name,
       version,
@@ -231,11 +238,12 @@ export class BrokerConnection {
     name: Name,
     message: Outgoing<Name>,
     timeoutMs = this.#options.requestTimeoutMs,
+    heldMs = 0,
   ): Promise<ResponseOf<Name>> {
     if (this.#ended !== null) throw this.#ended
     const correlationId = this.#write(name, message)
     const observer = this.#options.observe?.({ name, apiVersion: message.apiVersion, correlationId })
-    const frame = await this.#responses.wait(correlationId, timeoutMs, () => {
+    const frame = await this.#responses.wait(correlationId, { timeoutMs, sentMs: this.#usedMs, heldMs }, () => {
       observer?.onTimeout()
       this.#options.onTimeout?.()
       this.#end(new RequestTimeoutError(this.address, `no response to ${name} within ${Math.round(timeoutMs)} ms`))

@@ -1,9 +1,17 @@
 /** The in-flight requests of one connection. Responses arrive in request order. */
 import type { Scheduler, TimerHandle } from '@kavka/kernel'
 
+export interface RequestTimes {
+  readonly timeoutMs: number
+  /** On the monotonic clock. */
+  readonly sentMs: number
+  /** How long a healthy broker may hold the request. */
+  readonly heldMs: number
+}
+
 interface Waiting {
   readonly correlationId: number
-  readonly timeoutMs: number
+  readonly times: RequestTimes
   readonly late: () => void
   timer: TimerHandle
   readonly resolve: (frame: Buffer) => void
@@ -25,16 +33,20 @@ export class ResponseQueue {
     return this.#waiting.length
   }
 
+  get oldest(): RequestTimes | null {
+    return this.#waiting[0]?.times ?? null
+  }
+
   nextCorrelationId(): number {
     this.#correlationId = this.#correlationId === CORRELATION_ID_MAX ? 1 : this.#correlationId + 1
     return this.#correlationId
   }
 
   /** Resolves with the response frame. Calls `late` on timeout. */
-  wait(correlationId: number, timeoutMs: number, late: () => void): Promise<Buffer> {
+  wait(correlationId: number, times: RequestTimes, late: () => void): Promise<Buffer> {
     return new Promise((resolve, reject) => {
-      const timer = this.#scheduler.after(timeoutMs, late)
-      this.#waiting.push({ correlationId, timeoutMs, late, timer, resolve, reject })
+      const timer = this.#scheduler.after(times.timeoutMs, late)
+      this.#waiting.push({ correlationId, times, late, timer, resolve, reject })
     })
   }
 
@@ -42,7 +54,7 @@ export class ResponseQueue {
   postponeTimeouts(delayMs: number): void {
     for (const waiting of this.#waiting) {
       waiting.timer.cancel()
-      waiting.timer = this.#scheduler.after(delayMs + waiting.timeoutMs, waiting.late)
+      waiting.timer = this.#scheduler.after(delayMs + waiting.times.timeoutMs, waiting.late)
     }
   }
 

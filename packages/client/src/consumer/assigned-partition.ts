@@ -47,6 +47,8 @@ export class AssignedPartition {
   topicId: Uuid | null = null
   /** Applies while `position` is null. */
   start: Start = 'committed'
+  /** The position that was not in the log, until the log start offset has replaced it. */
+  restart: { readonly offset: number | null } | null = null
   /**
    * The preferred read replica, or null to fetch from the leader. The preference expires, because an isolated follower
    * would return no new records and no error.
@@ -74,6 +76,8 @@ export class AssignedPartition {
   #takenOffset = 0
   /** The buffered records that were given back with `wantsMore`. */
   #uncountedCount = 0
+  /** For each leader epoch since the last seek, the offset after its first fetched record. Ascending. */
+  #epochs: { readonly epoch: number; readonly offset: number }[] = []
 
   constructor(partition: TopicPartition) {
     this.partition = partition
@@ -95,6 +99,8 @@ export class AssignedPartition {
   seek(offset: number, leaderEpoch = -1): void {
     this.positionEpoch = leaderEpoch
     this.fetchEpoch = leaderEpoch
+    this.#epochs = [{ epoch: leaderEpoch, offset }]
+    this.restart = null
     this.validatedEpoch = -1
     this.topicId = null
     this.position = offset
@@ -116,9 +122,22 @@ export class AssignedPartition {
   add({ records, nextOffset, lastEpoch }: FetchedWithEpoch): void {
     this.#buffered = this.bufferedCount === 0 ? records : [...this.#buffered.slice(this.#at), ...records]
     this.#at = 0
-    if (nextOffset > this.fetchOffset) this.fetchEpoch = lastEpoch
+    if (nextOffset > this.fetchOffset && lastEpoch !== this.fetchEpoch) {
+      for (const { leaderEpoch, offset } of records) this.#noteEpoch(leaderEpoch, offset + 1)
+      this.#noteEpoch(lastEpoch, nextOffset)
+      this.fetchEpoch = lastEpoch
+    }
     this.fetchOffset = nextOffset
     this.#moveAfter(undefined)
+  }
+
+  #noteEpoch(epoch: number, offset: number): void {
+    if (this.#epochs.at(-1)?.epoch !== epoch) this.#epochs.push({ epoch, offset })
+  }
+
+  /** The leader epoch of the fetched record that precedes `offset`, or -1 if it is unknown. */
+  epochBefore(offset: number): number {
+    return offset > this.fetchOffset ? -1 : (this.#epochs.findLast((one) => one.offset <= offset)?.epoch ?? -1)
   }
 
   take(countMax: number): readonly ConsumerRecord[] {

@@ -49,7 +49,7 @@ export class Consumer {
   /** Does not connect until the first poll. Throws ClientConfigError for invalid properties. */
   constructor(properties: ClientProperties, deps: ClientDeps = {}) {
     this.config = loadKeys(consumerKeys, properties)
-    this.client = new KafkaClient(properties, deps)
+    this.client = new KafkaClient(properties, { watchesFencing: true, ...deps })
     resetTimestamp(this.config.autoOffsetReset, this.client.scheduler.wallMs())
     this.#commits = new OffsetCommits(this.client, {
       group: () => this.groupMetadata,
@@ -57,7 +57,10 @@ export class Consumer {
       assigned: (partition) => this.#partitions.get(partition),
     })
     this.#signal = new Signal(this.client.scheduler)
-    this.#positions = new PositionFinder(this.client, this.config, (error) => this.#wake(error))
+    this.#positions = new PositionFinder(this.client, this.config, {
+      commit: (offsets) => this.#commits.commit(offsets, { ignoresGoneTopics: true }),
+      ended: (error) => this.#wake(error),
+    })
     this.#fetcher = new Fetcher(this.config, this.client, () => this.#signal.raise())
   }
 
@@ -73,7 +76,7 @@ export class Consumer {
    */
   subscribe(topics: WantedTopics, listener: RebalanceListener = {}, options: SubscribeOptions = {}): void {
     this.#listener = listener
-    this.#positions.resetTime = options.resetTime
+    this.#positions.options = options
     this.#fetcher.hooks = options
     this.#isWanted = (topic) => isWanted(topics, topic)
     for (const one of this.#partitions.all) one.isUnsubscribed = !this.#isWanted(one.partition.topic)
@@ -130,6 +133,11 @@ export class Consumer {
   /** Returns the offset of the next record that `poll` returns, or null if it is not known yet. */
   position(partition: TopicPartition): number | null {
     return this.#partitions.get(partition)?.position ?? null
+  }
+
+  /** The `leaderEpoch` to commit with an offset, which lets the next owner detect a truncation. -1 if unknown. */
+  leaderEpochOf(offset: OffsetToCommit): number {
+    return this.#partitions.get(offset)?.epochBefore(offset.offset) ?? -1
   }
 
   /** Returns null if the partition is not assigned. */

@@ -10,6 +10,7 @@ import type { ConsumerRecord } from './consumer-record.ts'
 import { readFetchedWithEpoch } from './fetched-records.ts'
 import { LongPoll, waitMsWithout } from './long-poll.ts'
 import { throttledError } from './obstacles.ts'
+import { EARLIEST } from './offset-reset.ts'
 import type { FetchHooks } from './subscribe-options.ts'
 import { validatePositions } from './validate-positions.ts'
 
@@ -109,8 +110,14 @@ export class Fetcher {
     one.topicId ??= topicId
     // Brokers before Kafka 2.8 have no topic IDs.
     if (one.topicId === topicId || one.topicId === ZERO_UUID || topicId === ZERO_UUID) return
-    one.reset('policy')
+    this.#reset(one, null)
     this.#client.scheduler.soon(this.#arrived)
+  }
+
+  #reset(one: AssignedPartition, offset: number | null): void {
+    if (this.hooks.neverSkips === undefined) return one.reset('policy')
+    one.reset(EARLIEST)
+    one.restart = { offset }
   }
 
   #leaderEpochOf({ partition }: AssignedPartition): number {
@@ -158,7 +165,10 @@ export class Fetcher {
         for (const one of wanted) one.lastError = throttled
       }
       const timeoutMs = Math.max(this.#client.config.requestTimeoutMs, this.#config.fetchMaxWaitMs + TIMEOUT_MARGIN_MS)
-      const response = await connection.request('Fetch', (version) => this.#body(version, asked, waitMs), { timeoutMs })
+      const response = await connection.request('Fetch', (version) => this.#body(version, asked, waitMs), {
+        timeoutMs,
+        heldMs: waitMs,
+      })
       longPoll.connection = null
       if (response.errorCode !== ErrorCode.NONE) throw new BrokerError(response.errorCode)
       const servedBefore = this.#served
@@ -250,8 +260,7 @@ export class Fetcher {
     one.replica = null
     if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       if (wasAtFollower) return false
-      this.hooks.outOfRange?.(one.partition, fetchOffset)
-      one.reset('policy')
+      this.#reset(one, one.position)
       return false
     }
     if (!errorRow(errorCode).retriable) throw new BrokerError(errorCode)

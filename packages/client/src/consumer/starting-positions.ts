@@ -7,21 +7,27 @@ import { ClientError } from '../errors.ts'
 import type { AssignedPartition } from './assigned-partition.ts'
 import { fetchCommitted } from '../group/committed-offsets.ts'
 import type { ConsumerConfig } from '../config/consumer-keys.ts'
+import { placeUncommitted } from './group-start.ts'
+import type { GroupStartDeps } from './group-start.ts'
 import { LATEST, resetTimestamp } from './offset-reset.ts'
+import type { SubscribeOptions } from './subscribe-options.ts'
+
+interface FinderDeps extends Pick<GroupStartDeps, 'commit'> {
+  readonly ended: (error: Error | null) => void
+}
 
 /** Runs one lookup at a time, in the background. */
 export class PositionFinder {
-  /** Replaces `auto.offset.reset`. */
-  resetTime: ((partition: TopicPartition) => number) | undefined
+  options: SubscribeOptions = {}
   readonly #client: KafkaClient
   readonly #config: ConsumerConfig
-  readonly #ended: (error: Error | null) => void
+  readonly #deps: FinderDeps
   #isFinding = false
 
-  constructor(client: KafkaClient, config: ConsumerConfig, ended: (error: Error | null) => void) {
+  constructor(client: KafkaClient, config: ConsumerConfig, deps: FinderDeps) {
     this.#client = client
     this.#config = config
-    this.#ended = ended
+    this.#deps = deps
   }
 
   find(partitions: readonly AssignedPartition[]): void {
@@ -29,9 +35,16 @@ export class PositionFinder {
     this.#isFinding = true
     const end = (error: Error | null): void => {
       this.#isFinding = false
-      this.#ended(error)
+      this.#deps.ended(error)
     }
-    findPositions(this.#client, this.#config, partitions, this.resetTime).then(() => end(null), end)
+    const { resetTime, neverSkips } = this.options
+    const [client, config] = [this.#client, this.#config]
+    const policyTime = resetTimestamp(config.autoOffsetReset, client.scheduler.wallMs())
+    const timeOf = (partition: TopicPartition): number | null => resetTime?.(partition) ?? policyTime
+    findPositions({ client, config, timeOf, commit: this.#deps.commit }, partitions, neverSkips).then(
+      () => end(null),
+      end,
+    )
   }
 }
 
@@ -40,24 +53,25 @@ export class PositionFinder {
  * committed offset and `auto.offset.reset` is `none`.
  */
 async function findPositions(
-  client: KafkaClient,
-  config: ConsumerConfig,
+  deps: GroupStartDeps,
   partitions: readonly AssignedPartition[],
-  resetTime?: (partition: TopicPartition) => number,
+  neverSkips: SubscribeOptions['neverSkips'],
 ): Promise<void> {
+  const { client, config, timeOf } = deps
   await takeCommitted(
     client,
     config,
     partitions.filter(({ position, start }) => position === null && start === 'committed'),
   )
+  if (neverSkips !== undefined && !(await placeUncommitted(deps, partitions)))
+    return client.pause(client.config.retryBackoffMs)
   const missing = partitions.filter(({ position }) => position === null)
   if (missing.length === 0) return
-  const policyTime = resetTimestamp(config.autoOffsetReset, client.scheduler.wallMs())
   const queries = missing.map((one) => ({
     one,
     seeks: one.seeks,
     ...one.partition,
-    time: typeof one.start === 'number' ? one.start : (resetTime?.(one.partition) ?? policyTime),
+    time: typeof one.start === 'number' ? one.start : timeOf(one.partition),
   }))
   const stranded = queries.filter(({ time }) => time === null)
   if (stranded.length > 0) throw withoutOffset(stranded)
@@ -73,7 +87,11 @@ async function findPositions(
   const errors: Error[] = []
   for (const { item, value, error } of [...responses, ...(await listOffsets(client, beyondEnd, options))]) {
     const { one, seeks } = item as unknown as { readonly one: AssignedPartition; readonly seeks: number }
-    if (error === null && one.seeks === seeks && value!.offset >= 0) one.seek(value!.offset)
+    if (error === null && one.seeks === seeks && value!.offset >= 0) {
+      const { restart } = one
+      one.seek(value!.offset)
+      if (restart !== null) neverSkips?.({ ...one.partition, ...restart, logStartOffset: value!.offset })
+    }
     if (error === null) continue
     errors.push(error)
     one.lastError = error

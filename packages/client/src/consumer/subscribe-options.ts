@@ -10,9 +10,19 @@ export interface RebalanceListener {
   lost?(partitions: readonly TopicPartition[]): void | Promise<void>
 }
 
+/** A partition's position was not in the log, so the consumer continues at the log start offset. */
+export interface Restart extends TopicPartition {
+  /** Null if the topic was recreated. If it is below `logStartOffset`, the records in between were deleted unread. */
+  readonly offset: number | null
+  readonly logStartOffset: number
+}
+
 export interface FetchHooks {
-  /** The offset is not in the log, so the consumer applies its reset policy. */
-  outOfRange?(partition: TopicPartition, offset: number): void
+  /**
+   * Makes the reset policy apply only to a group that is new to a topic. In all other cases, the consumer continues at
+   * the oldest retained record. The callback reports each position that was not in the log.
+   */
+  readonly neverSkips?: (restart: Restart) => void
   fetchStarted?(nodeId: number): void
   fetched?(nodeId: number, result: { readonly partitionsWithRecords: number; readonly durationMs: number }): void
 }

@@ -10,6 +10,15 @@ export interface CommittedOffset extends TopicPartition {
   readonly metadata: string
 }
 
+/** These errors are part of a rebalance. The membership recovers from them by itself. */
+export const REBALANCE_CODES: readonly unknown[] = [
+  ErrorCode.REBALANCE_IN_PROGRESS,
+  ErrorCode.ILLEGAL_GENERATION,
+  ErrorCode.UNKNOWN_MEMBER_ID,
+  ErrorCode.FENCED_MEMBER_EPOCH,
+  ErrorCode.STALE_MEMBER_EPOCH,
+]
+
 /** The last versions that use topic names and a single group. */
 const FETCH_VERSION_MAX = 7
 const COMMIT_VERSION_MAX = 9

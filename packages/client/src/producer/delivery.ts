@@ -23,6 +23,11 @@ const GAP_CODES: readonly number[] = [
 /** Errors that one record causes for its whole batch. */
 const RECORD_CODES: readonly number[] = [ErrorCode.INVALID_RECORD, ErrorCode.INVALID_TIMESTAMP]
 
+/** Whether the error means a missing permission for idempotent writes, or a message format from before Kafka 0.11. */
+export function rejectsIdempotence(errorCode: number): boolean {
+  return errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED || errorCode === ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT
+}
+
 /** `isFirst` means that no earlier batch of the partition is in flight or awaiting a retry. */
 export function verdictOf(
   outcome: Outcome,

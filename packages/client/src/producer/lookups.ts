@@ -2,10 +2,10 @@
 import { ErrorCode } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { isRetriable } from '../cluster/retriable.ts'
-import { BrokerError } from '../errors.ts'
+import { BrokerError, UnsupportedVersionError } from '../errors.ts'
 import type { PartitionQueue, ProducerIdentity } from './partition-queue.ts'
 import type { ProducerConfig } from './producer-keys.ts'
-import type { ProducerOptions } from './producer-options.ts'
+import type { PlainFallback, ProducerOptions } from './producer-options.ts'
 import { noteFailure, retriesEndedError, retryTimeMs } from './retries.ts'
 import type { Transactions } from './transactions.ts'
 
@@ -21,6 +21,7 @@ export class Lookups {
   readonly #config: ProducerConfig
   readonly #deps: LookupDeps
   readonly #mayCreate: boolean
+  readonly #fallback: PlainFallback | null
   /** With a retry policy, a failed lookup counts against `retries`. Otherwise only the timeout limits it. */
   readonly #isCounted: boolean
   #isLookingUp = false
@@ -29,18 +30,22 @@ export class Lookups {
     this.#config = config
     this.#deps = deps
     this.#mayCreate = options.createsTopics ?? false
+    this.#fallback = options.plainFallback ?? null
     this.#isCounted = deps.client.retryPolicy !== null
   }
 
   /** Obtains one producer ID for all partitions that need one. */
   async identify(): Promise<void> {
-    const { transactions } = this.#deps
+    const { transactions, client } = this.#deps
     const isBlocked = (queue: PartitionQueue): boolean => queue.needsIdentity && queue.isIdle
     await this.#once(isBlocked, async () => {
       const identity = transactions === null ? await this.#newIdentity() : transactions.identity!
       const failure = transactions?.sendError ?? null
       if (failure !== null) throw failure
-      for (const queue of this.#queues) if (isBlocked(queue)) queue.resetIdentity(identity)
+      for (const queue of this.#queues.filter(isBlocked)) {
+        if (identity === null) queue.suspendIdempotence(client.scheduler.monotonicMs())
+        else queue.resetIdentity(identity)
+      }
     })
   }
 
@@ -71,13 +76,21 @@ export class Lookups {
     return { timeoutMs: this.#config.deliveryTimeoutMs, shouldGiveUp: () => this.#isCounted }
   }
 
-  async #newIdentity(): Promise<ProducerIdentity> {
-    const { producerId, producerEpoch } = await this.#deps.client.toAnyBroker(
-      'InitProducerId',
-      { transactionalId: null, transactionTimeoutMs: 2 ** 31 - 1, producerId: -1, producerEpoch: -1 },
-      this.#callOptions,
-    )
-    return { producerId, producerEpoch }
+  /** Null if the cluster rejects the request and the producer can do without an ID. */
+  async #newIdentity(): Promise<ProducerIdentity | null> {
+    try {
+      const { producerId, producerEpoch } = await this.#deps.client.toAnyBroker(
+        'InitProducerId',
+        { transactionalId: null, transactionTimeoutMs: 2 ** 31 - 1, producerId: -1, producerEpoch: -1 },
+        this.#callOptions,
+      )
+      return { producerId, producerEpoch }
+    } catch (error) {
+      const isRejected = error instanceof UnsupportedVersionError || (error instanceof BrokerError && !error.retriable)
+      if (this.#fallback === null || !isRejected) throw error
+      this.#fallback.onRejected(error)
+      return null
+    }
   }
 
   /**

@@ -25,6 +25,8 @@ export interface ProducerIdentity {
  */
 const IN_FLIGHT_MAX = 5
 const PRODUCER_EPOCH_MAX = 32_767
+/** After the cluster has rejected idempotent writes, they are tried again this often, as permissions can change. */
+const PLAIN_MS = 60_000
 
 interface QueueOptions {
   readonly batchBytesMax: number
@@ -58,6 +60,7 @@ export class PartitionQueue {
   #isKnown = false
   /** The end of the retry backoff. */
   #pausedUntilMs = -Infinity
+  #plainUntilMs = -Infinity
 
   constructor(partition: TopicPartition, options: QueueOptions) {
     this.partition = partition
@@ -72,6 +75,7 @@ export class PartitionQueue {
    */
   get needsIdentity(): boolean {
     const first = this.#waiting[0]
+    if (first?.isPlain === true) return false
     return this.#mustResetIdentity && (this.#isNothingInDoubt || first === undefined || first.baseSequence < 0)
   }
 
@@ -136,9 +140,25 @@ export class PartitionQueue {
     const first = this.#waiting[0]
     if (first === undefined || first.size === 'checking' || this.#isWindowFull) return null
     const mustBeAlone = first.attempts > 0 || this.needsIdentity || (this.identity !== null && !this.#isKnown)
-    if (this.#inFlight.size > 0 && (mustBeAlone || first.call !== null || this.#isSerial)) return null
+    // Without sequence numbers, only one batch at a time keeps the order across retries.
+    const isSerial = this.#isSerial || first.isPlain || this.#inFlight.values().next().value?.isPlain === true
+    if (this.#inFlight.size > 0 && (mustBeAlone || first.call !== null || isSerial)) return null
     const isFull = this.#waiting.length > 1 || first.attempts > 0 || first.bytes >= this.#batchBytesMax
     return Math.max(this.#pausedUntilMs - nowMs, isFull ? 0 : first.createdMs + lingerMs - nowMs)
+  }
+
+  /** Called when the cluster has rejected a producer ID or an idempotent batch. */
+  suspendIdempotence(nowMs: number): void {
+    this.#mustResetIdentity = true
+    this.#plainUntilMs = nowMs + PLAIN_MS
+  }
+
+  /** Makes the first waiting batch plain if it cannot be idempotent. */
+  fallBackIfNeeded(nowMs: number): void {
+    const first = this.#waiting[0]
+    if (first === undefined || ((first.options?.acks ?? -1) === -1 && nowMs >= this.#plainUntilMs)) return
+    first.isPlain = true
+    first.baseSequence = -1
   }
 
   get #isWindowFull(): boolean {
@@ -152,7 +172,7 @@ export class PartitionQueue {
     batch.attempts++
     if (batch.baseSequence < 0) {
       batch.sendIndex = this.#begunCount++
-      if (this.identity !== null) this.#assignSequence(batch)
+      if (this.identity !== null && !batch.isPlain) this.#assignSequence(batch)
     }
     this.#inFlight.add(batch)
     return batch
@@ -172,7 +192,7 @@ export class PartitionQueue {
   /** Marks the batch as acknowledged. */
   settle(batch: RecordBatch): void {
     this.#inFlight.delete(batch)
-    this.#isKnown = true
+    this.#isKnown ||= !batch.isPlain
   }
 
   /** Requeues a batch at its original position. If the batch was split, its parts are requeued instead. */

@@ -56,7 +56,7 @@ export async function produce(
   for (const { topicId, queue, batch } of sent) {
     const { topic, partition } = queue.partition
     const ofTopic = topics.get(topic) ?? { topicId, partitionData: [] }
-    const header = { ...batchOptions, ...queue.identity, baseSequence: batch.baseSequence }
+    const header = { ...batchOptions, ...(batch.isPlain ? null : queue.identity), baseSequence: batch.baseSequence }
     const built = buildBatch(batch.records, header)
     const plain = config.compressionOnlyIfSmaller
       ? buildBatch(batch.records, { ...header, compression: 'none' })

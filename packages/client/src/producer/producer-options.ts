@@ -12,11 +12,20 @@ export interface ProducerOptions {
    * not need this, because it cannot commit after a failed call.
    */
   readonly keepsCallsWhole?: boolean
+  /** Lets an idempotent producer send the batches that cannot be idempotent without a producer ID. */
+  readonly plainFallback?: PlainFallback
   /** `sendAll` fails at once while the pending calls use this much memory. Default: no limit. */
   readonly pendingLimits?: PendingLimits
 }
 
-/** Replaces the producer's settings for some records. An idempotent producer needs `acks` -1. */
+/** A plain batch has no producer ID, because its `acks` are not -1 or the cluster has rejected idempotent writes. */
+export interface PlainFallback {
+  /** Replaces `retries` once a plain batch has been sent, because each retry can write it again. */
+  readonly retries: number
+  readonly onRejected: (error: Error) => void
+}
+
+/** Replaces the producer's settings for some records. An idempotent producer needs `acks` -1, or `plainFallback`. */
 export interface SendOptions {
   readonly acks: number
   /** How long the leader waits for its followers. */

@@ -53,7 +53,7 @@ export class Producer {
     const isIdempotent = this.config.enableIdempotence && (this.config.acks === 'all' || this.config.acks === '-1')
     if (transactionalId !== null && !isIdempotent)
       throw new ClientConfigError('Must set acks to all and enable.idempotence to true in order to use transactions')
-    this.client = new KafkaClient(properties, deps)
+    this.client = new KafkaClient(properties, { watchesFencing: this.config.retries > 0, ...deps })
     const commitTimeoutMs = this.client.retryPolicy === null ? undefined : this.config.deliveryTimeoutMs
     this.#transactions =
       transactionalId === null ? null : new Transactions(this.client, { transactionalId, timeoutMs, commitTimeoutMs })

@@ -63,6 +63,8 @@ export class RecordBatch {
   baseSequence = -1
   /** The number of the partition's batches whose first send attempt came before that of this batch. */
   sendIndex = -1
+  /** An idempotent producer sends this batch without a producer ID. Invariant: `baseSequence` is then -1. */
+  isPlain = false
   attempts = 0
   /** The failures that count against `retries`. A split is not one. */
   failures = 0
@@ -112,6 +114,7 @@ export class RecordBatch {
       for (const { record, delivered } of this.entries.slice(start, starts[index + 1]))
         part.add(record, recordBytes(record), delivered)
       part.sendIndex = this.sendIndex
+      part.isPlain = this.isPlain
       part.attempts = this.attempts
       part.failures = this.failures
       part.call = this.call

@@ -10,14 +10,14 @@ import { isRetriable } from '../cluster/retriable.ts'
 import type { BrokerConnection } from '../connection/broker-connection.ts'
 import { BrokerError, ClientClosedError, ClientError } from '../errors.ts'
 import { CallSplitter } from './call-splitter.ts'
-import { verdictOf } from './delivery.ts'
+import { rejectsIdempotence, verdictOf } from './delivery.ts'
 import { Lookups } from './lookups.ts'
 import { PartitionQueue } from './partition-queue.ts'
 import { produce } from './produce-request.ts'
 import type { Outcome, Sent } from './produce-request.ts'
 import type { ProducerConfig } from './producer-keys.ts'
 import { isSameOptions } from './producer-options.ts'
-import type { ProducerOptions, SendOptions } from './producer-options.ts'
+import type { PlainFallback, ProducerOptions, SendOptions } from './producer-options.ts'
 import type { Delivered, RecordBatch } from './record-batch.ts'
 import { partitionOverheadBytes, requestRoomBytes } from './request-size.ts'
 import { noteFailure, retriesEndedError, retryTimeMs } from './retries.ts'
@@ -28,6 +28,7 @@ export class Sender {
   readonly #client: KafkaClient
   readonly #transactions: Transactions | null
   readonly #isSerial: boolean
+  readonly #fallback: PlainFallback | null
   readonly #lookups: Lookups
   readonly #requestRoomBytes: number
   /** Null unless the producer keeps its calls whole. */
@@ -54,6 +55,7 @@ export class Sender {
     this.#client = deps.client
     this.#transactions = deps.transactions
     this.#isSerial = options.keepsOrder === true && !config.enableIdempotence
+    this.#fallback = options.plainFallback ?? null
     this.#requestRoomBytes = requestRoomBytes(config, deps.client)
     this.#splitter = options.keepsCallsWhole === true ? new CallSplitter(deps.client, this.#requestRoomBytes) : null
     this.#lookups = new Lookups(config, options, { ...deps, queues: this.#queues, done: () => this.#scheduleDrain() })
@@ -130,6 +132,7 @@ export class Sender {
     for (const queue of this.#queues.values()) {
       if (queue.isEmpty) continue
       this.#expire(queue, nowMs)
+      if (this.#fallback !== null) queue.fallBackIfNeeded(nowMs)
       wakeInMs = Math.min(wakeInMs, Math.max(1, queue.oldestWaitingMs + this.#config.deliveryTimeoutMs - nowMs))
       const dueInMs = queue.dueInMs(nowMs, this.#isHurried ? 0 : this.#config.lingerMs)
       if (dueInMs === null) continue
@@ -211,7 +214,7 @@ export class Sender {
       if (this.#closed) return
       this.#client.invalidateMetadata()
       for (const { queue, batch } of sent) {
-        if (isRetriable(error) && batch.failures < this.#config.retries) this.#sendAgain(queue, batch, error as Error)
+        if (isRetriable(error) && batch.failures < this.#retriesOf(batch)) this.#sendAgain(queue, batch, error as Error)
         else this.#giveUp(queue, batch, error as Error)
       }
     } finally {
@@ -232,7 +235,12 @@ export class Sender {
 
   #settle({ queue, batch }: Sent, outcome: Outcome): void {
     const { topic, partition } = queue.partition
-    const verdict = verdictOf(outcome, batch, { isFirst: queue.isFirst(batch), retries: this.#config.retries })
+    if (this.#fallback !== null && !batch.isPlain && rejectsIdempotence(outcome.errorCode)) {
+      this.#fallback.onRejected(new BrokerError(outcome.errorCode, outcome.errorMessage))
+      queue.suspendIdempotence(this.#client.scheduler.monotonicMs())
+      return queue.putBack(batch, [batch], 0)
+    }
+    const verdict = verdictOf(outcome, batch, { isFirst: queue.isFirst(batch), retries: this.#retriesOf(batch) })
     switch (verdict.kind) {
       case 'written':
         queue.settle(batch)
@@ -254,6 +262,10 @@ export class Sender {
         this.#client.invalidateMetadata(queue.partition)
         return this.#sendAgain(queue, batch, new BrokerError(outcome.errorCode, outcome.errorMessage))
     }
+  }
+
+  #retriesOf({ isPlain }: RecordBatch): number {
+    return isPlain ? this.#fallback!.retries : this.#config.retries
   }
 
   #sendAgain(queue: PartitionQueue, batch: RecordBatch, failure: Error): void {

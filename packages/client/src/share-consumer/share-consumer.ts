@@ -36,7 +36,7 @@ export class ShareConsumer {
     if (groupId === null)
       throw new ClientConfigError('You must provide a valid group.id in the consumer configuration.')
     this.#isImplicit = config.shareAcknowledgementMode === 'implicit'
-    this.client = new KafkaClient(properties, deps)
+    this.client = new KafkaClient(properties, { watchesFencing: true, ...deps })
     this.#signal = new Signal(this.client.scheduler)
     const events = {
       changed: () => this.#signal.raise(),

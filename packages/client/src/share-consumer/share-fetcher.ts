@@ -271,7 +271,7 @@ export class ShareFetcher {
         shareAcquireMode: shareAcquireMode === 'record_limit' ? 1 : 0,
         ...session.next(wanted),
       },
-      { timeoutMs: Math.max(this.#client.config.requestTimeoutMs, maxWaitMs + TIMEOUT_MARGIN_MS) },
+      { timeoutMs: Math.max(this.#client.config.requestTimeoutMs, maxWaitMs + TIMEOUT_MARGIN_MS), heldMs: maxWaitMs },
     )
     throwUnlessNone(response.errorCode, response.errorMessage)
     session.advance()

@@ -1,6 +1,7 @@
-import type { Consumer, ConsumerRecord, Position } from '@kavka/client'
+import type { Consumer, ConsumerRecord, Position, Restart } from '@kavka/client'
 import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
+import { warnOnce } from '../session/warn-once.ts'
 import { offsetsOf, parsePosition } from './positions.ts'
 import { PrintedRecords, READER_EXIT_MS } from './printed-records.ts'
 import { chosenPartitions, existingTopics } from './topic/existing-topics.ts'
@@ -55,7 +56,7 @@ export async function readRecords(
   } else {
     const topics = options.regex === true ? topicPattern(options.topics) : options.topics
     // A pager can block the output for any time, and the printed records must still be committed.
-    consumer.subscribe(topics, {}, { staysWhenIdle: true })
+    consumer.subscribe(topics, {}, { staysWhenIdle: true, neverSkips: warnOfRestart })
   }
   options.begun()
   const isAtEnd = (): boolean => ends !== null && hasRead(consumer, ends)
@@ -118,4 +119,14 @@ function hasRead(consumer: Consumer, ends: ReadonlyMap<string, number>): boolean
 function seekBack(consumer: Consumer, records: readonly ConsumerRecord[]): void {
   const first = new Map(records.toReversed().map((record) => [topicPartitionName(record), record]))
   for (const record of first.values()) consumer.seek(record, record.offset)
+}
+
+function warnOfRestart({ offset, logStartOffset, ...partition }: Restart): void {
+  const cause =
+    offset === null
+      ? 'the topic was recreated'
+      : offset < logStartOffset
+        ? `up to ${logStartOffset - offset} records were deleted before the group read them`
+        : `offset ${offset} is beyond the log end offset`
+  warnOnce(`${topicPartitionName(partition)}: ${cause}. Continuing at the log start offset ${logStartOffset}`)
 }

@@ -1,22 +1,12 @@
 /** Commits the offsets of handled records. */
-import { BrokerError } from '@kavka/client'
+import { BrokerError, REBALANCE_CODES } from '@kavka/client'
 import type { Consumer, OffsetToCommit } from '@kavka/client'
-import { ErrorCode } from '@kavka/protocol'
 import type { Emitter } from '../base/emitter.ts'
 import type { TopicOffsets } from '../types/producer.ts'
 import { keyOf } from './controls.ts'
 import { EVENTS } from './events.ts'
 import type { OwnedPartition } from './owned-partition.ts'
 import type { RunSettings } from './settings.ts'
-
-/** These errors are part of a rebalance. The membership recovers from them by itself. */
-export const REBALANCE_CODES: readonly unknown[] = [
-  ErrorCode.REBALANCE_IN_PROGRESS,
-  ErrorCode.ILLEGAL_GENERATION,
-  ErrorCode.UNKNOWN_MEMBER_ID,
-  ErrorCode.FENCED_MEMBER_EPOCH,
-  ErrorCode.STALE_MEMBER_EPOCH,
-]
 
 export class Commits {
   readonly #core: Consumer
@@ -39,6 +29,7 @@ export class Commits {
   resolve(one: OwnedPartition, next: number): void {
     this.#resolvedCount += Math.max(0, next - (one.next ?? next))
     one.next = next
+    one.soughtOffset = null
   }
 
   get isDue(): boolean {
@@ -76,7 +67,8 @@ export class Commits {
     this.#lastMs = this.#core.client.scheduler.monotonicMs()
     if (offsets.length === 0) return
     const owned = offsets.map((one) => this.#owned.get(keyOf(one)))
-    await this.#core.commit(offsets, { ignoresGoneTopics: isAutomatic, waitsForJoin: true })
+    const withEpochs = offsets.map((one) => ({ ...one, leaderEpoch: this.#core.leaderEpochOf(one) }))
+    await this.#core.commit(withEpochs, { ignoresGoneTopics: isAutomatic, waitsForJoin: true })
     for (const [index, one] of owned.entries()) {
       if (one === undefined) continue
       const { offset } = offsets[index]!

@@ -205,15 +205,6 @@ test.each([
   expect(seen).toEqual(expected)
 })
 
-test('the reset of an offset that is out of range is logged', async () => {
-  await using broker = await GroupBroker.start(2)
-  broker.committed[0] = 9
-  await (await broker.consumer({ maxWaitTimeInMs: 10 })).run({ eachMessage: async () => {} })
-  await until(() => broker.committed[0] === 2)
-  const message = 'Offset out of range, resetting to default offset'
-  expect(broker.logs).toMatchObject([{ message, topic: 't', partition: 0, offset: '9' }])
-})
-
 test('a consumer crashes when its coordinator stays unreachable', async () => {
   await using broker = await GroupBroker.start(0)
   const consumer = await broker.consumer({ retry: { retries: 0, restartOnFailure: async () => false } })

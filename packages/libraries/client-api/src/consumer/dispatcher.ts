@@ -1,4 +1,5 @@
 /** Gives the fetched batches to the handlers: one batch per partition at a time, up to the concurrency limit. */
+import { REBALANCE_CODES } from '@kavka/client'
 import type { TakenRecords } from '@kavka/client'
 import type { HandlerTimeout } from '../base/handler-timeout.ts'
 import {
@@ -10,7 +11,6 @@ import { translateError } from '../errors/translate-error.ts'
 import type { Logger } from '../types/logger.ts'
 import { BatchRun } from './batch-run.ts'
 import type { BatchDeps } from './batch-run.ts'
-import { REBALANCE_CODES } from './commits.ts'
 import { isRetried, NotHandled } from './failures.ts'
 import { handlerScopes } from './handler-scope.ts'
 import type { OwnedPartition } from './owned-partition.ts'

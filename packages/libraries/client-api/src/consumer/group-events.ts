@@ -1,5 +1,5 @@
 /** Emits the events of a group membership and of its fetches. */
-import type { Consumer, SubscribeOptions } from '@kavka/client'
+import type { Consumer, Restart, SubscribeOptions } from '@kavka/client'
 import type { Emitter } from '../base/emitter.ts'
 import type { TopicPartition, TopicPartitions } from '../types/consumer.ts'
 import type { Logger } from '../types/logger.ts'
@@ -32,8 +32,6 @@ export class GroupEvents {
         const { groupId, memberId, generation } = core.groupMetadata
         emitter.emit(EVENTS.HEARTBEAT, { groupId, memberId, groupGenerationId: generation })
       },
-      outOfRange: (partition, offset) =>
-        logger.error('Offset out of range, resetting to default offset', { ...partition, offset: String(offset) }),
       fetchStarted: (nodeId) => emitter.emit(EVENTS.FETCH_START, { nodeId }),
       fetched: (nodeId, { partitionsWithRecords, durationMs }) =>
         emitter.emit(EVENTS.FETCH, {
@@ -67,6 +65,19 @@ export class GroupEvents {
     }
     this.#idleSinceMs = scheduler.monotonicMs()
     return waitMs
+  }
+
+  restarted({ topic, partition, offset, logStartOffset }: Restart): void {
+    const { groupId } = this.#core.groupMetadata
+    const fields = { groupId, topic, partition, logStartOffset: String(logStartOffset) }
+    if (offset === null) return this.#logger.warn('The topic was recreated. Reading it from the beginning', fields)
+    const lostRecords = Math.max(0, logStartOffset - offset)
+    const cause =
+      lostRecords > 0
+        ? `up to ${lostRecords} records were deleted before the group read them`
+        : 'it is beyond the log end offset, so records may be repeated'
+    const message = `Offset out of range: ${cause}. Continuing at the log start offset`
+    this.#logger.error(message, { ...fields, offset: String(offset), lostRecords })
   }
 
   rebalancing({ groupId, memberId }: { readonly groupId: string; readonly memberId: string }): void {

@@ -16,6 +16,8 @@ export class OwnedPartition {
   countMax = Infinity
   /** Counts the application's seeks, which make the running batch stale. */
   seeks = 0
+  /** The target of the application's last seek, until a record has been handled. */
+  soughtOffset: number | null = null
   /** The offset after the handled records. It is null before the first batch. */
   next: number | null = null
   /** The value of `next` that needs no commit. */

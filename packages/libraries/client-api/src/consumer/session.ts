@@ -1,6 +1,6 @@
 /** One membership in the group, from joining until the consumer stops or crashes. It owns its core consumer. */
-import { DeadlineError } from '@kavka/client'
-import type { Consumer, OffsetToCommit } from '@kavka/client'
+import { DeadlineError, OffsetTime } from '@kavka/client'
+import type { Consumer, OffsetToCommit, Restart } from '@kavka/client'
 import { TimeSlicer } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { Emitter } from '../base/emitter.ts'
@@ -188,6 +188,7 @@ export class Session {
       if (offset < 0) this.#core.seekToTime(one.partition, offset)
       else this.#core.seek(one.partition, offset)
       one.seeks++
+      one.soughtOffset = offset
       one.isStuck = false
       one.hasMoved = true
     }
@@ -217,6 +218,7 @@ export class Session {
         staysWhenIdle: true,
         protocols: joinProtocolsOf(assigners, this.#core.client, { groupId, logger, topics }),
         resetTime: (partition) => this.#resetTime(partition),
+        neverSkips: (restart) => this.#restarted(restart),
         fenced: (partitions) => this.#fenced(partitions),
       },
     )
@@ -280,9 +282,20 @@ export class Session {
   #resetTime(partition: TopicPartition): number {
     const fromBeginning = startsAtBeginning(this.#deps.topics.get(partition.topic)!, partition, this.#core.client)
     const one = this.#owned.get(keyOf(partition))
-    // Without a committed offset, the next owner would start at a later end and skip records.
-    if (one !== undefined) one.hasMoved ||= one.next !== null || (!fromBeginning && this.#deps.settings.autoCommit)
+    // The owner commits the start too, because the group's first commit omits a partition that was offline.
+    if (one !== undefined) one.hasMoved ||= !fromBeginning && this.#deps.settings.autoCommit
     return defaultOffset({ fromBeginning })
+  }
+
+  #restarted(restart: Restart): void {
+    const one = this.#owned.get(keyOf(restart))
+    if (one === undefined) return
+    one.hasMoved = true
+    const { topic, offset, logStartOffset } = restart
+    // An application that seeks beyond the end has asked to skip the records.
+    const isSought = offset !== null && offset === one.soughtOffset && offset > logStartOffset
+    if (isSought && !this.#deps.topics.get(topic)!.fromBeginning) this.#core.seekToTime(restart, OffsetTime.LATEST)
+    else this.#events.restarted(restart)
   }
 
   /** Returns true if a seek or an offset reset has given a partition a new offset to commit. */

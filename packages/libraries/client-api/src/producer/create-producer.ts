@@ -7,6 +7,7 @@ import { clusterIdProperty } from '../base/cluster-id.ts'
 import type { ClientContext } from '../base/context.ts'
 import { Emitter } from '../base/emitter.ts'
 import { within } from '../base/within.ts'
+import type { Logger } from '../types/logger.ts'
 import type { Producer, ProducerConfig, ProducerEvents } from '../types/producer.ts'
 import { disconnectedError, LazyCore } from './lazy-core.ts'
 import { Partitioners } from './partitioners.ts'
@@ -14,6 +15,7 @@ import { Partitioning } from './partitioning.ts'
 import { PendingConnects } from './pending-connects.ts'
 import { senderOf } from './sending.ts'
 import { settingsOf } from './settings.ts'
+import type { ProducerSettings } from './settings.ts'
 import { TransactionSeries } from './transaction-series.ts'
 
 const EVENTS: ProducerEvents = {
@@ -24,21 +26,31 @@ const EVENTS: ProducerEvents = {
   REQUEST_QUEUE_SIZE: 'producer.network.request_queue_size',
 }
 
+const NOT_IDEMPOTENT =
+  'Sending without idempotence, so a retry can write a record twice. Grant the IdempotentWrite permission, or set idempotent: false. The cluster rejected an idempotent write'
+
+/** The core's options for sends outside transactions. */
+function plainOptionsOf({ idempotence, plainRetries: retries }: ProducerSettings, logger: Logger) {
+  let hasWarned = false
+  const onRejected = ({ message }: Error): void => {
+    if (!hasWarned) logger.warn(`${NOT_IDEMPOTENT}: ${message}`)
+    hasWarned = true
+  }
+  return { keepsCallsWhole: true, ...(idempotence === 'preferred' && { plainFallback: { retries, onRejected } }) }
+}
+
 export function createProducer(context: ClientContext, config: ProducerConfig): Producer {
-  const { isIdempotent, createsTopics, pendingLimits, recordBytesMax, plain, transactional } = settingsOf(
-    context,
-    config,
-  )
+  const settings = settingsOf(context, config)
+  const { idempotence, createsTopics, pendingLimits, recordBytesMax, plain, transactional } = settings
   const logger = context.logger.namespace('Producer')
   const emitter = new Emitter('producer', EVENTS, logger)
   const partitioning = new Partitioning(config.createPartitioner ?? Partitioners.DefaultPartitioner)
   const rules = { partitioning, recordBytesMax, optionNames: context.options }
+  const plainOptions = plainOptionsOf(settings, logger)
   const creator = (own: ClientProperties) => async (): Promise<CoreProducer> => {
     const { properties, deps } = await context.open(emitter, config)
-    return new CoreProducer(
-      { ...properties, ...own },
-      { ...deps, createsTopics, pendingLimits, keepsOrder: true, keepsCallsWhole: own === plain },
-    )
+    const options = { createsTopics, pendingLimits, keepsOrder: true, ...(own === plain && plainOptions) }
+    return new CoreProducer({ ...properties, ...own }, { ...deps, ...options })
   }
   const main = new LazyCore(creator(plain), (core) => core.client.refresh())
   const timeoutMs = context.requestTimeoutMs
@@ -73,7 +85,7 @@ export function createProducer(context: ClientContext, config: ProducerConfig): 
   }
 
   return {
-    ...senderOf({ ...rules, isIdempotent, core: connectedCore }),
+    ...senderOf({ ...rules, isIdempotent: idempotence === 'required', core: connectedCore }),
     connect: async (options) => {
       const signal = options?.signal
       signal?.throwIfAborted()
@@ -91,7 +103,7 @@ export function createProducer(context: ClientContext, config: ProducerConfig): 
       transactions ??= new TransactionSeries({ create, rules, checkConnected: connectedCore, logger })
       return await transactions.begin(options?.signal)
     },
-    isIdempotent: () => isIdempotent,
+    isIdempotent: () => idempotence !== 'off',
     events: { ...EVENTS },
     on: emitter.on,
     logger: () => logger,

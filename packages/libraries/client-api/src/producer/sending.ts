@@ -25,6 +25,7 @@ export interface SendRules {
 }
 
 interface SendTarget extends SendRules {
+  /** If true, every send must be idempotent. */
   readonly isIdempotent: boolean
   /** Throws if sending is not possible now. */
   readonly core: () => CoreProducer

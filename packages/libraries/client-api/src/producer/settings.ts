@@ -19,7 +19,10 @@ const DELIVERY_TIMEOUT_MS_MIN = 120_000
 const SUMMED_RETRIES_MAX = 100
 
 export interface ProducerSettings {
-  readonly isIdempotent: boolean
+  /** With `preferred`, a send is idempotent unless its `acks` or the cluster exclude that. */
+  readonly idempotence: 'required' | 'preferred' | 'off'
+  /** The retries of a send that is not idempotent. */
+  readonly plainRetries: number
   readonly createsTopics: boolean
   readonly pendingLimits: PendingLimits
   /** Infinite by default, because a topic may accept a record that is larger than the default request size. */
@@ -37,14 +40,15 @@ export function settingsOf(context: ClientContext, config: ProducerConfig): Prod
     if (value < min) throw invalid(`Invalid ${name}: expected a number of at least ${min}, but received ${value}`)
     return Math.min(max, value)
   }
-  const isIdempotent = flagOf('idempotent', config.idempotent, false)
+  const isRequired = flagOf('idempotent', config.idempotent, false)
   const transactionalId = config.transactionalId || ''
   if (typeof transactionalId !== 'string') throw invalid('Invalid transactionalId: expected a string')
   const retry = { ...context.retry, ...config.retry }
   const policy = retryPolicyOf(retry)
-  if (isIdempotent && policy.retriesMax < 1)
+  if (isRequired && policy.retriesMax < 1)
     throw invalid('Idempotent producer must allow retries to protect against transient errors')
   const retries = Math.min(INT32_MAX, Math.floor(policy.retriesMax))
+  const isPreferred = isUnset(config.idempotent) && retries > 0
   // The timeout must not end the retries that the policy allows.
   let policyMs = (retries + 1) * context.requestTimeoutMs
   for (let attempts = 1; attempts <= Math.min(retries, SUMMED_RETRIES_MAX); attempts++)
@@ -66,14 +70,15 @@ export function settingsOf(context: ClientContext, config: ProducerConfig): Prod
   // An application that repeats a failed send can write a duplicate, so by default only the timeout ends these retries.
   const idempotent = { ...common, retries: isUnset(retry.retries) ? INT32_MAX : retries }
   return {
-    isIdempotent,
+    idempotence: isRequired ? 'required' : isPreferred ? 'preferred' : 'off',
+    plainRetries: retries,
     createsTopics: flagOf('allowAutoTopicCreation', config.allowAutoTopicCreation, true),
     pendingLimits: {
       bytesMax: pendingBytes,
       burstBytesMax: isUnset(config.maxPendingBytes) ? BURST_FACTOR * pendingBytes : pendingBytes,
     },
     recordBytesMax: isUnset(config.maxRequestSize) ? Infinity : requestBytes - REQUEST_OVERHEAD_BYTES,
-    plain: isIdempotent ? idempotent : { ...common, retries, 'enable.idempotence': false },
+    plain: isRequired || isPreferred ? idempotent : { ...common, retries, 'enable.idempotence': false },
     transactional: transactionalId === '' ? null : { ...idempotent, 'transactional.id': transactionalId },
   }
 }

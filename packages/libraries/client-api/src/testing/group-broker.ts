@@ -20,10 +20,14 @@ export class GroupBroker {
   readonly fetched: number[]
   topicId = 'AAAAAAAAAAAAAAAAAAAAAw' as Uuid
   generation = 0
+  logStartOffset = 0
   /** The log entries of the consumers, at level WARN and above. */
   readonly logs: LoggerEntryContent[] = []
   /** The error of heartbeats until the next join. UNKNOWN_MEMBER_ID also rejects commits. */
   groupError: number = ErrorCode.NONE
+  readonly #committedEpochs: number[] = []
+  /** The offset at which the second leader epoch starts. */
+  #truncatedAt = Infinity
   readonly #consumers: Consumer[] = []
 
   private constructor(mock: MockBroker, ends: readonly number[]) {
@@ -39,9 +43,20 @@ export class GroupBroker {
       SyncGroup: ({ assignments }) => ({ assignment: assignments[0]!.assignment }),
       Heartbeat: () => ({ errorCode: this.groupError }),
       LeaveGroup: () => ({}),
-      OffsetFetch: () => this.#offsets((partitionIndex) => ({ committedOffset: this.committed[partitionIndex] ?? -1 })),
+      OffsetFetch: () =>
+        this.#offsets((partitionIndex) => ({
+          committedOffset: this.committed[partitionIndex] ?? -1,
+          committedLeaderEpoch: this.#committedEpochs[partitionIndex] ?? -1,
+        })),
       ListOffsets: ({ topics }) =>
-        this.#offsets((index) => ({ offset: topics[0]!.partitions[0]!.timestamp === EARLIEST ? 0 : this.ends[index] })),
+        this.#offsets((index) => ({
+          offset: topics[0]!.partitions[0]!.timestamp === EARLIEST ? this.logStartOffset : this.ends[index],
+        })),
+      OffsetForLeaderEpoch: () => ({
+        topics: [
+          { topic: 't', partitions: [{ errorCode: 0, partition: 0, leaderEpoch: 0, endOffset: this.#truncatedAt }] },
+        ],
+      }),
       OffsetCommit: (request) => this.#commit(request),
       Fetch: (request) => this.#fetch(request),
     }
@@ -66,6 +81,15 @@ export class GroupBroker {
     return consumer
   }
 
+  /** Starts the second leader epoch, with a leader that lacks the end of the log. */
+  elect({ truncatedAt }: { readonly truncatedAt: number }): void {
+    this.#truncatedAt = truncatedAt
+  }
+
+  get #leaderEpoch(): number {
+    return this.#truncatedAt === Infinity ? 0 : 1
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.#consumers.map((consumer) => consumer.disconnect()))
     await this.mock.stop()
@@ -73,7 +97,8 @@ export class GroupBroker {
 
   #metadata(): object {
     const metadata = metadataOf([{ nodeId: 1, port: this.mock.port }], [{ name: 't', leaders: this.ends.map(() => 1) }])
-    return { ...metadata, topics: [{ ...metadata.topics![0], topicId: this.topicId }] }
+    const partitions = metadata.topics![0]!.partitions.map((one) => ({ ...one, leaderEpoch: this.#leaderEpoch }))
+    return { ...metadata, topics: [{ ...metadata.topics![0], partitions, topicId: this.topicId }] }
   }
 
   #join({ protocols }: JoinGroupRequest): object {
@@ -91,8 +116,12 @@ export class GroupBroker {
 
   #commit({ topics }: OffsetCommitRequest): object {
     const errorCode = this.groupError === ErrorCode.UNKNOWN_MEMBER_ID ? this.groupError : ErrorCode.NONE
-    for (const { partitionIndex, committedOffset } of errorCode === ErrorCode.NONE ? topics[0]!.partitions : [])
+    for (const { partitionIndex, committedOffset, committedLeaderEpoch } of errorCode === ErrorCode.NONE
+      ? topics[0]!.partitions
+      : []) {
       this.committed[partitionIndex] = committedOffset
+      this.#committedEpochs[partitionIndex] = committedLeaderEpoch
+    }
     return this.#offsets(() => ({ errorCode }))
   }
 
@@ -101,10 +130,11 @@ export class GroupBroker {
     if (topics[0]!.topicId !== this.topicId) return { errorCode: ErrorCode.UNKNOWN_TOPIC_ID }
     const partitions = topics[0]!.partitions.map(({ partition, fetchOffset }) => {
       const highWatermark = this.ends[partition]!
-      const count = Math.min(RECORDS_PER_FETCH, highWatermark - fetchOffset)
+      const count = fetchOffset < this.logStartOffset ? -1 : Math.min(RECORDS_PER_FETCH, highWatermark - fetchOffset)
       const batch = Array.from({ length: count }, () => ({ timestamp: 1, key: null, value: Buffer.from('v') }))
       this.fetched[partition] = Math.max(this.fetched[partition] ?? -1, fetchOffset)
-      const records = count > 0 ? buildBatch(batch, { baseOffset: fetchOffset }) : null
+      const records =
+        count > 0 ? buildBatch(batch, { baseOffset: fetchOffset, partitionLeaderEpoch: this.#leaderEpoch }) : null
       const errorCode = count < 0 ? ErrorCode.OFFSET_OUT_OF_RANGE : ErrorCode.NONE
       return { partitionIndex: partition, errorCode, highWatermark, records }
     })

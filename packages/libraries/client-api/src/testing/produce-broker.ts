@@ -16,6 +16,8 @@ export interface StoredBatch {
   readonly acks: number
   readonly timeoutMs: number
   readonly codecId: number
+  /** -1 without idempotence. */
+  readonly sequence: number
   readonly values: readonly string[]
   readonly records: readonly { readonly timestamp: number; readonly headers: readonly object[] }[]
 }
@@ -115,8 +117,8 @@ export class ProduceBroker {
     const earlier = this.batches.filter(
       ({ topic, partition }) => topic === origin.topic && partition === origin.partition,
     )
-    this.#nextSequences.set(writer, sequence + values.length)
-    this.batches.push({ ...origin, codecId: batch[ATTRIBUTES_LOW_BYTE_AT]! & 7, values, records: read.value })
+    if (sequence >= 0) this.#nextSequences.set(writer, sequence + values.length)
+    this.batches.push({ ...origin, sequence, codecId: batch[ATTRIBUTES_LOW_BYTE_AT]! & 7, values, records: read.value })
     return { errorCode, baseOffset: earlier.flatMap((one) => one.values).length }
   }
 }

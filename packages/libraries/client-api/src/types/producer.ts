@@ -22,7 +22,10 @@ export interface ProducerConfig {
   metadataMaxAge?: number
   /** Default: true. */
   allowAutoTopicCreation?: boolean
-  /** Whether brokers deduplicate retried records. Default: false. Transactions are always idempotent. */
+  /**
+   * Whether brokers deduplicate retried records. By default they do, unless `retry.retries` is 0, a send has `acks` 0
+   * or 1, or the cluster rejects idempotent writes. With `true`, these cases are errors. Transactions are idempotent.
+   */
   idempotent?: boolean
   transactionalId?: string
   /** The time in milliseconds after which the coordinator aborts an open transaction. Default: 60,000. */
