@@ -8,6 +8,7 @@ import { openShop } from './shop.ts'
 import { accessTasks } from './tasks/access.ts'
 import { clusterTasks } from './tasks/cluster.ts'
 import { failureTasks } from './tasks/failures.ts'
+import { groupPlanTasks, partialListTasks } from './tasks/group-plans.ts'
 import { groupTasks } from './tasks/groups.ts'
 import { linkTasks } from './tasks/links.ts'
 import { operationTasks } from './tasks/operations.ts'
@@ -23,6 +24,7 @@ const TASKS = {
   ...topicTasks,
   ...recordTasks,
   ...groupTasks,
+  ...groupPlanTasks,
   ...streamsTasks,
   ...clusterTasks,
   ...securityTasks,
@@ -30,6 +32,7 @@ const TASKS = {
   ...schemaTasks,
   ...operationTasks,
   ...linkTasks,
+  ...partialListTasks,
   ...failureTasks,
 }
 const pattern = new RegExp(process.argv[2] ?? '')

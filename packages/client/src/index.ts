@@ -82,6 +82,7 @@ export type { RecordsToDelete } from './admin/delete-records.ts'
 export { describeConsumerGroup, requestClassicGroup } from './admin/describe-consumer-group.ts'
 export type { DescribedGroup, DescribedMember } from './admin/describe-consumer-group.ts'
 export { listGroups } from './admin/list-groups.ts'
+export type { ListOptions } from './admin/coordinator-requests.ts'
 export type { ListedGroup } from './admin/list-groups.ts'
 export { requestFromLeaders } from './admin/leader-requests.ts'
 export type { LeaderResult } from './admin/leader-requests.ts'
@@ -145,7 +146,9 @@ export {
   listTransactions,
   terminateTransaction,
 } from './admin/transactions.ts'
-export { abortHangingTransaction, findHangingTransactions } from './admin/hanging-transactions.ts'
+export { findHangingTransactions, transactionAt } from './admin/hanging-transactions.ts'
+export type { PartitionTransaction } from './admin/hanging-transactions.ts'
+export type { DescribedTransaction } from './admin/transactions.ts'
 export { deleteUser, describeUser, describeUsers, listUsers, setUserPassword } from './admin/users.ts'
 export type { ScramUser } from './admin/users.ts'
 export { codecsOf } from './connection/api.ts'

@@ -12,6 +12,7 @@ import type { OffsetGap } from './offset-gaps.ts'
 
 export const LAG_CAUSES = [
   'awaiting-redrive',
+  'dlq-blocked',
   'no-members',
   'partition-unavailable',
   'commits-failing',
@@ -128,6 +129,8 @@ export interface LeaderPosition {
   readonly nextRecordOffset?: number | null
   /** The records from the offset on. In a long backlog, each offset after the next record counts as one. */
   readonly records?: number | null
+  /** The DLQ topic to which the share group cannot write, and the reason. */
+  readonly blockedDeadLetters?: string | undefined
   /** The first offset that cannot be read because of corruption. */
   readonly corruptOffset?: number | null | undefined
   readonly inFlight: number | null

@@ -130,7 +130,7 @@ export {
 export { ConfigResourceType } from './config-resource-type.ts'
 export { updateTrashRequest } from './trash-messages.ts'
 export type { TrashedTopicSummary, TrashNote } from './trash-messages.ts'
-export { redriveGroupOf } from './redrive-group.ts'
+export { DLQ_HEADER_PREFIX, redriveGroupOf } from './redrive-group.ts'
 export { offsetBefore, offsetsBetween } from './offset-gaps.ts'
 export type { OffsetGap } from './offset-gaps.ts'
 export { LAG_CAUSES, reportIn, reportRequest } from './broker-reports.ts'

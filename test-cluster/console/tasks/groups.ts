@@ -44,6 +44,7 @@ export const groupTasks: Tasks = {
     await admin.open('/groups/workers')
     await admin.sees('1 dead-letter record')
     await admin.click('Redrive')
+    await admin.sees('Sends 1 record of group workers to topic jobs')
     await admin.page.getByRole('dialog').getByRole('button', { name: 'Redrive' }).click()
     await admin.sees('Sent 1 record')
     await admin.open('/topics/jobs')

@@ -82,6 +82,10 @@ export class LeaderReports {
         highWatermark,
         lastStableOffset,
         logStartOffset,
+        blockedDeadLetters:
+          shareGroup === null
+            ? undefined
+            : shareConsumption.deadLetters.blockageOf({ groupId: shareGroup, topicId, partition }),
         gaps: view.lineage.gaps.length > 0 ? view.lineage.gaps : undefined,
         transactionAgeMs: quietestTransactionMs === null ? null : scheduler.wallMs() - quietestTransactionMs,
         transactionProducerId: holder?.producerId,

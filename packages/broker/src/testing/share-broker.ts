@@ -77,6 +77,7 @@ export async function shareBroker({ hasBrokerDeliveryLimit = false } = {}) {
   const letters = { areWanted: false, offsets: [] as number[] }
   const deadLetters = {
     areWanted: () => letters.areWanted,
+    blockageOf: () => undefined,
     copy: async (_key: unknown, ranges: readonly { readonly firstOffset: number }[]) => {
       await sleep(scheduler, DLQ_WRITE_MS)
       letters.offsets.push(...ranges.map(({ firstOffset }) => firstOffset))

@@ -7,7 +7,7 @@ import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { isRetriable } from '../cluster/retriable.ts'
 import { ErrorCode } from '@kavka/protocol'
 import type { RequestBody, ResponseOf } from '../connection/api.ts'
-import { BrokerError, DeadlineError } from '../errors.ts'
+import { BrokerError, ClientError, DeadlineError } from '../errors.ts'
 import { retryBackoffMs } from './retry-backoff.ts'
 
 export interface CoordinatorResponse<Response> {
@@ -17,8 +17,13 @@ export interface CoordinatorResponse<Response> {
 
 type ListApi = 'ListTransactions' | 'ListGroups'
 
-interface CoordinatorRequestOptions {
+export interface ListOptions {
   readonly timeoutMs?: number
+  /** Accepts a partial result: makes one attempt, and receives each broker that fails. */
+  readonly onUnavailable?: (nodeId: number) => void
+}
+
+interface CoordinatorRequestOptions extends ListOptions {
   /** The error message for a broker that returns an error. Default: the error code's message. */
   readonly errorMessageOf?: (nodeId: number) => string
 }
@@ -35,6 +40,8 @@ export async function requestFromCoordinators<Name extends ListApi>(
   options: CoordinatorRequestOptions = {},
 ): Promise<readonly CoordinatorResponse<ResponseOf<Name>>[]> {
   const { scheduler, config } = client
+  if (options.onUnavailable !== undefined)
+    return sendToAll(client, name, body, { timeoutMs: config.requestTimeoutMs, ...options })
   const startedMs = scheduler.monotonicMs()
   const deadlineMs = startedMs + (options.timeoutMs ?? config.defaultApiTimeoutMs)
   const leftMs = (): number => Math.max(1, deadlineMs - scheduler.monotonicMs())
@@ -78,15 +85,22 @@ async function sendToAll<Name extends ListApi>(
   client: KafkaClient,
   name: Name,
   body: RequestBody<Name>,
-  { timeoutMs, errorMessageOf }: CoordinatorRequestOptions & { readonly timeoutMs: number },
+  { timeoutMs, errorMessageOf, onUnavailable }: CoordinatorRequestOptions & { readonly timeoutMs: number },
 ): Promise<readonly CoordinatorResponse<ResponseOf<Name>>[]> {
   const nodeIds = client.cluster.brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
-  return Promise.all(
+  const responses = await Promise.all(
     nodeIds.map(async (nodeId) => {
-      const connection = await client.connectTo(nodeId, { timeoutMs })
-      const response = await connection.request(name, body, { timeoutMs })
-      if (response.errorCode !== ErrorCode.NONE) throw new BrokerError(response.errorCode, errorMessageOf?.(nodeId))
-      return { nodeId, response }
+      try {
+        const connection = await client.connectTo(nodeId, { timeoutMs })
+        const response = await connection.request(name, body, { timeoutMs })
+        if (response.errorCode !== ErrorCode.NONE) throw new BrokerError(response.errorCode, errorMessageOf?.(nodeId))
+        return { nodeId, response }
+      } catch (error) {
+        if (onUnavailable === undefined || !(error instanceof ClientError)) throw error
+        onUnavailable(nodeId)
+        return null
+      }
     }),
   )
+  return responses.filter((one) => one !== null)
 }

@@ -1,9 +1,8 @@
 /** A hanging transaction is open in a partition but unknown to every coordinator. */
-import { ErrorCode, topicPartitionName } from '@kavka/protocol'
+import { ErrorCode, topicPartitionName, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { BrokerError } from '../errors.ts'
-import { writeAbortMarker } from './abort-marker.ts'
 import type { OpenTransaction } from './abort-marker.ts'
 import { describeProducers } from './describe-producers.ts'
 import { findTransaction, listTransactions } from './transactions.ts'
@@ -27,26 +26,18 @@ export async function findHangingTransactions(
   return hanging
 }
 
-/** Rejects with INVALID_TXN_STATE unless a hanging transaction starts at the offset. */
-export async function abortHangingTransaction(
+/** Returns the open transaction that starts at the offset. It is hanging if no transactional ID is its `owner`. */
+export async function transactionAt(
   client: KafkaClient,
   { topic, partition }: TopicPartition,
   startOffset: number,
-): Promise<PartitionTransaction> {
-  const where = `offset ${startOffset} of ${topic}-${partition}`
-  const found = (await openTransactions(client, [{ topic, partition }])).find((one) => one.startOffset === startOffset)
-  // A marker in one partition would break the atomicity of a transaction that can still commit.
-  const owner = found === undefined ? null : await ownerOf(client, found)
-  if (owner !== null)
-    throw new BrokerError(
-      ErrorCode.INVALID_TXN_STATE,
-      `the transaction at ${where} is not hanging; abort it with \`kavka txn terminate ${owner}\``,
-    )
-  if (found === undefined || !(await isStillOpen(client, found)))
-    throw new BrokerError(ErrorCode.INVALID_TXN_STATE, `no open transaction starts at ${where}`)
-  const code = await writeAbortMarker(client, found)
-  if (code !== ErrorCode.NONE) throw new BrokerError(code, `${where}: ${new BrokerError(code).message}`)
-  return found
+): Promise<{ readonly transaction: PartitionTransaction; readonly owner: string | null } | null> {
+  const transaction = (await openTransactions(client, [{ topic, partition }])).find(
+    (one) => one.startOffset === startOffset,
+  )
+  if (transaction === undefined) return null
+  const owner = await ownerOf(client, transaction)
+  return owner !== null || (await isStillOpen(client, transaction)) ? { transaction, owner } : null
 }
 
 /** A transaction that ends while its coordinator is queried has no owner either. */
@@ -80,5 +71,10 @@ async function ownerOf(client: KafkaClient, open: OpenTransaction): Promise<stri
     if (found?.partitions.some((one) => topicPartitionName(one) === topicPartitionName(open)) === true)
       return transactionalId
   }
-  return null
+  const offline = client.cluster.topic(TRANSACTION_STATE_TOPIC)?.partitions.find(({ leaderId }) => leaderId < 0)
+  if (offline === undefined) return null
+  throw new BrokerError(
+    ErrorCode.COORDINATOR_NOT_AVAILABLE,
+    `Cannot tell whether the transaction in ${topicPartitionName(open)} is hanging: ${TRANSACTION_STATE_TOPIC}-${offline.partition} is offline. Run kavka cluster health for the cause`,
+  )
 }

@@ -2,6 +2,7 @@
 import { GROUP_METADATA_TOPIC } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { requestFromCoordinators } from './coordinator-requests.ts'
+import type { ListOptions } from './coordinator-requests.ts'
 
 export interface ListedGroup {
   readonly groupId: string
@@ -12,8 +13,7 @@ export interface ListedGroup {
   readonly type: string
 }
 
-export interface ListGroupsOptions {
-  readonly timeoutMs?: number
+export interface ListGroupsOptions extends ListOptions {
   /** Lists only groups in one of these states, spelled as the broker spells them. */
   readonly states?: readonly string[]
   readonly types?: readonly string[]

@@ -5,6 +5,7 @@ import type { RequestBody, ResponseOf } from '../connection/api.ts'
 import { BrokerError } from '../errors.ts'
 import type { AdminOptions } from './admin-options.ts'
 import { requestFromCoordinators } from './coordinator-requests.ts'
+import type { ListOptions } from './coordinator-requests.ts'
 
 export interface ListedTransaction {
   readonly transactionalId: string
@@ -29,8 +30,10 @@ export interface DescribedTransaction {
 export async function listTransactions(
   client: KafkaClient,
   filters: RequestBody<'ListTransactions'>,
+  options: ListOptions = {},
 ): Promise<ListedTransaction[]> {
   const answers = await requestFromCoordinators(client, TRANSACTION_STATE_TOPIC, 'ListTransactions', filters, {
+    ...options,
     errorMessageOf: (nodeId) => `ListTransactions request sent to broker ${nodeId} failed with an unexpected exception`,
   })
   return answers.flatMap(({ nodeId, response }) =>

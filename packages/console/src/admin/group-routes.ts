@@ -1,56 +1,63 @@
-import { alterShareGroupOffsets, commitOffsets, deleteGroup } from '@kavka/client'
-import { redrive, RedriveError } from '@kavka/coordinator'
-import type { KafkaClient } from '@kavka/client'
 import { HttpError, route } from '@kavka/http'
 import type { Route } from '@kavka/http'
-import { topicPartitionName } from '@kavka/protocol'
-import type { GroupDetailReport } from '@kavka/protocol'
+import {
+  deleteGroupsChange,
+  planChange,
+  redriveChange,
+  RedriveError,
+  seekGroupChange,
+  withLagAfter,
+} from '@kavka/operations'
+import type { RedriveClients } from '@kavka/operations'
 import { authorizedOperations } from '../authorized-operations.ts'
 import type { ConsoleNode } from '../console-node.ts'
 import * as contract from '../contracts/groups.ts'
-import { describeGroup, listGroups, reportOfGroup } from './group-views.ts'
-import { existingTopic, partitionsOf, resolve, WRITE_TIMEOUT } from './partitions.ts'
+import { changeRoutes } from './change-routes.ts'
+import { describeGroup, listGroups } from './group-views.ts'
 
-async function planReset(
-  kafka: KafkaClient,
-  group: GroupDetailReport,
-  { to, topics }: contract.OffsetReset,
-): Promise<contract.ResetPlan> {
-  const named = await Promise.all(Array.from(new Set(topics), (topic) => partitionsOf(kafka, topic)))
-  const partitions =
-    topics === undefined ? group.partitions.filter(({ committedOffset }) => committedOffset !== null) : named.flat()
-  if (partitions.length === 0)
-    throw new HttpError(400, 'INVALID_REQUEST', `Group ${group.id} has no committed offsets: name the topics to reset`)
-  const before = new Map(group.partitions.map((one) => [topicPartitionName(one), one.committedOffset]))
-  const planned = (await resolve(kafka, partitions, to)).map(({ topic, partition, offset, remaining }) => ({
-    topic,
-    partition,
-    before: before.get(topicPartitionName({ topic, partition })) ?? null,
-    after: offset,
-    lagAfter: remaining,
-  }))
-  return {
-    partitions: planned.toSorted((a, b) =>
-      a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1,
-    ),
-  }
-}
-
-const redriveRoute = route({
+const redriveRoutes = changeRoutes({
   ...contract.redriveTopic,
-  handle: async ({ kafka, params: { topic }, body, openConsumer, openProducer }) => {
-    for (const name of [topic, body.to ?? topic]) await existingTopic(kafka, name)
-    const consumer = (more = {}) => openConsumer({ 'enable.auto.commit': 'false', ...more })
-    const deadLetters = consumer({ 'isolation.level': 'read_committed' })
-    const clients = { deadLetters, originals: consumer(), properties: {}, openProducer, warn: () => {} }
-    try {
-      const { sent, skipped, rejected } = await redrive(topic, { ...body, num: body.limit }, clients)
-      return { sent: sent.values().reduce((sum, count) => sum + count, 0), skipped, rejected }
-    } catch (error) {
-      throw error instanceof RedriveError ? new HttpError(409, 'REDRIVE_FAILED', error.message) : error
-    }
+  change: {
+    ...redriveChange,
+    apply: (...all: Parameters<typeof redriveChange.apply>) =>
+      redriveChange.apply(...all).catch((error: unknown) => {
+        throw error instanceof RedriveError ? new HttpError(409, 'REDRIVE_FAILED', error.message) : error
+      }),
+  },
+  inputOf: ({ params: { topic }, body: { limit, ...body }, openConsumer, openProducer }) => {
+    const open = (more = {}) => openConsumer({ 'enable.auto.commit': 'false', ...more })
+    const deadLetters = open({ 'isolation.level': 'read_committed', 'auto.offset.reset': 'earliest' })
+    const clients: RedriveClients = { deadLetters, originals: open(), properties: {}, openProducer, warn: () => {} }
+    return { topic, ...body, num: limit, clients }
+  },
+  responseOf: ({ sent, skipped, rejected }) => {
+    return { sent: sent.values().reduce((sum, count) => sum + count, 0), skipped, rejected }
   },
 })
+
+const resetRoutes = [
+  route({
+    ...contract.previewOffsetReset,
+    handle: async ({ kafka, params: { group }, body }) => {
+      const { steps } = await planChange(kafka, seekGroupChange, { group, ...body, mustExist: true })
+      return { partitions: await withLagAfter(kafka, steps.moves) }
+    },
+  }),
+  ...changeRoutes({
+    ...contract.resetOffsets,
+    change: {
+      ...seekGroupChange,
+      // The lag is read first, so that a failure to read it is not reported after the change.
+      async apply(...[kafka, steps, input]: Parameters<typeof seekGroupChange.apply>) {
+        const partitions = await withLagAfter(kafka, steps.moves)
+        await seekGroupChange.apply(kafka, steps, input)
+        return partitions
+      },
+    },
+    inputOf: ({ params: { group }, body }) => ({ group, ...body, mustExist: true }),
+    responseOf: (partitions) => ({ partitions }),
+  }),
+]
 
 export function groupRoutes(node: ConsoleNode): readonly Route[] {
   return [
@@ -63,34 +70,16 @@ export function groupRoutes(node: ConsoleNode): readonly Route[] {
         return { ...group, authorizedOperations: authorizedOperations(access, { type: 'Group', name }) }
       },
     }),
-    route({
+    ...changeRoutes({
       ...contract.deleteGroup,
-      handle: async ({ kafka, params }) => {
-        await deleteGroup(kafka, params.group, WRITE_TIMEOUT)
+      change: deleteGroupsChange,
+      inputOf: ({ params: { group } }) => ({ groups: [group] }),
+      responseOf: ([result]) => {
+        if (result!.error !== null) throw result!.error
         return { ok: true } as const
       },
     }),
-    route({
-      ...contract.previewOffsetReset,
-      handle: async ({ kafka, params, body }) => planReset(kafka, await reportOfGroup(kafka, params.group), body),
-    }),
-    route({
-      ...contract.resetOffsets,
-      handle: async ({ kafka, params, body }) => {
-        const group = await reportOfGroup(kafka, params.group)
-        if (group.memberCount > 0)
-          throw new HttpError(
-            409,
-            'NON_EMPTY_GROUP',
-            `Group ${group.id} has members: stop them before resetting its offsets`,
-          )
-        const plan = await planReset(kafka, group, body)
-        const offsets = plan.partitions.map(({ topic, partition, after }) => ({ topic, partition, offset: after }))
-        if (group.type === 'share') await alterShareGroupOffsets(kafka, group.id, offsets, WRITE_TIMEOUT)
-        else await commitOffsets(kafka, group.id, offsets, undefined, WRITE_TIMEOUT)
-        return plan
-      },
-    }),
-    redriveRoute,
+    ...resetRoutes,
+    ...redriveRoutes,
   ]
 }

@@ -1,24 +1,18 @@
 /** Groups of every type. Lag comes from the coordinator's report, members from Kafka's describe APIs. */
-import {
-  BrokerError,
-  describeConfigs,
-  describeConsumerGroup,
-  describeShareGroup,
-  describeStreamsGroup,
-  requestClassicGroup,
-  throwUnlessNone,
-} from '@kavka/client'
+import { BrokerError, describeConfigs, requestClassicGroup, throwUnlessNone } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { TimeSlicer } from '@kavka/kernel'
-import { brokerReport } from '@kavka/operations'
+import { brokerReport, groupMembership } from '@kavka/operations'
+import type { GroupMembership } from '@kavka/operations'
 import { ConfigResourceType, ErrorCode, GROUP_METADATA_TOPIC, topicPartitionName } from '@kavka/protocol'
 import type { GroupDetailReport, GroupReport } from '@kavka/protocol'
 import type { ConsoleNode } from '../console-node.ts'
 import type { GroupDetail, GroupList, GroupSummary } from '../contracts/groups.ts'
+import { completenessOf } from './completeness.ts'
 import { nullIfFailed, reportsOf } from './every-broker.ts'
 import { READ_TIMEOUT } from './partitions.ts'
 
-type Membership = Pick<GroupDetail, 'assignor' | 'members'>
+type Membership = Pick<GroupMembership, 'assignor' | 'members'>
 
 const DEAD_LETTER_TOPIC = 'errors.deadletterqueue.topic.name'
 
@@ -41,7 +35,8 @@ function summaryOf({
     memberCount,
     topics: topics.map(({ topic }) => topic).toSorted(),
     lag,
-    lagSeconds,
+    // The report has the oldest record of the partitions that were measured.
+    lagSeconds: lag === null ? null : lagSeconds,
     uncommittedPartitions,
     trend,
     diagnosis: diagnosis && { evidence: [], transactionalId: null, ...diagnosis },
@@ -51,9 +46,6 @@ function summaryOf({
 export async function listGroups(kafka: KafkaClient, node: ConsoleNode): Promise<GroupList> {
   const results = await reportsOf(kafka, 'groups', null)
   const reports = results.flatMap(({ value }) => value ?? [])
-  const responded = results.filter(({ value }) => value !== null).map(({ broker }) => broker)
-  const coordinators = node.image().topics.byName.get(GROUP_METADATA_TOPIC)?.partitions ?? []
-  const incomplete = !node.hasActiveController() || coordinators.some(({ leader }) => !responded.includes(leader ?? -1))
   // Two brokers can report a group while its coordinator moves.
   const groups = new Map<string, GroupSummary>()
   const slicer = new TimeSlicer(node.scheduler)
@@ -61,10 +53,13 @@ export async function listGroups(kafka: KafkaClient, node: ConsoleNode): Promise
     groups.set(report.id, summaryOf(report))
     if (slicer.isOver) await slicer.next()
   }
-  return { groups: [...groups.values()].toSorted((a, b) => (a.id < b.id ? -1 : 1)), incomplete }
+  return {
+    groups: [...groups.values()].toSorted((a, b) => (a.id < b.id ? -1 : 1)),
+    ...completenessOf(node, GROUP_METADATA_TOPIC, results),
+  }
 }
 
-export async function reportOfGroup(
+async function reportOfGroup(
   kafka: KafkaClient,
   key: string,
 ): Promise<GroupDetailReport & { readonly coordinator: number }> {
@@ -126,34 +121,8 @@ export async function describeGroup(
 }
 
 async function membershipOf(kafka: KafkaClient, { id, type }: GroupReport): Promise<Membership> {
-  if (type === 'streams') return streamsMembership(kafka, id)
-  if (type === 'share') {
-    const { assignorName, members } = await describeShareGroup(kafka, id, READ_TIMEOUT)
-    return {
-      assignor: assignorName,
-      members: members.map(({ memberId, clientId, clientHost, assignment }) => ({
-        id: memberId,
-        instanceId: null,
-        clientId,
-        host: clientHost,
-        assignment: assignment.topicPartitions.flatMap(({ topicName, partitions }) =>
-          partitions.map((partition) => ({ topic: topicName, partition })),
-        ),
-      })),
-    }
-  }
-  const group = await describeConsumerGroup(kafka, id, READ_TIMEOUT).catch(nullIfFailed)
-  if (group === null) return otherProtocolMembership(kafka, id)
-  return {
-    assignor: group.assignor,
-    members: group.members.map(({ memberId, groupInstanceId, clientId, host, assignment }) => ({
-      id: memberId,
-      instanceId: groupInstanceId,
-      clientId,
-      host,
-      assignment: [...assignment],
-    })),
-  }
+  const membership = await groupMembership(kafka, id, type, READ_TIMEOUT).catch(nullIfFailed)
+  return membership ?? otherProtocolMembership(kafka, id)
 }
 
 /**
@@ -172,37 +141,4 @@ async function otherProtocolMembership(kafka: KafkaClient, key: string): Promise
       assignment: [],
     })),
   }
-}
-
-async function streamsMembership(kafka: KafkaClient, key: string): Promise<Membership> {
-  const { topology, members } = await describeStreamsGroup(kafka, key, READ_TIMEOUT)
-  const sources = new Map(
-    topology?.subtopologies?.map(({ subtopologyId, sourceTopics, repartitionSourceTopics }) => [
-      subtopologyId,
-      [...sourceTopics, ...repartitionSourceTopics.map(({ name }) => name)],
-    ]),
-  )
-  return {
-    assignor: null,
-    members: members.map(({ memberId, instanceId, clientId, clientHost, assignment }) => ({
-      id: memberId,
-      instanceId,
-      clientId,
-      host: clientHost,
-      assignment: assignment.activeTasks.flatMap(({ subtopologyId, partitions }) =>
-        (sources.get(subtopologyId) ?? []).flatMap((topic) => partitions.map((partition) => ({ topic, partition }))),
-      ),
-      tasks: {
-        active: taskIdsOf(assignment.activeTasks),
-        standby: taskIdsOf(assignment.standbyTasks),
-        warmup: taskIdsOf(assignment.warmupTasks),
-      },
-    })),
-  }
-}
-
-function taskIdsOf(tasks: readonly { subtopologyId: string; partitions: readonly number[] }[]): string[] {
-  return tasks.flatMap(({ subtopologyId, partitions }) =>
-    partitions.toSorted((a, b) => a - b).map((partition) => `${subtopologyId}_${partition}`),
-  )
 }

@@ -38,7 +38,7 @@ export function topicRoutes(node: ConsoleNode, recorder: TimelineRecorder): read
         }),
       }),
     }),
-    route({ ...contract.getTopicGroups, handle: ({ kafka, params }) => groupsOfTopic(kafka, params.topic) }),
+    route({ ...contract.getTopicGroups, handle: ({ kafka, params }) => groupsOfTopic(node, kafka, params.topic) }),
     route({ ...contract.getTopicProducers, handle: ({ kafka, params }) => producersOfTopic(kafka, params.topic) }),
     ...writeRoutes(node),
   ]

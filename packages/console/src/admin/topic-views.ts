@@ -4,11 +4,12 @@ import type { KafkaClient } from '@kavka/client'
 import { isReadOnlyCopy, tierBytes, tierOf } from '@kavka/controller'
 import type { Tier } from '@kavka/controller'
 import { missingReplicas } from '@kavka/operations'
-import { ErrorCode } from '@kavka/protocol'
+import { ErrorCode, GROUP_METADATA_TOPIC } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import type { ConsoleNode } from '../console-node.ts'
 import type { TopicDetail, TopicGroups, TopicProducers, TopicSummary } from '../contracts/topics.ts'
 import type { TimelineRecorder } from '../overview/timeline-recorder.ts'
+import { completenessOf } from './completeness.ts'
 import { BROKER_TIMEOUT, fromEveryBroker, nullIfFailed, reportsOf } from './every-broker.ts'
 import { existingTopic, partitionsOf } from './partitions.ts'
 
@@ -47,6 +48,7 @@ export async function summarize(
       lastRecordMs: lastRecordMs === null ? sum.lastRecordMs : Math.max(sum.lastRecordMs ?? 0, lastRecordMs),
     })
   }
+  const { incomplete } = completenessOf(node, GROUP_METADATA_TOPIC, groups)
   const lags = new Map<string, number | null>()
   for (const { topic, lag } of groups.flatMap(({ value }) => value ?? []).flatMap((group) => group.topics))
     lags.set(topic, lag === null || lags.get(topic) === null ? null : Math.max(lag, lags.get(topic) ?? 0))
@@ -70,7 +72,8 @@ export async function summarize(
       ...(tier && { remoteBytes: totals.get(name)?.sizeBytes == null ? null : tierBytes(tier) }),
       recordsInPerSec,
       bytesInPerSec,
-      lag: lags.get(name) ?? null,
+      lag: incomplete ? null : (lags.get(name) ?? null),
+      isLagUnknown: incomplete || lags.get(name) === null,
     }
   })
 }
@@ -146,7 +149,7 @@ async function replicaSizes(
   )
 }
 
-export async function groupsOfTopic(kafka: KafkaClient, topic: string): Promise<TopicGroups> {
+export async function groupsOfTopic(node: ConsoleNode, kafka: KafkaClient, topic: string): Promise<TopicGroups> {
   await existingTopic(kafka, topic)
   const results = await reportsOf(kafka, 'groups', 'totals')
   const reports = results.flatMap(({ value }) => value ?? [])
@@ -157,7 +160,7 @@ export async function groupsOfTopic(kafka: KafkaClient, topic: string): Promise<
   )
   return {
     groups: groups.toSorted((a, b) => (a.id < b.id ? -1 : 1)),
-    incomplete: results.some(({ value }) => value === null),
+    ...completenessOf(node, GROUP_METADATA_TOPIC, results),
   }
 }
 

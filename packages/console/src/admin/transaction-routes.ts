@@ -1,18 +1,15 @@
 /** Lists transactions and aborts them, through their coordinator or, if they are hanging, in their partition. */
-import {
-  abortHangingTransaction,
-  describeTransaction,
-  describeTransactionsOn,
-  findHangingTransactions,
-  terminateTransaction,
-} from '@kavka/client'
+import { describeTransactionsOn, findHangingTransactions } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { HttpError, route } from '@kavka/http'
 import type { Route } from '@kavka/http'
+import { abortTransactionChange, terminateTransactionChange } from '@kavka/operations'
+import { TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
 import type { Access, ConsoleNode } from '../console-node.ts'
 import * as contract from '../contracts/transactions.ts'
+import { changeRoutes } from './change-routes.ts'
+import { completenessOf } from './completeness.ts'
 import { BROKER_TIMEOUT, fromEveryBroker } from './every-broker.ts'
-import { partitionsOf } from './partitions.ts'
 
 async function transactionsOn(
   kafka: KafkaClient,
@@ -23,6 +20,7 @@ async function transactionsOn(
     transactionalId: one.transactionalId,
     state: one.state,
     producerId: String(one.producerId),
+    producerEpoch: one.producerEpoch,
     coordinator,
     timeoutMs: one.timeoutMs,
     startedAtMs: one.startTimeMs < 0 ? null : one.startTimeMs,
@@ -44,20 +42,19 @@ export function transactionRoutes(node: ConsoleNode): readonly Route[] {
       ...contract.listTransactions,
       handle: async (context) => {
         const [{ kafka }, access] = [context, node.accessOf(context)]
-        const transactions = (await fromEveryBroker(kafka, (id) => transactionsOn(kafka, access, id))).flatMap(
-          ({ value }) => value ?? [],
-        )
-        return { transactions: transactions.toSorted((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1)) }
+        const results = await fromEveryBroker(kafka, (id) => transactionsOn(kafka, access, id))
+        const transactions = results.flatMap(({ value }) => value ?? [])
+        return {
+          transactions: transactions.toSorted((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1)),
+          ...completenessOf(node, TRANSACTION_STATE_TOPIC, results),
+        }
       },
     }),
-    route({
+    ...changeRoutes({
       ...contract.terminateTransaction,
-      handle: async ({ kafka, body: { transactionalId } }) => {
-        // InitProducerId would create a mistyped ID instead of failing.
-        await describeTransaction(kafka, transactionalId)
-        await terminateTransaction(kafka, transactionalId)
-        return { ok: true } as const
-      },
+      change: terminateTransactionChange,
+      inputOf: ({ body }) => body,
+      responseOf: () => ({ ok: true }) as const,
     }),
     route({
       ...contract.listHangingTransactions,
@@ -71,25 +68,27 @@ export function transactionRoutes(node: ConsoleNode): readonly Route[] {
           )
         const online = partitions.filter(({ leader }) => leader !== null)
         const found = await findHangingTransactions(context.kafka, online, context.query.idleMs)
-        const transactions = found.map(({ topic, partition, startOffset, producerId, lastTimestamp }) => ({
-          topic,
-          partition,
-          startOffset,
-          producerId: String(producerId),
-          lastTimestampMs: lastTimestamp < 0 ? null : lastTimestamp,
-        }))
+        const transactions = found.map(
+          ({ topic, partition, startOffset, producerId, producerEpoch, lastTimestamp }) => ({
+            topic,
+            partition,
+            startOffset,
+            producerId: String(producerId),
+            producerEpoch,
+            lastTimestampMs: lastTimestamp < 0 ? null : lastTimestamp,
+          }),
+        )
         return { transactions, uncheckedPartitions: partitions.length - online.length }
       },
     }),
-    route({
+    ...changeRoutes({
       ...contract.abortHangingTransaction,
-      handle: async (context) => {
-        const { topic, partition, startOffset } = context.body
+      change: abortTransactionChange,
+      inputOf: (context) => {
         requireAllTransactionalIds(node.accessOf(context))
-        await partitionsOf(context.kafka, topic, [partition])
-        await abortHangingTransaction(context.kafka, { topic, partition }, startOffset)
-        return { ok: true } as const
+        return context.body
       },
+      responseOf: () => ({ ok: true }) as const,
     }),
   ]
 }

@@ -195,13 +195,26 @@ export const commands = {
     ),
   recommission: (id: number) => kavka('broker recommission', [id]),
   deleteGroup: (group: string) => kavka('group delete', [group]),
-  resetOffsets: (group: string, { to, topics = [] }: OffsetReset) =>
-    kavka('group seek', [group], ['--to', to, ...option('--topic', ...topics)]),
-  redrive: (topic: string, { to, limit, again, skipRejected }: Redrive) =>
+  resetOffsets: (group: string, { to, topics = [], rewindOnly, allowSkip, allowPastEnd, force }: OffsetReset) =>
+    kavka(
+      'group seek',
+      [group],
+      [
+        '--to',
+        to,
+        ...option('--topic', ...topics),
+        ...flag('--rewind-only', rewindOnly),
+        ...flag('--allow-skip', allowSkip),
+        ...flag('--allow-past-end', allowPastEnd),
+        ...flag('--force', force),
+      ],
+    ),
+  redrive: (topic: string, { group, to, limit, again, skipRejected }: Redrive) =>
     kavka(
       'queue redrive',
       [topic],
       [
+        ...option('--group', group),
         ...option('--to', to),
         ...option('--num', limit),
         ...flag('--again', again),

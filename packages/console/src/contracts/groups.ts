@@ -1,11 +1,13 @@
 import * as z from 'zod'
 import { LAG_CAUSES } from '@kavka/protocol'
+import { completeness } from './completeness.ts'
 import {
   authorizedOperations,
   configChanges,
   configList,
   count,
   done,
+  offset,
   position,
   resourceName,
   topicPartition,
@@ -87,16 +89,23 @@ const groupDetail = groupSummary.extend({
   deadLetterTopic: z.string().nullable(),
 })
 
-const groupList = z.object({
-  groups: z.array(groupSummary),
-  /** A coordinator is unavailable, so groups may be missing. */
-  incomplete: z.boolean(),
+const groupList = z.object({ groups: z.array(groupSummary), ...completeness.shape })
+const offsetReset = z.object({
+  to: position,
+  topics: z.array(resourceName).min(1).optional(),
+  offsets: z.array(topicPartition.extend({ offset })).optional().describe('Pinned by a dry run'),
+  rewindOnly: z.boolean().optional().describe('Keep the offsets that would move forward'),
+  allowSkip: z.boolean().optional().describe('Let a time or -N skip unread records'),
+  allowPastEnd: z.boolean().optional().describe('Use the end of a partition that is shorter than the offset'),
+  force: z.boolean().optional().describe('Rewind a streams application that has state'),
 })
-const offsetReset = z.object({ to: position, topics: z.array(resourceName).min(1).optional() })
 const resetPlan = z.object({
   partitions: z.array(topicPartition.extend({ before: count, after: z.number(), lagAfter: z.number() })),
 })
 const redrive = z.object({
+  group: resourceName.optional().describe('Send only the records of this share group'),
+  allGroups: z.boolean().optional().describe('Send the records of every group'),
+  until: z.array(offset).readonly().optional().describe('Pinned by a dry run: the end offset of each partition'),
   to: resourceName.optional(),
   limit: z.int().min(1).optional(),
   again: z.boolean().optional(),

@@ -1,5 +1,6 @@
 /** The types of the API for the web app, which must not bundle zod. */
 export type * from './cluster.ts'
+export type * from './completeness.ts'
 export type * from './fields.ts'
 export type * from './groups.ts'
 export type * from './links.ts'

@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { completeness } from './completeness.ts'
 import {
   authorizedOperations,
   configChanges,
@@ -31,6 +32,7 @@ const topicSummary = z.object({
   recordsInPerSec: count,
   bytesInPerSec: count,
   lastRecordMs: count,
+  isLagUnknown: z.boolean().describe('A coordinator or a leader did not answer, so the lag is null'),
   /** The largest lag of a group on this topic. */
   lag: count,
 })
@@ -58,8 +60,7 @@ const topicGroups = z.object({
       uncommittedPartitions: z.number().describe('They make the lag a lower bound'),
     }),
   ),
-  /** A broker did not report its groups. */
-  incomplete: z.boolean(),
+  ...completeness.shape,
 })
 const topicProducers = z.object({
   producers: z.array(

@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { completeness } from './completeness.ts'
 import { count, done, offset, topicPartition } from './fields.ts'
 
 const transactionList = z.object({
@@ -7,6 +8,7 @@ const transactionList = z.object({
       transactionalId: z.string(),
       state: z.string(),
       producerId: z.string(),
+      producerEpoch: z.number(),
       coordinator: z.number(),
       timeoutMs: count,
       startedAtMs: count,
@@ -14,11 +16,17 @@ const transactionList = z.object({
       partitions: z.array(topicPartition),
     }),
   ),
+  ...completeness.shape,
 })
+
+/** With these fields, the request is refused if the transaction is another one. */
+const chosenProducer = { producerId: z.string().max(20).optional(), producerEpoch: z.int().optional() }
 
 const transactionStart = topicPartition.extend({ startOffset: offset })
 const hangingTransactions = z.object({
-  transactions: z.array(transactionStart.extend({ producerId: z.string(), lastTimestampMs: count })),
+  transactions: z.array(
+    transactionStart.extend({ producerId: z.string(), producerEpoch: z.number(), lastTimestampMs: count }),
+  ),
   uncheckedPartitions: z.number().describe('Partitions without a leader'),
 })
 
@@ -32,7 +40,11 @@ export const terminateTransaction = {
   method: 'POST',
   path: '/transactions/terminate',
   summary: 'Abort the open transaction of a transactional ID and fence its producer',
-  body: z.object({ transactionalId: z.string().min(1).max(8_000) }),
+  body: z.object({
+    transactionalId: z.string().min(1).max(8_000),
+    ...chosenProducer,
+    startedAtMs: z.number().optional(),
+  }),
   response: done,
 } as const
 export const listHangingTransactions = {
@@ -48,7 +60,7 @@ export const abortHangingTransaction = {
   method: 'POST',
   path: '/transactions/hanging/abort',
   summary: 'Abort a hanging transaction by writing an abort marker to its partition',
-  body: transactionStart,
+  body: transactionStart.extend(chosenProducer),
   response: done,
 } as const
 

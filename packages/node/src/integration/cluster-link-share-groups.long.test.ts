@@ -11,8 +11,7 @@ import {
   describeShareGroupOffsets,
   Producer,
 } from '@kavka/client'
-import { redrive } from '@kavka/coordinator'
-import { alterLink } from '@kavka/operations'
+import { alterLink, redrive } from '@kavka/operations'
 import { ConfigResourceType, uuidFromBytes } from '@kavka/protocol'
 import { cleanUp, cleanups, LINK_NAME as name, start, synchronize } from '../testing/linked-nodes.ts'
 

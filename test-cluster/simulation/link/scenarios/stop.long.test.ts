@@ -1,6 +1,5 @@
 /** Each reason for which a linked partition stops, with each choice of the operator. */
 import {
-  abortHangingTransaction,
   alterReassignments,
   BrokerConnection,
   commitOffsets,
@@ -8,6 +7,8 @@ import {
   deleteRecords,
   deleteTopics,
   KafkaClient,
+  transactionAt,
+  writeAbortMarker,
 } from '@kavka/client'
 import { linkProblemsOf } from '@kavka/operations'
 import { buildBatch, ZERO_UUID } from '@kavka/protocol'
@@ -381,7 +382,8 @@ function withLostMarker(scenario: Scenario): Promise<void> {
 
 test('a rewind is refused if the source has aborted a transaction whose records are in a tier', () =>
   withLostMarker(async (source, target) => {
-    await abortHangingTransaction(source.kafka, { topic: 'orders', partition: 0 }, 0)
+    const found = await transactionAt(source.kafka, { topic: 'orders', partition: 0 }, 0)
+    expect(await writeAbortMarker(source.kafka, found!.transaction)).toBe(0)
     await expect(target.link('resolve', { choice: 'rewind' })).rejects.toThrow(
       'has uploaded records of the transaction',
     )

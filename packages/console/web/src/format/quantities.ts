@@ -41,10 +41,23 @@ export function formatSeconds(seconds: Maybe<number>): string {
   return seconds === null || seconds === undefined ? MISSING : formatDuration(seconds * 1000)
 }
 
+/** A group without topics has no lag. A lower bound of 0 says nothing about the lag. */
 export function formatLag(
-  { uncommittedPartitions }: { readonly uncommittedPartitions: number },
+  { uncommittedPartitions, topics }: { readonly uncommittedPartitions: number; readonly topics?: readonly string[] },
   value: number | null,
   format: (value: number | null) => string = formatCount,
 ): string {
-  return `${value !== null && uncommittedPartitions > 0 ? '≥ ' : ''}${format(value)}`
+  if (topics?.length === 0) return MISSING
+  if (value === null || (value === 0 && uncommittedPartitions > 0)) return 'Unknown'
+  return `${uncommittedPartitions > 0 ? '≥ ' : ''}${format(value)}`
+}
+
+export function formatTopicLag({
+  lag,
+  isLagUnknown,
+}: {
+  readonly lag: number | null
+  readonly isLagUnknown: boolean
+}): string {
+  return isLagUnknown ? 'Unknown' : formatCount(lag)
 }

@@ -28,6 +28,7 @@ export class ShareConsumption {
   readonly sessions: ShareSessions
   readonly partitions: SharePartitions
   readonly fetches: ShareFetches
+  readonly deadLetters: Pick<SharePartitionsDependencies['deadLetters'], 'blockageOf'>
   /** The number of acknowledged records by acknowledgment type, since startup. */
   readonly acknowledgments = new Map<string, number>()
 
@@ -35,6 +36,7 @@ export class ShareConsumption {
     { sessionsMax, parkedMax }: ShareConsumptionOptions,
     dependencies: SharePartitionsDependencies & { readonly scheduler: Scheduler },
   ) {
+    this.deadLetters = dependencies.deadLetters
     this.sessions = new ShareSessions({ sessionsMax })
     this.partitions = new SharePartitions(dependencies)
     this.fetches = new ShareFetches({ parkedMax }, { partitions: this.partitions, scheduler: dependencies.scheduler })

@@ -1,31 +1,28 @@
 import type { Command } from 'commander'
-import { deleteGroup } from '@kavka/client'
-import { confirm } from '../../output/confirm.ts'
-import type { ConfirmOptions } from '../../output/confirm.ts'
-import { table } from '../../output/table.ts'
-import { clientCommand } from '../../session/client-options.ts'
-import type { ClientOptions } from '../../session/client-options.ts'
-import { outcomeOf, throwIfAnyFailed } from '../../session/failures.ts'
-import type { NamedOutcome } from '../../session/failures.ts'
+import { deleteGroupsChange } from '@kavka/operations'
+import { ErrorCode } from '@kavka/protocol'
+import { objectTable } from '../../output/table.ts'
+import { throwIfAnyFailed } from '../../session/failures.ts'
+import { changeCommand, runChange } from '../../session/run-change.ts'
+import type { ChangeOptions } from '../../session/run-change.ts'
 import { runAndPrint } from '../../session/session.ts'
 
-export function addDeleteGroupCommand(group: Command): void {
-  clientCommand(group, 'delete <groups...>', 'delete empty groups and their committed offsets')
-    .option('-y, --yes', 'skip the confirmation prompt')
-    .action((names: readonly string[], options: ClientOptions & ConfirmOptions) =>
-      runAndPrint(options, async (client) => {
-        await confirm(`Delete ${names.join(', ')} with all committed offsets?`, options)
-        const outcomes: NamedOutcome[] = []
-        for (const about of names) outcomes.push({ about, ...(await outcomeOf(deleteGroup(client, about))) })
-        throwIfAnyFailed(outcomes, 'deleted')
-        const rows = names.map((name) => ({ group: name, status: 'deleted' }))
-        return {
-          json: rows,
-          text: table(
-            ['GROUP', 'STATUS'],
-            rows.map((row) => Object.values(row)),
-          ),
-        }
-      }),
-    )
+export function addDeleteGroupCommand(parent: Command): void {
+  changeCommand(parent, 'delete <groups...>', 'delete empty groups and their committed offsets').action(
+    (groups: readonly string[], options: ChangeOptions) =>
+      runAndPrint(options, (client) =>
+        runChange(client, options, deleteGroupsChange, { groups }, (results) => {
+          const outcomes = results.map(({ group, error }) => {
+            return {
+              about: group,
+              errorCode: error?.code ?? ErrorCode.NONE,
+              errorMessage: error?.brokerMessage ?? null,
+            }
+          })
+          throwIfAnyFailed(outcomes, 'deleted')
+          const rows = results.map(({ group }) => ({ group, status: 'deleted' }))
+          return { json: rows, text: objectTable(['GROUP', 'STATUS'], rows) }
+        }),
+      ),
+  )
 }

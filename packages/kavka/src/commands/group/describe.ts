@@ -1,11 +1,12 @@
 import type { Command } from 'commander'
 import { addressText } from '@kavka/client'
+import { describeGroupLag } from '@kavka/operations'
+import type { GroupLag } from '@kavka/operations'
 import { section, table } from '../../output/table.ts'
 import { watchableCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
-import { describeGroup } from './group-lag.ts'
-import type { GroupLag } from './group-lag.ts'
+import { failureOfGroup } from './group-messages.ts'
 
 const COMMITTED_OFFSETS = { column: 'COMMITTED', offset: 'committed offset', reset: 'auto.offset.reset' }
 const START_OFFSETS = { column: 'START', offset: 'start offset', reset: 'share.auto.offset.reset' }
@@ -17,24 +18,25 @@ export function addDescribeGroupCommand(group: Command): void {
     'show the members, committed offsets and lag of consumer, share and streams groups',
   ).action((names: readonly string[], options: ClientOptions) =>
     runAndPrint(options, async (client) => {
-      const groups = await Promise.all(names.map((name) => describeGroup(client, name)))
+      const groups = await Promise.all(names.map((name) => describeGroupLag(client, name).catch(failureOfGroup(name))))
       return { json: groups.map(summaryOf), text: groups.map(textOf).join('\n') }
     }),
   )
 }
 
 function summaryOf({ groupId, type, state, assignor, coordinator, members, partitions, report }: GroupLag) {
+  const lag = totalLag(partitions)
   return {
     group: groupId,
     type,
     state,
     assignor,
     coordinator: `${addressText(coordinator)} (${coordinator.nodeId})`,
-    lag: partitions.reduce((sum, { lag }) => sum + (lag ?? 0), 0),
-    lagSeconds: report?.lagSeconds ?? null,
+    lag,
+    lagSeconds: lag === null ? null : (report?.lagSeconds ?? null),
     diagnosis: report?.diagnosis ?? null,
-    members: members.map(({ memberId, clientId, host, assignment }) => ({
-      member: memberId,
+    members: members.map(({ id, clientId, host, assignment }) => ({
+      member: id,
       client: clientId,
       host,
       partitions: assignment.length,
@@ -43,13 +45,25 @@ function summaryOf({ groupId, type, state, assignor, coordinator, members, parti
   }
 }
 
+/** Omits the partitions without a committed offset. Null if a leader did not answer, or if nothing is committed. */
+function totalLag(partitions: GroupLag['partitions']): number | null {
+  const lags = partitions.filter(({ committed }) => committed !== null).map(({ lag }) => lag)
+  if (lags.includes(null) || (lags.length === 0 && partitions.some(({ end }) => end !== 0))) return null
+  return lags.reduce<number>((sum, lag) => sum + lag!, 0)
+}
+
 function textOf(group: GroupLag): string {
   const { type, members, partitions, lag: known, lagSeconds, diagnosis, ...rest } = summaryOf(group)
   const unknown = partitions.filter(({ lag }) => lag === null).length
   const summary = {
     ...rest,
     ...(type === 'consumer' ? {} : { type }),
-    lag: unknown === 0 ? known : `${known}, excluding ${unknown} of ${partitions.length} partitions`,
+    lag:
+      known === null
+        ? 'Unknown'
+        : unknown === 0
+          ? known
+          : `${known}, excluding ${unknown} of ${partitions.length} partitions`,
     ...(lagSeconds === null ? {} : { 'lag in seconds': Math.round(lagSeconds) }),
     ...(diagnosis === null ? {} : { diagnosis: diagnosis.summary, advice: diagnosis.advice }),
   }
@@ -59,7 +73,7 @@ function textOf(group: GroupLag): string {
     partition,
     committed,
     end,
-    lag,
+    committed === null ? null : (lag ?? 'Unknown'),
     member,
   ])
   const { column, offset, reset } = type === 'share' ? START_OFFSETS : COMMITTED_OFFSETS

@@ -1,16 +1,17 @@
 /** A hanging transaction is open in a partition but unknown to every coordinator. */
 import type { Command } from 'commander'
-import { abortHangingTransaction, findHangingTransactions } from '@kavka/client'
-import { confirm } from '../../output/confirm.ts'
-import type { ConfirmOptions } from '../../output/confirm.ts'
+import { findHangingTransactions } from '@kavka/client'
+import { abortTransactionChange } from '@kavka/operations'
 import { table } from '../../output/table.ts'
 import { clientCommand, wholeNumber } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
+import { changeCommand, runChange } from '../../session/run-change.ts'
+import type { ChangeOptions } from '../../session/run-change.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { parseDuration } from '../../units.ts'
 import { chosenPartitions, existingTopics } from '../topic/existing-topics.ts'
 
-interface AbortOptions extends ClientOptions, ConfirmOptions {
+interface AbortOptions extends ChangeOptions {
   readonly partition: number
   readonly startOffset: number
 }
@@ -41,21 +42,20 @@ export function addHangingCommands(txn: Command): void {
         }
       }),
     )
-  clientCommand(txn, 'abort <topic>', 'abort a hanging transaction by writing an abort marker to its partition')
+  changeCommand(txn, 'abort <topic>', 'abort a hanging transaction by writing an abort marker to its partition')
     .requiredOption('-p, --partition <number>', 'the partition', wholeNumber('--partition'))
     .requiredOption(
       '--start-offset <offset>',
       'the first offset of the transaction, as find-hanging prints it',
       wholeNumber('--start-offset'),
     )
-    .option('-y, --yes', 'skip the confirmation prompt')
     .action((topic: string, options: AbortOptions) =>
-      runAndPrint(options, async (client) => {
-        const where = `offset ${options.startOffset} of ${topic}-${options.partition}`
-        await confirm(`Abort the transaction at ${where}?`, options)
-        const [partition] = chosenPartitions(await existingTopics(client, [topic]), [options.partition])
-        const found = await abortHangingTransaction(client, partition!, options.startOffset)
-        return { json: found, text: `Aborted the transaction at ${where}.\n` }
+      runAndPrint(options, (client) => {
+        const { partition, startOffset } = options
+        return runChange(client, options, abortTransactionChange, { topic, partition, startOffset }, (found) => ({
+          json: found,
+          text: `Aborted the transaction at offset ${startOffset} of ${topic}-${partition}.\n`,
+        }))
       }),
     )
 }

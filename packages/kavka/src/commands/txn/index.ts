@@ -1,19 +1,19 @@
 import type { Command } from 'commander'
-import { findTransaction, listTransactions, terminateTransaction } from '@kavka/client'
+import { findTransaction, listTransactions } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { topicPartitionName } from '@kavka/protocol'
-import { confirm } from '../../output/confirm.ts'
-import type { ConfirmOptions } from '../../output/confirm.ts'
+import { isOpenState, listFromCoordinators, terminateTransactionChange } from '@kavka/operations'
+import { topicPartitionName, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
 import { emptyListMessage } from '../../output/empty-list.ts'
 import { objectTable, table } from '../../output/table.ts'
-import { clientCommand, watchableCommand } from '../../session/client-options.ts'
+import { watchableCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
+import { changeCommand, runChange } from '../../session/run-change.ts'
+import type { ChangeOptions } from '../../session/run-change.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { parseDuration } from '../../units.ts'
 import { UsageError } from '../../usage-error.ts'
+import { warnIfPartial } from '../group/group-messages.ts'
 import { addHangingCommands } from './hanging.ts'
-
-const OPEN_STATES = ['Ongoing', 'PrepareCommit', 'PrepareAbort', 'PrepareEpochFence']
 
 export function addTxnCommands(program: Command): void {
   const txn = program.command('txn').description('inspect and abort transactions')
@@ -28,8 +28,13 @@ export function addTxnCommands(program: Command): void {
       runAndPrint(options, async (client) => {
         const { olderThan } = options
         const isOpenOnly = options.open === true || olderThan !== undefined
-        const rows = (await listTransactions(client, olderThan === undefined ? {} : { durationFilter: olderThan }))
-          .filter(({ state }) => !isOpenOnly || OPEN_STATES.includes(state))
+        const filters = olderThan === undefined ? {} : { durationFilter: olderThan }
+        const list = await listFromCoordinators(client, TRANSACTION_STATE_TOPIC, (one) =>
+          listTransactions(client, filters, one),
+        )
+        const isPartial = warnIfPartial(list, 'transactions', options)
+        const rows = list.items
+          .filter(({ state }) => !isOpenOnly || isOpenState(state))
           .map(({ transactionalId, state, producerId, coordinatorId }) => ({
             transactionalId,
             state,
@@ -43,7 +48,9 @@ export function addTxnCommands(program: Command): void {
         return {
           json: rows,
           text:
-            rows.length === 0 ? empty : objectTable(['TRANSACTIONAL-ID', 'STATE', 'PRODUCER-ID', 'COORDINATOR'], rows),
+            rows.length === 0 && !isPartial
+              ? empty
+              : objectTable(['TRANSACTIONAL-ID', 'STATE', 'PRODUCER-ID', 'COORDINATOR'], rows),
         }
       }),
     )
@@ -57,22 +64,18 @@ export function addTxnCommands(program: Command): void {
       return { json: described, text: described.map(textOf).join('\n') }
     }),
   )
-  clientCommand(
+  changeCommand(
     txn,
     'terminate <transactional-id>',
     'abort the open transaction of a transactional ID and fence its producer',
-  )
-    .option('-y, --yes', 'skip the confirmation prompt')
-    .action((transactionalId: string, options: ClientOptions & ConfirmOptions) =>
-      runAndPrint(options, async (client) => {
-        // InitProducerId would create a mistyped ID instead of failing.
-        const { state } = await describe(client, transactionalId)
-        await confirm(`Fence the producer of ${transactionalId} (${state}) and abort its open transaction?`, options)
-        await terminateTransaction(client, transactionalId)
+  ).action((transactionalId: string, options: ChangeOptions) =>
+    runAndPrint(options, (client) =>
+      runChange(client, options, terminateTransactionChange, { transactionalId }, () => {
         const row = { transactionalId, status: 'terminated' }
         return { json: row, text: objectTable(['TRANSACTIONAL-ID', 'STATUS'], [row]) }
       }),
-    )
+    ),
+  )
   addHangingCommands(txn)
 }
 
@@ -81,7 +84,7 @@ async function describe(client: KafkaClient, transactionalId: string) {
   if (found === null)
     throw new UsageError(`kavka: transactional ID ${transactionalId} does not exist; \`kavka txn list\` shows the IDs`)
   const { state, producerId, producerEpoch, coordinatorId, timeoutMs, startTimeMs, partitions } = found
-  const isOpen = OPEN_STATES.includes(state) && startTimeMs >= 0
+  const isOpen = isOpenState(state) && startTimeMs >= 0
   return {
     transactionalId,
     state,

@@ -3,6 +3,7 @@ import { formatDuration } from '@kavka/kernel'
 import type { LagDiagnosis } from '@kavka/protocol'
 import { assess, diagnosis, named, observations } from './assessment.ts'
 import type { AssessedGroup, AssessedPartition, Rule } from './assessment.ts'
+import { blockedDeadLetters } from './blocked-dead-letters.ts'
 import {
   awaitingRedrive,
   failingCommits,
@@ -81,6 +82,7 @@ function possibleCauses(partition: AssessedPartition, { memberCount }: AssessedG
 }
 
 const RULES: readonly Rule[] = [
+  blockedDeadLetters,
   awaitingRedrive,
   noMembers,
   unavailablePartition,

@@ -8,7 +8,7 @@ import { plural } from '../../format/quantities.ts'
 import { TopicLink } from '../../navigation/topic-link.tsx'
 import { RedriveDialog } from './redrive-dialog.tsx'
 
-export function DeadLetterCard({ topic }: { topic: string }) {
+export function DeadLetterCard({ group, topic }: { group: string; topic: string }) {
   const records = useResource<TopicDetail>(path`/topics/${topic}`).data?.records
   return (
     <Card
@@ -17,7 +17,7 @@ export function DeadLetterCard({ topic }: { topic: string }) {
         <ActionButton
           label="Redrive"
           icon={Undo2}
-          dialog={(close) => <RedriveDialog topic={topic} onClose={close} />}
+          dialog={(close) => <RedriveDialog group={group} topic={topic} onClose={close} />}
         />
       }
     >

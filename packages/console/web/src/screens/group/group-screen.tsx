@@ -93,7 +93,9 @@ export function GroupScreen() {
               ]}
             />
             <Tabs label="Group" titles={['Lag', 'Members', 'Rebalances', 'Settings']} />
-            {tab === undefined && group.deadLetterTopic !== null && <DeadLetterCard topic={group.deadLetterTopic} />}
+            {tab === undefined && group.deadLetterTopic !== null && (
+              <DeadLetterCard group={group.id} topic={group.deadLetterTopic} />
+            )}
             {tab === undefined && <LagTab group={group} />}
             {tab === 'members' && <MembersTab group={group} />}
             {tab === 'rebalances' && <RebalancesTab group={group} />}

@@ -6,7 +6,7 @@ import { TimeChart } from '../../components/charts/time-chart.tsx'
 import type { Column } from '../../components/table/columns.ts'
 import { DataTable } from '../../components/table/data-table.tsx'
 import { numberColumn } from '../../components/table/number-column.ts'
-import { formatCompact, formatSeconds } from '../../format/quantities.ts'
+import { formatCompact, formatLag, formatSeconds } from '../../format/quantities.ts'
 import { TopicLink } from '../../navigation/topic-link.tsx'
 
 type Row = GroupDetail['partitions'][number]
@@ -34,7 +34,14 @@ export function LagTab({ group: { type, history, partitions, members, diagnosis 
     numberColumn('Partition', (row) => row.partition, { width: 80 }),
     numberColumn(isShare ? 'Start offset' : 'Committed', (row) => row.committedOffset, { width: 130, priority: 2 }),
     numberColumn('End offset', (row) => row.endOffset, { width: 130, priority: 3 }),
-    numberColumn('Lag', (row) => row.lag, { width: 90 }),
+    {
+      title: 'Lag',
+      width: 90,
+      numeric: true,
+      value: (row) => row.lag,
+      cell: (row) =>
+        formatLag({ uncommittedPartitions: Number(row.committedOffset === null && row.endOffset !== 0) }, row.lag),
+    },
     numberColumn('Time lag', (row) => row.lagSeconds, { width: 100, priority: 2, format: formatSeconds }),
     isShare
       ? numberColumn('In flight', (row) => row.inFlight, { width: 90 })

@@ -1,43 +1,56 @@
 import { useState } from 'react'
 import { commands } from '../../api/contracts.ts'
-import type { GroupDetail, OffsetReset, ResetPlan } from '../../api/contracts.ts'
-import { path, request } from '../../api/request.ts'
+import type { GroupDetail, OffsetReset, Plan, ResetPlan } from '../../api/contracts.ts'
+import { path } from '../../api/request.ts'
 import { usePreview } from '../../api/use-preview.ts'
-import { ActionDialog } from '../../components/dialog/action-dialog.tsx'
-import { Loaded } from '../../components/loaded.tsx'
+import { Checkbox } from '../../components/checkbox.tsx'
+import { ChangeDialog } from '../../components/dialog/change-dialog.tsx'
 import { PositionField } from '../../components/position-field.tsx'
 import { SelectField } from '../../components/select-field.tsx'
 import type { Column } from '../../components/table/columns.ts'
 import { DataTable } from '../../components/table/data-table.tsx'
 import { numberColumn } from '../../components/table/number-column.ts'
-import { ActiveMembersNotice } from './active-members-notice.tsx'
 
-const keyOf = (row: ResetPlan['partitions'][number]) => `${row.topic}-${row.partition}`
-const COLUMNS: Column<ResetPlan['partitions'][number]>[] = [
+type Move = Omit<ResetPlan['partitions'][number], 'lagAfter'>
+
+const keyOf = (row: Move) => `${row.topic}-${row.partition}`
+const COLUMNS: Column<Move>[] = [
   { title: 'Partition', value: keyOf },
   numberColumn('Current offset', (row) => row.before),
   numberColumn('New offset', (row) => row.after),
-  numberColumn('New lag', (row) => row.lagAfter, { priority: 2 }),
 ]
+
+/** Each option is offered with the refusal that it resolves. */
+const OPTIONS = [
+  { field: 'rewindOnly', offeredFor: 'allowSkip', label: 'Rewind only: keep the offsets that would move forward' },
+  { field: 'allowSkip', offeredFor: 'allowSkip', label: 'Skip the unread records' },
+  { field: 'allowPastEnd', offeredFor: 'allowPastEnd', label: 'Use the end of the shorter partitions' },
+  { field: 'force', offeredFor: 'force', label: 'Rewind although records are counted twice' },
+] as const
 
 export function ResetOffsetsDialog({ group, onClose }: { group: GroupDetail; onClose: () => void }) {
   const [to, setTo] = useState('start')
   const [topic, setTopic] = useState('')
-  const reset: OffsetReset = { to, topics: topic === '' ? undefined : [topic] }
-  const resource = path`/groups/${group.id}/reset-offsets`
-  const preview = usePreview<ResetPlan>(`${resource}/preview`, to === '' ? null : reset)
+  const [options, setOptions] = useState<Pick<OffsetReset, (typeof OPTIONS)[number]['field']>>({})
+  const reset: OffsetReset = { to, topics: topic === '' ? undefined : [topic], ...options }
+  const [resource, body] = [path`/groups/${group.id}/reset-offsets`, to === '' ? null : reset]
+  // The dialog makes the same query, so the table shows the plan that it applies.
+  const plan = usePreview<Plan>(`/dry-run${resource}`, body).data
+  const offered = OPTIONS.filter(
+    ({ field, offeredFor }) => field in options || plan?.refusals.some(({ allowedBy }) => allowedBy === offeredFor),
+  )
   return (
-    <ActionDialog
+    <ChangeDialog
       wide
       title={`Reset offsets of ${group.id}`}
       submitLabel="Reset"
       confirmName={group.id}
-      disabled={!preview.isSuccess || group.memberCount > 0}
       command={commands.resetOffsets(group.id, reset)}
-      run={() => request('POST', resource, reset)}
+      method="POST"
+      resource={resource}
+      body={body}
       onClose={onClose}
     >
-      <ActiveMembersNotice group={group} />
       <div className="fields">
         <SelectField label="Topic" value={topic} options={[['', 'All topics'], ...group.topics]} onChange={setTopic} />
         <PositionField
@@ -47,22 +60,26 @@ export function ResetOffsetsDialog({ group, onClose }: { group: GroupDetail; onC
           onChange={setTo}
         />
       </div>
-      {to !== '' && (
-        <Loaded query={preview}>
-          {({ partitions }) => (
-            <div className="card">
-              <DataTable
-                label="Preview"
-                rows={partitions}
-                columns={COLUMNS}
-                order="Partition"
-                rowKey={keyOf}
-                empty="The group has no committed offsets."
-              />
-            </div>
-          )}
-        </Loaded>
+      {plan !== undefined && (
+        <div className="card">
+          <DataTable
+            label="Preview"
+            rows={(plan.steps as { moves: Move[] }).moves}
+            columns={COLUMNS}
+            order="Partition"
+            rowKey={keyOf}
+            empty="The group has no committed offsets."
+          />
+        </div>
       )}
-    </ActionDialog>
+      {offered.map(({ field, label }) => (
+        <Checkbox
+          key={field}
+          label={label}
+          checked={options[field] === true}
+          onChange={(checked) => setOptions({ ...options, [field]: checked })}
+        />
+      ))}
+    </ChangeDialog>
   )
 }

@@ -17,6 +17,7 @@ const CAUSES = {
   'offset-out-of-range': 'Offset out of range',
   'slow-consumers': 'Slow consumers',
   'partition-unavailable': 'Unreadable partition',
+  'dlq-blocked': 'DLQ blocked',
   'commits-failing': 'Commits fail',
   'not-subscribed': 'Not subscribed',
   'awaiting-redrive': 'Awaiting redrive',

@@ -4,6 +4,7 @@ import { Checkbox } from '../../components/checkbox.tsx'
 import { FilterInput } from '../../components/filter-input.tsx'
 import { Loaded } from '../../components/loaded.tsx'
 import { PageHeader } from '../../components/page-header.tsx'
+import { PartialListNotice } from '../../components/partial-list-notice.tsx'
 import { DataTable } from '../../components/table/data-table.tsx'
 import { plural } from '../../format/quantities.ts'
 import { useFilter } from '../../navigation/use-filter.ts'
@@ -16,7 +17,9 @@ export function GroupsScreen() {
   const matches = useFilter()
   const rows =
     query.data?.groups.filter(
-      (group) => (lagging !== 'true' || group.lag) && matches(group.id, group.type, group.state, ...group.topics),
+      (group) =>
+        (lagging !== 'true' || (group.lag ?? group.topics.length) > 0) &&
+        matches(group.id, group.type, group.state, ...group.topics),
     ) ?? []
   return (
     <>
@@ -38,8 +41,9 @@ export function GroupsScreen() {
           onChange={(checked) => setUrl({ lagging: checked ? 'true' : '' })}
         />
       </div>
+      <PartialListNotice list={query.data} what="groups" />
       <Loaded query={query}>
-        {() => (
+        {({ incomplete }) => (
           <div className="card">
             <DataTable
               label="Groups"
@@ -47,7 +51,13 @@ export function GroupsScreen() {
               columns={GROUP_COLUMNS}
               order="Group"
               rowKey={(group) => group.id}
-              empty={q || lagging ? 'No group matches the filter.' : 'There are no groups that you can see.'}
+              empty={
+                q || lagging
+                  ? 'No group matches the filter.'
+                  : incomplete
+                    ? 'No group was reported.'
+                    : 'There are no groups that you can see.'
+              }
             />
           </div>
         )}

@@ -1,16 +1,39 @@
 import { Link } from '@tanstack/react-router'
-import type { GroupList } from '../../api/contracts.ts'
+import type { GroupList, GroupSummary } from '../../api/contracts.ts'
 import { useResource } from '../../api/use-resource.ts'
 import { Card } from '../../components/card.tsx'
+import { Notice } from '../../components/notice.tsx'
+import { PartialListNotice } from '../../components/partial-list-notice.tsx'
 import { DataTable } from '../../components/table/data-table.tsx'
+import { GroupLink } from '../../navigation/group-link.tsx'
 import { GROUP_COLUMNS } from '../groups/group-columns.tsx'
 
 const GROUPS_SHOWN_MAX = 5
 const COLUMNS = GROUP_COLUMNS.filter(({ title }) => !['Type', 'State', 'Members'].includes(title))
 
-/** Shows the groups that have a diagnosis, because a small lag between two commits is normal. */
 export function LaggingGroupsCard() {
-  const groups = useResource<GroupList>('/groups', 5000).data?.groups ?? []
+  const list = useResource<GroupList>('/groups', 5000).data
+  const groups = list?.groups ?? []
+  const blocked = groups.filter(({ diagnosis }) => diagnosis?.cause === 'dlq-blocked')
+  return (
+    <>
+      <PartialListNotice list={list} what="groups" />
+      {blocked.length > 0 && (
+        <Notice tone="warning" title="A dead-letter queue is blocked">
+          {blocked.slice(0, GROUPS_SHOWN_MAX).map(({ id, diagnosis }) => (
+            <p key={id}>
+              <GroupLink group={id} />: {diagnosis!.summary}
+            </p>
+          ))}
+        </Notice>
+      )}
+      <DiagnosedGroups groups={groups} />
+    </>
+  )
+}
+
+/** Shows the groups that have a diagnosis, because a small lag between two commits is normal. */
+function DiagnosedGroups({ groups }: { groups: readonly GroupSummary[] }) {
   const lagging = groups
     .filter(({ diagnosis }) => diagnosis !== null)
     .sort((a, b) => (b.lagSeconds ?? 0) - (a.lagSeconds ?? 0))

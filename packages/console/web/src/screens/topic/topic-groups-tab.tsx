@@ -2,6 +2,7 @@ import type { TopicGroups } from '../../api/contracts.ts'
 import { path } from '../../api/request.ts'
 import { useResource } from '../../api/use-resource.ts'
 import { Loaded } from '../../components/loaded.tsx'
+import { PartialListNotice } from '../../components/partial-list-notice.tsx'
 import { StateBadge } from '../../components/state-badge.tsx'
 import type { Column } from '../../components/table/columns.ts'
 import { DataTable } from '../../components/table/data-table.tsx'
@@ -25,17 +26,20 @@ export function TopicGroupsTab({ topic }: { topic: string }) {
   const query = useResource<TopicGroups>(path`/topics/${topic}/groups`)
   return (
     <Loaded query={query}>
-      {({ groups }) => (
-        <div className="card">
-          <DataTable
-            label="Groups"
-            rows={groups}
-            columns={COLUMNS}
-            order="Group"
-            rowKey={(group) => group.id}
-            empty="No group that you can see consumes this topic."
-          />
-        </div>
+      {(list) => (
+        <>
+          <PartialListNotice list={list} what="groups" />
+          <div className="card">
+            <DataTable
+              label="Groups"
+              rows={list.groups}
+              columns={COLUMNS}
+              order="Group"
+              rowKey={(group) => group.id}
+              empty={list.incomplete ? 'No group was reported.' : 'No group that you can see consumes this topic.'}
+            />
+          </div>
+        </>
       )}
     </Loaded>
   )

@@ -7,7 +7,7 @@ import { Loaded } from '../../components/loaded.tsx'
 import { Notice } from '../../components/notice.tsx'
 import { PageHeader } from '../../components/page-header.tsx'
 import { Stats } from '../../components/stats.tsx'
-import { formatBytes, formatCount, formatRate } from '../../format/quantities.ts'
+import { formatBytes, formatCount, formatRate, formatTopicLag } from '../../format/quantities.ts'
 import { Tabs } from '../../navigation/tabs.tsx'
 import { RecordsTab } from '../records/records-tab.tsx'
 import { SettingsCard } from '../settings/settings-card.tsx'
@@ -53,7 +53,7 @@ export function TopicScreen() {
                 },
                 { label: 'Rate', value: formatRate(topic.recordsInPerSec) },
                 { label: 'Last record', value: <Ago ms={topic.lastRecordMs} /> },
-                { label: 'Largest lag', value: formatCount(topic.lag) },
+                { label: 'Largest lag', value: formatTopicLag(topic) },
                 {
                   label: 'Partitions × replicas',
                   value: `${formatCount(topic.partitions)} × ${topic.replicationFactor}`,

@@ -11,7 +11,7 @@ import type { Column } from '../../components/table/columns.ts'
 import { DataTable } from '../../components/table/data-table.tsx'
 import { numberColumn } from '../../components/table/number-column.ts'
 import { sizeColumns } from '../../components/table/size-columns.ts'
-import { formatRate, plural } from '../../format/quantities.ts'
+import { formatRate, plural, formatTopicLag } from '../../format/quantities.ts'
 import { TopicLink } from '../../navigation/topic-link.tsx'
 import { useFilter } from '../../navigation/use-filter.ts'
 import { useUrlState } from '../../navigation/use-url-state.ts'
@@ -34,7 +34,7 @@ const columnsOf = (isTiered: boolean): Column<TopicSummary>[] => [
   numberColumn('Records', (topic) => topic.records, { width: 130, priority: 3 }),
   ...sizeColumns<TopicSummary>(isTiered, { width: 90 }),
   numberColumn('Rate', (topic) => topic.recordsInPerSec, { width: 90, priority: 2, format: formatRate }),
-  numberColumn('Lag', (topic) => topic.lag, { width: 100 }),
+  { title: 'Lag', width: 100, numeric: true, value: (topic) => topic.lag, cell: formatTopicLag },
   {
     title: 'Last record',
     width: 130,

@@ -1,11 +1,10 @@
 import { commands } from '../../api/contracts.ts'
 import type { HangingTransactions } from '../../api/contracts.ts'
-import { request } from '../../api/request.ts'
 import { useResource } from '../../api/use-resource.ts'
 import { Ago } from '../../components/ago.tsx'
 import { Card } from '../../components/card.tsx'
 import { ActionButton } from '../../components/dialog/action-button.tsx'
-import { ActionDialog } from '../../components/dialog/action-dialog.tsx'
+import { ChangeDialog } from '../../components/dialog/change-dialog.tsx'
 import type { Column } from '../../components/table/columns.ts'
 import { DataTable } from '../../components/table/data-table.tsx'
 import { numberColumn } from '../../components/table/number-column.ts'
@@ -18,27 +17,24 @@ type Hanging = HangingTransactions['transactions'][number]
 const REFRESH_MS = 15_000
 
 function AbortDialog({
-  transaction: { topic, partition, startOffset, producerId },
+  transaction: { topic, partition, startOffset, producerId, producerEpoch },
   onClose,
 }: {
   transaction: Hanging
   onClose: () => void
 }) {
-  const body = { topic, partition, startOffset }
+  const body = { topic, partition, startOffset, producerId, producerEpoch }
   return (
-    <ActionDialog
+    <ChangeDialog
       title={`Abort the hanging transaction in ${topic}-${partition}`}
       submitLabel="Abort"
       confirmName={topic}
       command={commands.abortTransaction(body)}
-      run={() => request('POST', '/transactions/hanging/abort', body)}
+      method="POST"
+      resource="/transactions/hanging/abort"
+      body={body}
       onClose={onClose}
-    >
-      <p>
-        This writes an abort marker for the records of producer {producerId} from offset {startOffset}. Consumers with{' '}
-        <code>read_committed</code> skip these records and continue. It cannot be undone.
-      </p>
-    </ActionDialog>
+    />
   )
 }
 

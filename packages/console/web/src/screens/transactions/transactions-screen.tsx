@@ -1,10 +1,11 @@
+import { useState } from 'react'
 import { commands } from '../../api/contracts.ts'
 import type { TransactionList } from '../../api/contracts.ts'
-import { request } from '../../api/request.ts'
 import { useResource } from '../../api/use-resource.ts'
 import { Ago } from '../../components/ago.tsx'
 import { ActionButton } from '../../components/dialog/action-button.tsx'
-import { ActionDialog } from '../../components/dialog/action-dialog.tsx'
+import { ChangeDialog } from '../../components/dialog/change-dialog.tsx'
+import { PartialListNotice } from '../../components/partial-list-notice.tsx'
 import { StateBadge } from '../../components/state-badge.tsx'
 import type { Column } from '../../components/table/columns.ts'
 import { ListPage } from '../../components/table/list-page.tsx'
@@ -15,27 +16,20 @@ import { HangingCard } from './hanging-card.tsx'
 
 type Transaction = TransactionList['transactions'][number]
 
-function TerminateDialog({
-  transaction: { transactionalId, partitions },
-  onClose,
-}: {
-  transaction: Transaction
-  onClose: () => void
-}) {
+function TerminateDialog({ transaction, onClose }: { transaction: Transaction; onClose: () => void }) {
+  // The row is refreshed while the dialog is open, and can then show a later transaction.
+  const [{ transactionalId, producerId, producerEpoch, startedAtMs }] = useState(transaction)
   return (
-    <ActionDialog
+    <ChangeDialog
       title={`Abort the transaction of ${transactionalId}`}
       submitLabel="Abort"
       confirmName={transactionalId}
       command={commands.terminateTransaction(transactionalId)}
-      run={() => request('POST', '/transactions/terminate', { transactionalId })}
+      method="POST"
+      resource="/transactions/terminate"
+      body={{ transactionalId, producerId, producerEpoch, startedAtMs: startedAtMs ?? undefined }}
       onClose={onClose}
-    >
-      <p>
-        This aborts the open transaction in all its partitions ({formatPartitions(partitions)}) and fences its producer,
-        which must then be restarted. Consumers with <code>read_committed</code> skip the aborted records and continue.
-      </p>
-    </ActionDialog>
+    />
   )
 }
 
@@ -79,8 +73,13 @@ export function TransactionsScreen() {
       rows={(data) => data.transactions}
       columns={COLUMNS}
       rowKey={(row) => row.transactionalId}
-      empty="There are no transactional IDs that you can see."
+      empty={
+        query.data?.incomplete === true
+          ? 'No transactional ID was reported.'
+          : 'There are no transactional IDs that you can see.'
+      }
     >
+      <PartialListNotice list={query.data} what="transactions" />
       <HangingCard />
     </ListPage>
   )

@@ -1,9 +1,8 @@
 /** Builds dead-letter records: a copy of the source record or a reference to it, with headers that name its origin. */
-import { batchesIn, recordsOf } from '@kavka/protocol'
+import { batchesIn, DLQ_HEADER_PREFIX as HEADER_PREFIX, recordsOf } from '@kavka/protocol'
 import type { LogRecord, RecordHeader, RecordToWrite, TopicPartition, Uuid } from '@kavka/protocol'
 import type { UndeliverableRange } from '../core/share-partition-core.ts'
 
-export const HEADER_PREFIX = '__dlq.errors.'
 const REASONS = {
   rejected: 'rejected by the consumer',
   'delivered-too-often': 'delivered too often without an acknowledgment',

@@ -73,6 +73,13 @@ export class DeadLetterWriter implements DeadLetters {
     return deadLetterTopicName(groupId, this.#deps.image()) !== ''
   }
 
+  blockageOf({ groupId, topicId, partition }: SharePartitionKey): string | undefined {
+    const found = this.blocked
+      .all()
+      .find(({ origin }) => origin.groupId === groupId && origin.topicId === topicId && origin.partition === partition)
+    return found && `DLQ topic ${found.deadLetterTopic}: ${found.reason}`
+  }
+
   async copy(key: SharePartitionKey, ranges: readonly UndeliverableRange[], isWanted: () => boolean): Promise<boolean> {
     const { groupId, topicId, partition } = key
     const topic = this.#deps.image().topics.byId.get(topicId)?.name

@@ -5,6 +5,8 @@ import type { SharePartitionKey } from '../../state/share-state-store.ts'
 export interface DeadLetters {
   /** Whether the group has a DLQ topic. */
   areWanted(groupId: string): boolean
+  /** The DLQ topic and the error, while the writes for the share partition fail. */
+  blockageOf(key: SharePartitionKey): string | undefined
   /**
    * Retries until the records may be archived, then resolves with true. The records may be archived when each of them
    * has a dead-letter record on all in-sync replicas, or when the group no longer has a DLQ topic. Resolves with false

@@ -13,6 +13,7 @@ export interface SenderDeps {
 
 export interface SentUpTo extends TopicPartition {
   readonly offset: number
+  readonly metadata: string
 }
 
 /** Errors that mean a newer producer with the same transactional ID has fenced this one. */

@@ -1,7 +1,7 @@
 import { BrokerError, offsetsAt, OffsetTime, UnsupportedVersionError } from '@kavka/client'
 import type { Consumer, ConsumerRecord, KafkaClient, TopicView } from '@kavka/client'
-import { describeLinkOrigins } from '@kavka/operations'
 import { ErrorCode, errorName } from '@kavka/protocol'
+import { describeLinkOrigins } from '../../admin/links.ts'
 import type { DeadLetterOrigin } from './dead-letter.ts'
 
 const POLL_MS = 1_000

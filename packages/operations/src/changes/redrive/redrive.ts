@@ -1,10 +1,8 @@
 /** Sends the records of a dead-letter queue (DLQ) back to their source topics. */
 import { redriveGroupOf } from '@kavka/protocol'
-import type { TopicPartition } from '@kavka/protocol'
-import { BrokerError, fetchCommitted, offsetsAt, OffsetTime } from '@kavka/client'
 import type { Consumer, ConsumerRecord, KafkaClient, ProducerRecord } from '@kavka/client'
 import { BatchSender, RecordRejectedError } from './batch-sender.ts'
-import type { SenderDeps, SentUpTo } from './batch-sender.ts'
+import type { SenderDeps } from './batch-sender.ts'
 import {
   isFromStreams,
   isLateRecord,
@@ -15,11 +13,18 @@ import {
   withoutPlaceholders,
 } from './dead-letter.ts'
 import type { DeadLetterOrigin } from './dead-letter.ts'
+import { advanced, isSelected, storedForm } from './progress.ts'
+import type { Progress } from './progress.ts'
 import { readRecordAt } from './read-record-at.ts'
 import { RedriveError } from './redrive-error.ts'
+import { recordsIn, redriveRanges } from './redrive-ranges.ts'
+import type { RangeEnds } from './redrive-ranges.ts'
 
 export interface RedriveOptions {
   readonly to?: string | undefined
+  /** Sends only the records of this share group. */
+  readonly group?: string | undefined
+  readonly until?: RangeEnds | undefined
   readonly num?: number | undefined
   readonly again?: boolean | undefined
   readonly skipRejected?: boolean | undefined
@@ -36,7 +41,6 @@ export interface Redriven {
   rejected: number
 }
 
-const POLL_MS = 1_000
 const LATE_WARNING =
   'Skipping late records: their windows are closed, and the other operators would process them twice. ' +
   'To include them, raise the grace period and run kavka streams reset.'
@@ -44,19 +48,19 @@ const DUPLICATE_WARNING =
   'Warning: the original records stay in their topics. After kavka streams reset, an application processes both ' +
   'the original and the redriven record.'
 
-interface Clients extends SenderDeps {
+export interface RedriveClients extends SenderDeps {
   /** Must use `read_committed`, because a streams application writes a record again after an aborted transaction. */
   readonly deadLetters: Consumer
   readonly originals: Consumer
 }
 
 /** Commits its progress to a dedicated group, so that no record is sent twice. */
-export async function redrive(topic: string, options: RedriveOptions, clients: Clients): Promise<Redriven> {
+export async function redrive(topic: string, options: RedriveOptions, clients: RedriveClients): Promise<Redriven> {
   const group = redriveGroupOf(topic)
   // Open the sender before fetching offsets, because that fences any earlier redrive.
   const sender = await BatchSender.open(group, clients)
   try {
-    return await sendBatches(topic, options, { ...clients, sender, group })
+    return await sendBatches(topic, options, { ...clients, sender })
   } finally {
     sender.close()
   }
@@ -64,49 +68,43 @@ export async function redrive(topic: string, options: RedriveOptions, clients: C
 
 async function sendBatches(
   topic: string,
-  { to, num = Infinity, again, skipRejected }: RedriveOptions,
-  { deadLetters, originals, sender, group, warn }: Clients & { readonly sender: BatchSender; readonly group: string },
+  { to, group, until, num = Infinity, again, skipRejected }: RedriveOptions,
+  { deadLetters, originals, sender, warn }: RedriveClients & { readonly sender: BatchSender },
 ): Promise<Redriven> {
-  const { client } = deadLetters
-  await client.refresh([topic])
-  const view = client.cluster.topic(topic)
-  if (view === null) throw new BrokerError(client.cluster.errorOf(topic))
-  const partitions = view.partitions.map(({ partition }): TopicPartition => ({ topic, partition }))
-  const [starts, ends] = [
-    await offsetsAt(client, partitions, OffsetTime.EARLIEST),
-    await offsetsAt(client, partitions, OffsetTime.LATEST, { isolationLevel: deadLetters.config.isolationLevel }),
-  ]
-  const sentBefore = new Map(
-    (await fetchCommitted(client, group, partitions)).map(({ partition, offset }) => [partition, offset]),
-  )
-  deadLetters.assign(partitions)
-  partitions.forEach((one, index) => {
-    const from = again === true ? -1 : (sentBefore.get(one.partition) ?? -1)
-    deadLetters.seek(one, Math.min(ends[index]!, Math.max(starts[index]!, from)))
-  })
-  const isAtEnd = (): boolean => partitions.every((one, index) => (deadLetters.position(one) ?? -1) >= ends[index]!)
+  const ranges = await redriveRanges(deadLetters.client, topic, { until, requireStable: true })
+  const progress = new Map(ranges.map(({ partition, progress: stored }) => [partition, stored]))
   const redriven: Redriven = { sent: new Map(), skipped: 0, rejected: 0 }
-  const run = { sender, sentBefore, redriven, warn, skipsRejected: skipRejected === true }
+  const run = { sender, progress, group, redriven, warn, skipsRejected: skipRejected === true }
   // Without a transaction, splitting a rejected batch and resending the halves would duplicate the other records of the
   // batch.
   const batchRecordsMax = run.skipsRejected && !sender.isTransactional ? 1 : Infinity
   const warned = new Set<string>()
-  for (let left = num; left > 0 && !isAtEnd();) {
-    const records = (await deadLetters.poll(POLL_MS)).slice(0, left)
-    const items = await itemsOf(records, to, originals)
-    for (const warning of items.map((item) => warningOf(item))) {
+  let left = num
+  for await (const polled of recordsIn(deadLetters, ranges, again === true)) {
+    const selected = polled
+      .filter((one) => isSelected(progress.get(one.partition)!, one, { group, again }))
+      .slice(0, left)
+    left -= selected.length
+    const chosen = await itemsOf(selected, to, originals)
+    const byRecord = new Map(selected.map((one, index) => [one, chosen[index]!]))
+    const items = (left > 0 ? polled : polled.slice(0, polled.indexOf(selected.at(-1)!) + 1)).map(
+      (deadLetter): Item => byRecord.get(deadLetter) ?? { deadLetter, isSelected: false, record: null, problem: null },
+    )
+    for (const warning of chosen.map((item) => warningOf(item))) {
       if (warning === null || warned.has(warning)) continue
       warned.add(warning)
       warn(warning)
     }
     while (items.length > 0) await sendItems(items.splice(0, batchRecordsMax), run)
-    left -= records.length
+    if (left === 0) break
   }
   return redriven
 }
 
 interface Item {
   readonly deadLetter: ConsumerRecord
+  /** False for a record that is already redriven or belongs to another group. */
+  readonly isSelected: boolean
   /** Null if there is nothing to send. */
   readonly record: ProducerRecord | null
   /** Why the record is known to be undeliverable. */
@@ -115,7 +113,9 @@ interface Item {
 
 interface Run {
   readonly sender: BatchSender
-  readonly sentBefore: ReadonlyMap<number, number>
+  /** By partition. It advances only after a commit. */
+  readonly progress: Map<number, Progress>
+  readonly group: string | undefined
   readonly redriven: Redriven
   readonly skipsRejected: boolean
   readonly warn: SenderDeps['warn']
@@ -140,7 +140,7 @@ async function itemsOf(
     const origin = originOf(deadLetter)
     const source = origin !== null && isOnlyReference(deadLetter) ? await readRecordAt(originals, origin) : deadLetter
     if (origin === null || source === null || isLateRecord(deadLetter)) {
-      items.push({ deadLetter, record: null, problem: null })
+      items.push({ deadLetter, isSelected: true, record: null, problem: null })
       continue
     }
     const place = to === undefined ? destinationOf(origin, client) : { topic: to }
@@ -150,7 +150,7 @@ async function itemsOf(
     // Producing to a missing topic could auto-create it with different settings.
     const isMissing = to === undefined && client.cluster.topic(origin.topic) === null
     const problem = `source topic ${origin.topic} does not exist or access is denied; use --to TOPIC to choose another destination`
-    items.push({ deadLetter, record, problem: isMissing ? problem : null })
+    items.push({ deadLetter, isSelected: true, record, problem: isMissing ? problem : null })
   }
   return items
 }
@@ -173,7 +173,7 @@ async function sendItems(items: readonly Item[], run: Run): Promise<void> {
     throw new RedriveError(`cannot redrive ${what}. Use --skip-rejected to continue without such records.${before}`)
   }
   run.warn(`Skipping ${what}`)
-  await run.sender.send([], offsetsAfter(items, run))
+  await commit([], items, run)
   run.redriven.rejected++
 }
 
@@ -182,7 +182,7 @@ async function trySend(items: readonly Item[], run: Run): Promise<string | null>
   const { sender, redriven } = run
   const records = items.flatMap(({ record }) => record ?? [])
   try {
-    await sender.send(records, offsetsAfter(items, run))
+    await commit(records, items, run)
   } catch (error) {
     if (!(error instanceof RecordRejectedError)) throw error
     if (sender.isTransactional || items.length === 1) return error.message
@@ -191,18 +191,23 @@ async function trySend(items: readonly Item[], run: Run): Promise<string | null>
     )
   }
   for (const { topic } of records) redriven.sent.set(topic, (redriven.sent.get(topic) ?? 0) + 1)
-  redriven.skipped += items.length - records.length
+  redriven.skipped += items.filter((item) => item.isSelected).length - records.length
   return null
 }
 
-function offsetsAfter(items: readonly Item[], { sentBefore }: Run): SentUpTo[] {
-  const last = new Map(items.map(({ deadLetter }) => [deadLetter.partition, deadLetter]))
-  // With --again, the committed offset must not move backwards.
-  return Array.from(last.values(), ({ topic, partition, offset }) => ({
-    topic,
-    partition,
-    offset: Math.max(offset + 1, sentBefore.get(partition) ?? -1),
-  }))
+/** Sends the records together with the progress after `items`. */
+async function commit(records: readonly ProducerRecord[], items: readonly Item[], run: Run): Promise<void> {
+  const { sender, progress, group } = run
+  const next = new Map<number, Progress>()
+  for (const { deadLetter, isSelected: isHandled } of items) {
+    const { partition } = deadLetter
+    next.set(partition, advanced(next.get(partition) ?? progress.get(partition)!, deadLetter, isHandled, group))
+  }
+  const { topic } = items[0]!.deadLetter
+  const upTo = Array.from(next, ([partition, one]) => ({ topic, partition, ...storedForm(one) }))
+  const hasMoved = upTo.some(({ partition, offset }) => offset > progress.get(partition)!.offset)
+  if (hasMoved || items.some((item) => item.isSelected)) await sender.send(records, upTo)
+  for (const [partition, one] of next) progress.set(partition, one)
 }
 
 /**

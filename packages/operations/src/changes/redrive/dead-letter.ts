@@ -1,6 +1,6 @@
 /** Reads the headers of the dead-letter records of share groups (KIP-1191) and streams applications (KIP-1034). */
 import type { ConsumerRecord } from '@kavka/client'
-import { HEADER_PREFIX } from '../partition/dead-letters/dead-letter-records.ts'
+import { DLQ_HEADER_PREFIX as HEADER_PREFIX } from '@kavka/protocol'
 
 const STREAMS_PREFIX = '__streams.errors.'
 
@@ -12,6 +12,12 @@ function prefixOf(headers: ConsumerRecord['headers']): string {
 
 export function isFromStreams({ headers }: Pick<ConsumerRecord, 'headers'>): boolean {
   return prefixOf(headers) === STREAMS_PREFIX
+}
+
+/** The share group that failed to process the record. The records of streams applications name no group. */
+export function groupOf(record: Pick<ConsumerRecord, 'headers'>): string | null {
+  if (isFromStreams(record)) return null
+  return record.headers.findLast(({ key }) => key === `${HEADER_PREFIX}group`)?.value?.toString() ?? null
 }
 
 /** A record of a streams application's `lateRecordTopic` names its origin, but no exception. */

@@ -1,10 +1,20 @@
-import { ClientError, listOffsets, OffsetTime } from '@kavka/client'
+/** The members, offsets and lag of a group. Only its `report` needs more than Kafka's APIs. */
+import {
+  BrokerError,
+  ClientError,
+  describeShareGroupOffsets,
+  fetchCommitted,
+  listGroups,
+  listOffsets,
+  OffsetTime,
+} from '@kavka/client'
 import type { DescribedGroup, KafkaClient } from '@kavka/client'
-import { brokerReport } from '@kavka/operations'
+import { similarNames } from '@kavka/kernel'
 import type { GroupDetailReport, TopicPartition } from '@kavka/protocol'
-import { offsetsBetween } from '@kavka/protocol'
-import { groupDetails } from './group-types.ts'
-import type { GroupDetails } from './group-types.ts'
+import { ErrorCode, offsetsBetween, topicPartitionName as keyOf } from '@kavka/protocol'
+import { brokerReport } from '../admin/broker-report.ts'
+import { groupMembership } from './group-membership.ts'
+import type { GroupMembership } from './group-membership.ts'
 
 /**
  * A partition of a topic that the group uses. The group uses a topic if it subscribes to the topic, is assigned the
@@ -21,19 +31,20 @@ export interface PartitionLag extends TopicPartition {
   readonly host: string | null
 }
 
-export interface GroupLag extends GroupDetails, Pick<DescribedGroup, 'groupId' | 'coordinator'> {
+export interface GroupLag extends GroupMembership, Pick<DescribedGroup, 'groupId' | 'coordinator'> {
   readonly partitions: readonly PartitionLag[]
   /** Null if the coordinator is Apache Kafka or an earlier version of Kavka. */
   readonly report: GroupDetailReport | null
 }
 
-export async function describeGroup(client: KafkaClient, groupId: string): Promise<GroupLag> {
-  const group = await groupDetails(client, groupId)
+export async function describeGroupLag(client: KafkaClient, groupId: string): Promise<GroupLag> {
+  const group = await membershipOfAnyType(client, groupId)
+  const stored = await offsetsOf(client, groupId, group.type)
   const coordinatorId = await client.coordinatorOf({ type: 'group', key: groupId })
-  const offsets = new Map(group.offsets.map((one) => [keyOf(one), one]))
+  const offsets = new Map(stored.map((one) => [keyOf(one), one]))
   const assigned = group.members.flatMap((member) => member.assignment.map((one) => ({ ...one, member })))
   const owners = Map.groupBy(assigned, keyOf)
-  const used = [...group.offsets, ...assigned]
+  const used = [...stored, ...assigned]
   // Partitions without a committed offset matter most. Consumers start these partitions at the auto.offset.reset
   // position and may skip records.
   const topics = [...new Set([...used.map(({ topic }) => topic), ...group.subscribedTopics])]
@@ -73,13 +84,39 @@ export async function describeGroup(client: KafkaClient, groupId: string): Promi
         end,
         lag: lag ?? (offset === null || end === null ? null : offsetsBetween(offset, end, ends[index]!.value?.gaps)),
         lagSeconds: offset === null ? null : (ages.get(keyOf(one)) ?? null),
-        member: members?.map(({ memberId }) => memberId).join() ?? null,
+        member: members?.map(({ id }) => id).join() ?? null,
         host: members?.map(({ host }) => host).join() ?? null,
       }
     }),
   }
 }
 
-function keyOf({ topic, partition }: TopicPartition): string {
-  return `${topic}-${partition}`
+async function membershipOfAnyType(client: KafkaClient, groupId: string): Promise<GroupMembership> {
+  try {
+    return await groupMembership(client, groupId, 'consumer')
+  } catch (error) {
+    if (!(error instanceof BrokerError) || error.code !== ErrorCode.GROUP_ID_NOT_FOUND) throw error
+  }
+  const groups = await listGroups(client)
+  const type = groups.find((group) => group.groupId === groupId)?.type.toLowerCase()
+  if (type === 'share' || type === 'streams') return groupMembership(client, groupId, type)
+  const near = similarNames(
+    groupId,
+    groups.map((group) => group.groupId),
+  )
+  const hint = near.length > 0 ? `. Did you mean ${near.join(' or ')}?` : ''
+  throw new BrokerError(ErrorCode.GROUP_ID_NOT_FOUND, `group ${groupId} does not exist${hint}`)
+}
+
+/** A share group has start offsets, and its broker reports the lag without the acknowledged records. */
+async function offsetsOf(
+  client: KafkaClient,
+  groupId: string,
+  type: GroupMembership['type'],
+): Promise<readonly (TopicPartition & { readonly offset: number; readonly lag?: number | null })[]> {
+  if (type !== 'share') return fetchCommitted(client, groupId, null)
+  const offsets = await describeShareGroupOffsets(client, groupId, { isComplete: true })
+  return offsets.flatMap(({ topic, partition, startOffset, lag }) =>
+    startOffset === null ? [] : { topic, partition, offset: startOffset, lag },
+  )
 }

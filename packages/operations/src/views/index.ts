@@ -1,0 +1,7 @@
+export { listFromCoordinators, unavailableCoordinators } from './partial-lists.ts'
+export type { PartialList } from './partial-lists.ts'
+export { describeGroupLag } from './group-lag.ts'
+export type { GroupLag } from './group-lag.ts'
+export { groupMembership } from './group-membership.ts'
+export type { GroupMembership } from './group-membership.ts'
+export { totalLags } from './total-lags.ts'
