@@ -3,7 +3,7 @@ import { ConfigResourceType } from '@kavka/protocol'
 import type { DescribeConfigsResponse } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { throwFirstError } from '../errors.ts'
-import type { AdminOptions } from './admin-options.ts'
+import type { AdminOptions, WriteOptions } from './admin-options.ts'
 
 export interface ConfigResource {
   readonly type: ConfigResourceType
@@ -53,16 +53,30 @@ export async function alterConfigs(
   changes: readonly ConfigChange[],
   options: AdminOptions = {},
 ): Promise<void> {
-  const configs = changes.map(([name, value]) => ({
-    name,
-    value,
-    configOperation: value === null ? OPERATION.DELETE : OPERATION.SET,
+  throwFirstError(await alterManyConfigs(client, [{ ...resource, changes }], options))
+}
+
+/** Returns one outcome for each resource. A resource of one broker must be the only one. */
+export async function alterManyConfigs(
+  client: KafkaClient,
+  wanted: readonly (ConfigResource & { readonly changes: readonly ConfigChange[] })[],
+  options: WriteOptions = {},
+) {
+  const resources = wanted.map(({ type, name: resourceName, changes }) => ({
+    resourceType: type,
+    resourceName,
+    configs: changes.map(([name, value]) => ({
+      name,
+      value,
+      configOperation: value === null ? OPERATION.DELETE : OPERATION.SET,
+    })),
   }))
-  const request = { resources: [{ resourceType: resource.type, resourceName: resource.name, configs }] }
-  const { responses } = await (isOfOneBroker(resource)
-    ? client.toBroker(Number(resource.name), 'IncrementalAlterConfigs', request, options)
-    : client.toController('IncrementalAlterConfigs', request, options))
-  throwFirstError(responses)
+  const request = { resources, validateOnly: options.validateOnly ?? false }
+  const broker = wanted.find(isOfOneBroker)
+  const { responses } = await (broker === undefined
+    ? client.toController('IncrementalAlterConfigs', request, options)
+    : client.toBroker(Number(broker.name), 'IncrementalAlterConfigs', request, options))
+  return responses
 }
 
 /** Only the broker itself knows its static settings and its loggers. */

@@ -1,7 +1,9 @@
 /** Creates, expands and deletes topics. Each function returns one outcome for each topic. */
+import { ZERO_UUID } from '@kavka/protocol'
+import type { Uuid } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { brokerTimeoutMs } from './admin-options.ts'
-import type { AdminOptions } from './admin-options.ts'
+import type { AdminOptions, WriteOptions } from './admin-options.ts'
 
 /** One replica list for each partition. Without it, the controller chooses the replicas. */
 type Assignment = readonly (readonly number[])[]
@@ -17,7 +19,7 @@ export interface NewTopic {
 const BROKER_DEFAULT = -1
 const TOPIC_IDS_SINCE = 6
 
-export async function createTopics(client: KafkaClient, wanted: readonly NewTopic[], options: AdminOptions = {}) {
+export async function createTopics(client: KafkaClient, wanted: readonly NewTopic[], options: WriteOptions = {}) {
   const topics = wanted.map(({ name, partitions, replicationFactor, assignment = [], configs = {} }) => ({
     name,
     numPartitions: partitions ?? BROKER_DEFAULT,
@@ -25,7 +27,7 @@ export async function createTopics(client: KafkaClient, wanted: readonly NewTopi
     assignments: assignment.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds })),
     configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
   }))
-  const request = { topics, timeoutMs: brokerTimeoutMs(client, options) }
+  const request = { topics, timeoutMs: brokerTimeoutMs(client, options), validateOnly: options.validateOnly ?? false }
   return (await client.toController('CreateTopics', request, options)).topics
 }
 
@@ -33,20 +35,28 @@ export async function createTopics(client: KafkaClient, wanted: readonly NewTopi
 export async function createPartitions(
   client: KafkaClient,
   wanted: readonly { readonly name: string; readonly count: number; readonly assignment?: Assignment | undefined }[],
-  options: AdminOptions = {},
+  options: WriteOptions = {},
 ) {
   const topics = wanted.map(({ name, count, assignment }) => ({
     name,
     count,
     assignments: assignment?.map((brokerIds) => ({ brokerIds })) ?? null,
   }))
-  const request = { topics, timeoutMs: brokerTimeoutMs(client, options) }
+  const request = { topics, timeoutMs: brokerTimeoutMs(client, options), validateOnly: options.validateOnly ?? false }
   return (await client.toController('CreatePartitions', request, options)).results
 }
 
-export async function deleteTopics(client: KafkaClient, names: readonly string[], options: AdminOptions = {}) {
+/** A topic with an ID is deleted by that ID if the broker supports it, so that a later topic of its name is safe. */
+export async function deleteTopics(
+  client: KafkaClient,
+  wanted: readonly (string | { readonly name: string; readonly topicId: Uuid })[],
+  options: AdminOptions = {},
+) {
+  const topics = wanted.map((one) => (typeof one === 'string' ? { name: one, topicId: ZERO_UUID } : one))
   const request = (version: number) => ({
-    ...(version >= TOPIC_IDS_SINCE ? { topics: names.map((name) => ({ name })) } : { topicNames: names }),
+    ...(version >= TOPIC_IDS_SINCE
+      ? { topics: topics.map(({ name, topicId }) => ({ name: topicId === ZERO_UUID ? name : null, topicId })) }
+      : { topicNames: topics.map(({ name }) => name) }),
     timeoutMs: brokerTimeoutMs(client, options),
   })
   return (await client.toController('DeleteTopics', request, options)).responses

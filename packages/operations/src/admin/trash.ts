@@ -38,9 +38,11 @@ async function requestTrash<Name extends 'ListTrash' | 'RestoreTopic' | 'PurgeTo
   client: KafkaClient,
   name: Name,
   body: RequestBody<Name>,
+  options: { readonly timeoutMs?: number } = {},
 ): Promise<ResponseOf<Name>> {
   try {
     const response = await client.toController(name, body, {
+      ...options,
       errorOf: ({ errorCode }) => (errorCode === ErrorCode.NOT_CONTROLLER ? errorCode : ErrorCode.NONE),
     })
     if (response.errorCode !== ErrorCode.UNSUPPORTED_VERSION || response.errorMessage !== null) return response
@@ -58,8 +60,11 @@ export function trashDisabledReason({ retentionMs, outdatedNodeId }: TrashListin
   return 'The trash is disabled. Enable it with `kavka config set broker all kavka.topic.trash.retention.ms=1d`'
 }
 
-export async function listTrash(client: KafkaClient): Promise<TrashListing> {
-  const { errorCode, errorMessage, ...listing } = await requestTrash(client, 'ListTrash', {})
+export async function listTrash(
+  client: KafkaClient,
+  options: { readonly timeoutMs?: number } = {},
+): Promise<TrashListing> {
+  const { errorCode, errorMessage, ...listing } = await requestTrash(client, 'ListTrash', {}, options)
   throwUnlessNone(errorCode, errorMessage)
   return listing
 }

@@ -49,3 +49,8 @@ async function missingTopicError(client: KafkaClient, name: string, code: number
   const hint = near.length > 0 ? `. Did you mean ${near.join(' or ')}?` : ''
   return new BrokerError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${name} does not exist${hint}`)
 }
+
+/** `topic orders`, or `3 topics`. */
+export function topicsText(names: readonly string[]): string {
+  return names.length === 1 ? `topic ${names[0]}` : `${names.length} topics`
+}

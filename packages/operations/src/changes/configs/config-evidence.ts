@@ -1,0 +1,131 @@
+/** Reads what a change of settings affects. */
+import { BrokerError } from '@kavka/client'
+import type { KafkaClient } from '@kavka/client'
+import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
+import { backupRequest } from '../../admin/backup-request.ts'
+import { trashRetentionMsOf } from '../topics/delete-topics.ts'
+import { READ_TIMEOUT } from '../topics/existing-topics.ts'
+import { nullIfFailed } from '../topics/topic-batches.ts'
+import { NO_READERS, topicReaders } from '../topics/topic-readers.ts'
+import type { TopicReaders } from '../topics/topic-readers.ts'
+import { readLosses, RETENTION_KEYS, tighteningOf } from './retention-loss.ts'
+import type { RetentionLoss, Tightening } from './retention-loss.ts'
+import { describeSettings, sourceOf } from './setting-changes.ts'
+import type { ResourceSettings, Setting } from './setting-changes.ts'
+import { BACKUP_RETENTION, TRASH_RETENTION } from './setting-risks.ts'
+import type { RiskEvidence } from './setting-risks.ts'
+
+export interface DescribedResource extends ResourceSettings {
+  /** Empty unless the resource is a topic that the principal may describe. */
+  readonly topicId: string
+  /** Null if they could not be read. */
+  readonly settings: readonly Setting[] | null
+}
+
+export interface ConfigImpact extends RiskEvidence {
+  readonly losses: readonly RetentionLoss[]
+  readonly readers: TopicReaders
+  readonly unknown: readonly string[]
+}
+
+export const NO_IMPACT: ConfigImpact = {
+  losses: [],
+  readers: NO_READERS,
+  unknown: [],
+  trashRetentionMs: null,
+  restorePointAgesMs: null,
+}
+
+const TOPIC_KEYS = Object.keys(RETENTION_KEYS)
+
+export async function describeResources(
+  client: KafkaClient,
+  resources: readonly ResourceSettings[],
+): Promise<readonly DescribedResource[]> {
+  const topics = resources.filter(isTopic).map(({ name }) => name)
+  const running = (await client.refresh(topics)).brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
+  const others = resources.filter((resource) => !isBroker(resource))
+  const described = await describeSettings(
+    client,
+    others.map((one) => ({ ...one, keys: [...Object.keys(one.configs), ...(isTopic(one) ? TOPIC_KEYS : [])] })),
+  )
+  const settings = new Map(others.map((resource, index) => [resource, described[index]!]))
+  for (const resource of resources.filter(isBroker)) {
+    // A request to a stopped broker would wait until it times out.
+    if (resource.name !== '' && !running.includes(Number(resource.name))) {
+      const text = `Broker ${resource.name} is not running; running brokers: ${running.join(', ')}`
+      throw new BrokerError(ErrorCode.BROKER_NOT_AVAILABLE, text)
+    }
+    // The cluster-wide resource lists only its overrides. A broker also lists the values behind them.
+    const broker = resource.name === '' ? running[0] : Number(resource.name)
+    if (broker === undefined) continue
+    const [own] = await describeSettings(client, [{ ...resource, name: String(broker), keys: null }], broker)
+    settings.set(resource, own!)
+  }
+  return resources.map((resource) => ({
+    ...resource,
+    topicId: (isTopic(resource) ? client.cluster.topic(resource.name)?.topicId : null) ?? '',
+    settings: settings.get(resource) ?? null,
+  }))
+}
+
+export async function readImpact(client: KafkaClient, resources: readonly DescribedResource[]): Promise<ConfigImpact> {
+  const tightenings = resources
+    .filter(isTopic)
+    .flatMap((topic) => tighteningOf(topic.name, topic.settings, sourceOf(topic), topic.configs) ?? [])
+  const brokers = resources.filter(isBroker)
+  const inherited = await Promise.all(brokers.map((broker) => inheritedTightenings(client, broker)))
+  const all = [...tightenings, ...inherited.flatMap((one) => one.tightenings)]
+  const names = all.map(({ topic }) => topic)
+  const isChanged = (key: string) => brokers.some(({ configs }) => key in configs)
+  const [losses, readers, trashRetentionMs, restorePointAgesMs] = await Promise.all([
+    readLosses(client, all),
+    all.length > 0 ? topicReaders(client, names) : NO_READERS,
+    isChanged(TRASH_RETENTION) ? trashRetentionMsOf(client) : null,
+    isChanged(BACKUP_RETENTION) ? restorePointAges(client).catch(nullIfFailed) : null,
+  ])
+  return { losses, readers, trashRetentionMs, restorePointAgesMs, unknown: inherited.flatMap((one) => one.unknown) }
+}
+
+/** A broker's default applies to every topic without an override. */
+async function inheritedTightenings(
+  client: KafkaClient,
+  resource: ResourceSettings,
+): Promise<{ readonly tightenings: readonly Tightening[]; readonly unknown: readonly string[] }> {
+  const entries = Object.entries(RETENTION_KEYS).filter(([, brokerKey]) => brokerKey in resource.configs)
+  if (entries.length === 0) return { tightenings: [], unknown: [] }
+  const changes = Object.fromEntries(entries.map(([topicKey, brokerKey]) => [topicKey, resource.configs[brokerKey]]))
+  const broker = resource.name === '' ? undefined : Number(resource.name)
+  const names = (await client.refresh('all')).topics
+    .filter(({ partitions }) => broker === undefined || partitions.some((one) => one.replicaNodes.includes(broker)))
+    .flatMap(({ name }) => name ?? [])
+    .toSorted()
+  const topics = names.map((name) => ({ type: ConfigResourceType.TOPIC, name, keys: TOPIC_KEYS }))
+  const described = await describeSettings(client, topics, broker)
+  const hidden = described.filter((settings) => settings === null).length
+  return {
+    tightenings: names.flatMap(
+      (name, index) => tighteningOf(name, described[index]!, sourceOf(resource), changes) ?? [],
+    ),
+    unknown:
+      hidden === 0 ? [] : [`The settings of ${hidden} of the topics could not be read. They may have overrides.`],
+  }
+}
+
+async function restorePointAges(client: KafkaClient): Promise<readonly number[]> {
+  const { nowMs, backups } = await backupRequest(
+    client,
+    'DescribeBackup',
+    { from: null, allPoints: true },
+    READ_TIMEOUT,
+  )
+  return backups.flatMap(({ points }) => points.map(({ timeMs }) => nowMs - timeMs))
+}
+
+function isTopic({ type }: ResourceSettings): boolean {
+  return type === ConfigResourceType.TOPIC
+}
+
+export function isBroker({ type }: Pick<ResourceSettings, 'type'>): boolean {
+  return type === ConfigResourceType.BROKER
+}

@@ -1,0 +1,3 @@
+export { alterConfigsChange } from './alter-configs.ts'
+export type { ConfigAlteration } from './alter-configs.ts'
+export type { ResourceSettings } from './setting-changes.ts'

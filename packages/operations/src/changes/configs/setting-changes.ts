@@ -1,0 +1,73 @@
+/** Reads settings with the values behind them, and computes the value that a change makes effective. */
+import type { ConfigEntry, ConfigResource, KafkaClient } from '@kavka/client'
+import { UNIT_MS } from '@kavka/kernel'
+import { ConfigResourceType } from '@kavka/protocol'
+import { READ_TIMEOUT } from '../topics/existing-topics.ts'
+import { isFailure, nullIfFailed } from '../topics/topic-batches.ts'
+
+export interface ResourceSettings extends ConfigResource {
+  /** Values can have units, such as `7d`. Null removes the override. */
+  readonly configs: Readonly<Record<string, string | null>>
+}
+
+export type Setting = Pick<ConfigEntry, 'name' | 'value' | 'configSource'> & {
+  /** Starts with the effective value. */
+  readonly synonyms: readonly { readonly name: string; readonly value: string | null; readonly source: number }[]
+}
+
+/** Kafka's config sources, in the order of their precedence. Only the source of a group has a number out of order. */
+export const SOURCE = { topic: 1, broker: 2, cluster: 3, default: 5, group: 8 } as const
+
+const RESOURCES_PER_REQUEST_MAX = 250
+
+export function resourceText({ type, name }: ConfigResource): string {
+  if (type === ConfigResourceType.TOPIC) return `topic ${name}`
+  if (type === ConfigResourceType.GROUP) return `group ${name}`
+  return name === '' ? 'all brokers' : `broker ${name}`
+}
+
+export function sourceOf({ type, name }: ConfigResource): number {
+  if (type === ConfigResourceType.TOPIC) return SOURCE.topic
+  if (type === ConfigResourceType.GROUP) return SOURCE.group
+  return name === '' ? SOURCE.cluster : SOURCE.broker
+}
+
+/** Returns the effective value after `value` is set or removed at `source`. Null if it is unknown or there is none. */
+export function valueAfter(setting: Setting | undefined, source: number, value: string | null): string | null {
+  if (setting === undefined) return value
+  const isOverridden = source !== SOURCE.group && setting.configSource < source
+  if (isOverridden || (value === null && setting.configSource !== source)) return setting.value
+  if (value !== null) return value
+  const fallback = setting.synonyms.find((one) => one.source !== source && one.value !== null)
+  if (fallback === undefined) return null
+  const factor = fallback.name.endsWith('.hours') ? UNIT_MS.h : fallback.name.endsWith('.minutes') ? UNIT_MS.m : 1
+  if (factor === 1 || !setting.name.endsWith('.ms')) return fallback.value
+  return String(Math.max(-1, Number(fallback.value) * factor))
+}
+
+/** Returns the settings of each resource, or null if they cannot be read. `keys` is null for all settings. */
+export async function describeSettings(
+  client: KafkaClient,
+  resources: readonly (ConfigResource & { readonly keys: readonly string[] | null })[],
+  broker?: number,
+): Promise<readonly (readonly Setting[] | null)[]> {
+  const described = new Map<string, readonly Setting[]>()
+  const options = READ_TIMEOUT
+  for (let start = 0; start < resources.length; start += RESOURCES_PER_REQUEST_MAX) {
+    const request = {
+      resources: resources
+        .slice(start, start + RESOURCES_PER_REQUEST_MAX)
+        .map(({ type, name, keys }) => ({ resourceType: type, resourceName: name, configurationKeys: keys })),
+      includeSynonyms: true,
+    }
+    const response = await (
+      broker === undefined
+        ? client.toAnyBroker('DescribeConfigs', request, options)
+        : client.toBroker(broker, 'DescribeConfigs', request, options)
+    ).catch(nullIfFailed)
+    if (response === null) break
+    for (const result of response.results)
+      if (!isFailure(result)) described.set(`${result.resourceType} ${result.resourceName}`, result.configs)
+  }
+  return resources.map(({ type, name }) => described.get(`${type} ${name}`) ?? null)
+}

@@ -1,0 +1,118 @@
+/** Deletes topics, to the trash or for good. */
+import { BrokerError, deleteTopics } from '@kavka/client'
+import type { KafkaClient } from '@kavka/client'
+import { formatDuration } from '@kavka/kernel'
+import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
+import type { Uuid } from '@kavka/protocol'
+import { listTrash, purgeTopic, trashDisabledReason } from '../../admin/trash.ts'
+import type { Change } from '../change.ts'
+import type { Effect } from '../plan.ts'
+import { existingTopics, READ_TIMEOUT, topicsText } from './existing-topics.ts'
+import { countRecords, isComplete, recordsText, totalRecords, uncountedTexts } from './record-counts.ts'
+import type { PartitionCount } from './record-counts.ts'
+import { batchesOf, isFailure, nullIfFailed, sendBatches } from './topic-batches.ts'
+import type { BatchOptions, NamedOutcome } from './topic-batches.ts'
+import { NO_READERS, readerEffects, topicReaders } from './topic-readers.ts'
+import type { TopicReaders } from './topic-readers.ts'
+
+export interface TopicDeletion extends BatchOptions {
+  readonly topics: readonly string[]
+  /** Erases the topics instead of keeping them in the trash. */
+  readonly purge?: boolean | undefined
+}
+
+interface DeletedTopic {
+  readonly name: string
+  /** Zero if the principal may not describe the topic. Delete on the cluster still lets it delete by name. */
+  readonly topicId: Uuid
+}
+
+export interface TopicDeletionEvidence {
+  readonly topics: readonly DeletedTopic[]
+  /** 0 if the records are not kept, and null if that is unknown. */
+  readonly trashRetentionMs: number | null
+  readonly counts: readonly PartitionCount[]
+  readonly readers: TopicReaders
+}
+
+/** The retention is a step, so that a plan that promised the trash is outdated once the trash is disabled. */
+type Steps = Pick<TopicDeletionEvidence, 'topics' | 'trashRetentionMs'>
+
+export const deleteTopicsChange: Change<TopicDeletion, TopicDeletionEvidence, Steps, readonly NamedOutcome[]> = {
+  async read(client, input, isShown) {
+    const names = [...new Set(input.topics)]
+    const { topics: listed } = await client.refresh(names)
+    const denied = listed.filter(({ errorCode }) => errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+    const visible = names.filter((name) => !denied.some((topic) => topic.name === name))
+    const views = await existingTopics(client, visible)
+    const ids = new Map(views.map(({ name, topicId }) => [name, topicId]))
+    const [trashRetentionMs, counts, readers] = await Promise.all([
+      input.purge === true ? 0 : trashRetentionMsOf(client),
+      isShown ? countRecords(client, views) : [],
+      isShown && names.length > 0 ? topicReaders(client, names) : NO_READERS,
+    ])
+    const topics = names.map((name) => ({ name, topicId: ids.get(name) ?? ZERO_UUID }))
+    return { topics, trashRetentionMs, counts, readers }
+  },
+
+  plan({ purge }, { topics, trashRetentionMs, counts, readers }) {
+    const countsByTopic = Map.groupBy(counts, ({ topic }) => topic)
+    const unknownTrash = 'The state of the trash could not be read. The records may be erased for good.'
+    return {
+      summary: `Delete ${topicsText(topics.map(({ name }) => name))}${purge === true ? ' permanently' : ''}`,
+      targets: topics.map(({ name, topicId }) => ({ type: 'topic', name, id: topicId })),
+      effects: topics.flatMap(({ name }) => [
+        effectOf(name, countsByTopic.get(name) ?? [], trashRetentionMs, purge === true),
+        ...readerEffects(readers, name),
+      ]),
+      unknown: [...(trashRetentionMs === null ? [unknownTrash] : []), ...uncountedTexts(counts), ...readers.unknown],
+      refusals: [],
+      steps: { topics, trashRetentionMs },
+    }
+  },
+
+  apply: (client, { topics }, input) =>
+    sendBatches(batchesOf(topics), input, 'Failed to delete topic', async (batch, options) => {
+      const responses = await deleteTopics(client, batch, options)
+      const outcomes = batch.map(async ({ name, topicId }): Promise<NamedOutcome> => {
+        const response = responses.find(
+          (one) => one.name === name || (topicId !== ZERO_UUID && one.topicId === topicId),
+        )
+        if (response === undefined || response.errorCode === ErrorCode.UNKNOWN_TOPIC_ID)
+          return { name, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: null }
+        if (isFailure(response) || input.purge !== true) return { ...response, name }
+        const purged = await purgeTopic(client, topicId === ZERO_UUID ? response.topicId : topicId)
+        const reason = new BrokerError(purged.errorCode, purged.errorMessage).message
+        return {
+          ...purged,
+          name,
+          errorMessage: isFailure(purged) ? `deleted, but still in the trash: ${reason}` : null,
+        }
+      })
+      return Promise.all(outcomes)
+    }),
+}
+
+/** Returns 0 if the trash is disabled or the cluster has none, and null if that is unknown. */
+export async function trashRetentionMsOf(client: KafkaClient): Promise<number | null> {
+  try {
+    const listing = await listTrash(client, READ_TIMEOUT)
+    return trashDisabledReason(listing) === null ? listing.retentionMs : 0
+  } catch (error) {
+    return error instanceof BrokerError && error.code === ErrorCode.UNSUPPORTED_VERSION ? 0 : nullIfFailed(error)
+  }
+}
+
+function effectOf(name: string, counts: readonly PartitionCount[], keptMs: number | null, isPurged: boolean): Effect {
+  const what = `topic ${name} with ${recordsText(counts)}`
+  const count = counts.length > 0 && isComplete(counts) ? { count: totalRecords(counts) } : {}
+  if (keptMs === null) return { kind: 'deletes', text: `Deletes ${what}.`, ...count }
+  if (keptMs > 0) {
+    const text = `Moves ${what} to the trash. It can be restored for ${formatDuration(keptMs)}, unless a disk runs low.`
+    return { kind: 'deletes', text, ...count }
+  }
+  const reason = isPurged
+    ? 'Restore points of a backup keep the records until they expire.'
+    : 'The trash is not enabled.'
+  return { kind: 'erases', text: `Erases ${what} for good. ${reason}`, ...count }
+}
