@@ -8,6 +8,9 @@ export type TrashNote =
 
 export type TrashedTopicSummary = Omit<ListTrashResponseTopic, 'unknownTags'>
 
+/** A restore creates all partitions in one atomic batch, which must fit into one entry of the metadata log. */
+export const TRASHED_TOPIC_PARTITIONS_MAX = 10_000
+
 export function updateTrashRequest(notes: readonly TrashNote[]): UpdateTrashRequest {
   return {
     reports: notes.filter((note) => note.kind === 'trash-report'),

@@ -88,7 +88,7 @@ test('creates, uses and deletes a topic and a group', async () => {
     await run('group delete shop late')
     await run('topic delete orders --yes')
     const { code, err } = await kavka(environment, ['topic', 'describe', 'orders'])
-    expect([code, err]).toEqual([1, 'kavka: topic orders does not exist\n'])
+    expect([code, err]).toEqual([1, 'kavka: Topic orders does not exist\n'])
   } finally {
     await cluster.dispose()
     rmSync(home, { recursive: true })
@@ -193,14 +193,14 @@ test('errors for common mistakes name the cause and the fix', async () => {
     expect((await kavka(environment, ['group', 'describe', 'workers'])).out).toMatch(/^type +share$/m)
     expect(await errorOf('config set topic nope retention.ms=3')).toMatch(/^kavka: nope: ./)
     expect(await errorOf('config list topic nope')).toBe('kavka: nope: the topic or partition does not exist\n')
-    expect(await errorOf('config list broker 7')).toBe('kavka: broker 7 is not running; running brokers: 1\n')
+    expect(await errorOf('config list broker 7')).toBe('kavka: Broker 7 is not running; running brokers: 1\n')
     const misspelled = 'config set broker all log.retention.mss=3600000 log.retention.ms=3600000'
     expect(await errorOf(misspelled)).toContain(
-      'unknown broker setting log.retention.mss (did you mean log.retention.ms?)',
+      'Unknown broker setting log.retention.mss (did you mean log.retention.ms?)',
     )
     expect((await kavka(environment, ['config', 'list', 'broker', 'all'])).out).not.toContain('log.retention')
     expect((await kavka(environment, [...misspelled.split(' '), '--force'])).code).toBe(0)
-    expect(await errorOf(misspelled)).toContain('unknown broker setting')
+    expect(await errorOf(misspelled)).toContain('Unknown broker setting')
     expect(await errorOf('config set broker 1 listener.name.plaintext.max.conections=9')).toContain(
       'did you mean max.connections',
     )
@@ -208,7 +208,7 @@ test('errors for common mistakes name the cause and the fix', async () => {
       '(info, health, rebalance, grow, upgrade) nor an existing directory',
     )
     expect(await errorOf('config set broker 7 log.retention.ms=3600000')).toBe(
-      'kavka: broker 7 is not running; running brokers: 1\n',
+      'kavka: Broker 7 is not running; running brokers: 1\n',
     )
     expect(await errorOf('topic create copied --replication-factor 3')).toContain('copied: ')
     const port = cluster.bootstrap.split(':')[1]!

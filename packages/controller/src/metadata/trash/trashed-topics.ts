@@ -5,6 +5,7 @@ import {
   GROUP_METADATA_TOPIC,
   SHARE_GROUP_STATE_TOPIC,
   TRANSACTION_STATE_TOPIC,
+  TRASHED_TOPIC_PARTITIONS_MAX,
 } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import { topicRulesOf } from '../access/topic-rules.ts'
@@ -24,8 +25,6 @@ import type { TrashEntry } from './trash-part.ts'
 
 const TRASH_RETENTION = 'kavka.topic.trash.retention.ms'
 const NEW_CLUSTER_RETENTION_MS = 24 * 60 * 60 * 1000
-/** A restore creates all partitions in one atomic batch, which must fit into one entry of the metadata log. */
-const TRASHED_PARTITIONS_MAX = 10_000
 /** Every node keeps the rules of every topic in the trash in memory. This is about 1,000 ACLs per operation. */
 const RULES_LENGTH_MAX = 32_768
 const COORDINATOR_TOPICS: readonly string[] = [GROUP_METADATA_TOPIC, TRANSACTION_STATE_TOPIC, SHARE_GROUP_STATE_TOPIC]
@@ -58,7 +57,7 @@ export function trashRecords(context: DecisionContext, topic: TopicImage, nowMs:
   if (retentionMs === 0 || isCoordinatorTopic(topic.name)) return []
   // Deleting a topic cancels its restore from a bucket, and its logs are incomplete.
   if (isLoadingFromBackup(context.image, topic.id)) return []
-  if (topic.partitions.length > TRASHED_PARTITIONS_MAX) return []
+  if (topic.partitions.length > TRASHED_TOPIC_PARTITIONS_MAX) return []
   return [
     {
       kind: 'trashed-topic',

@@ -1,30 +1,27 @@
-import { alterConfigs } from '@kavka/client'
-import type { ConfigResource, KafkaClient } from '@kavka/client'
+import { alterConfigsChange } from '@kavka/operations'
+import type { ResourceSettings } from '@kavka/operations'
 import { ErrorCode } from '@kavka/protocol'
-import { outcomeOf, throwIfFailed } from '../../session/failures.ts'
-import type { CommandResult } from '../../session/session.ts'
-import { requireRunning } from './running-broker.ts'
+import { throwIfFailed } from '../../session/failures.ts'
+import { runChange } from '../../session/run-change.ts'
+import type { ChangeOptions } from '../../session/run-change.ts'
+import { runAndPrint } from '../../session/session.ts'
 
-/** Sets the given keys. A null value deletes the override. */
-export async function changeSettings(
-  client: KafkaClient,
-  resource: ConfigResource,
-  changes: Readonly<Record<string, string | null>>,
-): Promise<CommandResult> {
-  requireRunning(client, resource)
-  const { errorCode, errorMessage } = await outcomeOf(alterConfigs(client, resource, Object.entries(changes)))
-  const isAboutResource =
-    errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || errorCode === ErrorCode.GROUP_AUTHORIZATION_FAILED
-  const about = isAboutResource ? resource.name : Object.keys(changes).join(', ')
-  throwIfFailed(errorCode, errorMessage, about)
-  return {
-    json: changes,
-    text: Object.entries(changes)
-      .map(([key, value]) =>
-        value === null
-          ? `Reset ${key} to its default.\n`
-          : `Set ${key} to ${value === '' ? 'an empty value' : value}.\n`,
+export interface SettingsOptions extends ChangeOptions {
+  readonly force?: true
+}
+
+export function changeSettings(options: SettingsOptions, resource: ResourceSettings): Promise<void> {
+  const input = { resources: [resource], force: options.force, continueOnError: true }
+  return runAndPrint(options, (client) =>
+    runChange(client, options, alterConfigsChange, input, ([outcome]) => {
+      const { errorCode, errorMessage, configs } = outcome!
+      const isAboutResource =
+        errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || errorCode === ErrorCode.GROUP_AUTHORIZATION_FAILED
+      throwIfFailed(errorCode, errorMessage, isAboutResource ? resource.name : Object.keys(configs).join(', '))
+      const lines = Object.entries(configs).map(([key, value]) =>
+        value === null ? `Reset ${key} to its default.\n` : `Set ${key} to ${value || 'an empty value'}.\n`,
       )
-      .join(''),
-  }
+      return { json: configs, text: lines.join('') }
+    }),
+  )
 }

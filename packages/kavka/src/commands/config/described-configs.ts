@@ -1,8 +1,8 @@
 import { BrokerError, describeConfigs } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
+import { requireRunning } from '@kavka/operations'
 import type { ConfigResourceType } from '@kavka/protocol'
 import { asUsageError } from '../../session/failures.ts'
-import { requireRunning } from './running-broker.ts'
 
 export interface DescribedConfig {
   readonly name: string

@@ -1,17 +1,19 @@
 import { Option } from 'commander'
 import type { Command } from 'commander'
-import { ClientError, createTopics, describeConfigs } from '@kavka/client'
+import { ClientError, describeConfigs } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { brokerConfigKeys } from '@kavka/kernel'
-import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
-import { table } from '../../output/table.ts'
-import { appended, clientCommand, pairsOf, wholeNumber } from '../../session/client-options.ts'
-import type { ClientOptions } from '../../session/client-options.ts'
+import { createTopicsChange } from '@kavka/operations'
+import { ConfigResourceType } from '@kavka/protocol'
+import { objectTable } from '../../output/table.ts'
+import { appended, pairsOf, wholeNumber } from '../../session/client-options.ts'
 import { throwIfAnyFailed } from '../../session/failures.ts'
+import { changeCommand, runChange } from '../../session/run-change.ts'
+import type { ChangeOptions } from '../../session/run-change.ts'
 import { runAndPrint } from '../../session/session.ts'
-import { expandUnits } from '../../units.ts'
+import type { CommandResult } from '../../session/session.ts'
 
-interface CreateOptions extends ClientOptions {
+interface CreateOptions extends ChangeOptions {
   readonly partitions?: number
   readonly replicas?: number
   readonly replicationFactor?: number
@@ -20,7 +22,7 @@ interface CreateOptions extends ClientOptions {
 }
 
 export function addCreateTopicCommand(topic: Command): void {
-  clientCommand(topic, 'create <topics...>', 'create topics')
+  changeCommand(topic, 'create <topics...>', 'create topics')
     .option(
       '-p, --partitions <count>',
       "number of partitions (default: the brokers' num.partitions)",
@@ -41,47 +43,36 @@ export function addCreateTopicCommand(topic: Command): void {
     .option('-c, --config <key=value>', 'topic setting, such as retention.ms=7d; may be repeated', appended)
     .option('--if-not-exists', 'skip topics that already exist')
     .action((names: readonly string[], options: CreateOptions) =>
-      runAndPrint(options, async (client) => {
-        const configs = expandUnits(pairsOf(options.config, '--config'))
-        const settings = {
-          partitions: options.partitions,
-          replicationFactor: options.replicas ?? options.replicationFactor,
-          configs,
-        }
-        const topics = await createTopics(
-          client,
-          names.map((name) => ({ name, ...settings })),
-        )
-        const isSkipped = (errorCode: number): boolean =>
-          errorCode === ErrorCode.TOPIC_ALREADY_EXISTS && options.ifNotExists === true
-        throwIfAnyFailed(
-          topics.filter(({ errorCode }) => !isSkipped(errorCode)).map((one) => ({ ...one, about: one.name })),
-          'created',
-        )
-        const rows = topics.map(({ name, errorCode, numPartitions, replicationFactor }) => {
-          const exists = isSkipped(errorCode)
-          return {
-            topic: name,
-            status: exists ? 'exists' : 'created',
-            partitions: exists ? null : numPartitions,
-            replicas: exists ? null : replicationFactor,
-          }
-        })
-        const replicas = rows.find((row) => row.replicas !== null)?.replicas ?? 0
-        // A single node is usually meant to stay one, so it gets no note.
-        const mayGrow = settings.replicationFactor === undefined && replicas > 1 && options.json !== true
-        const wanted = mayGrow ? await defaultFactor(client) : 0
-        const note = `\nNote: The default replication factor is ${wanted}. Kavka adds the missing replicas when more brokers join.\n`
-        return {
-          json: rows,
-          text:
-            table(
-              ['TOPIC', 'STATUS', 'PARTITIONS', 'REPLICAS'],
-              rows.map((row) => Object.values(row)),
-            ) + (wanted > replicas ? note : ''),
-        }
-      }),
+      runAndPrint(options, (client) => create(client, names, options)),
     )
+}
+
+async function create(client: KafkaClient, names: readonly string[], options: CreateOptions): Promise<CommandResult> {
+  const { partitions, ifNotExists, replicas: replicationFactor = options.replicationFactor } = options
+  const configs = pairsOf(options.config, '--config')
+  const topics = names.map((name) => ({ name, partitions, replicationFactor, configs }))
+  let replicas = 0
+  const input = { topics, ifNotExists, continueOnError: true }
+  const result = await runChange(client, options, createTopicsChange, input, (outcomes) => {
+    const attempted = outcomes.filter(({ exists }) => !exists)
+    throwIfAnyFailed(
+      attempted.map((one) => ({ ...one, about: one.name })),
+      'created',
+    )
+    replicas = attempted[0]?.replicationFactor ?? 0
+    const rows = outcomes.map((one) => ({
+      topic: one.name,
+      status: one.exists ? 'exists' : 'created',
+      partitions: one.exists ? null : one.numPartitions,
+      replicas: one.exists ? null : one.replicationFactor,
+    }))
+    return { json: rows, text: objectTable(['TOPIC', 'STATUS', 'PARTITIONS', 'REPLICAS'], rows) }
+  })
+  // A single node is usually meant to stay one, so it gets no note.
+  const mayGrow = replicationFactor === undefined && replicas > 1 && options.json !== true
+  const wanted = mayGrow ? await defaultFactor(client) : 0
+  const note = `\nNote: The default replication factor is ${wanted}. Kavka adds the missing replicas when more brokers join.\n`
+  return wanted > replicas ? { ...result, text: result.text + note } : result
 }
 
 /** Returns 0 if the brokers' settings cannot be read, because the topics were created anyway. */

@@ -1,15 +1,16 @@
 import type { Command } from 'commander'
 import { listOffsets, OffsetTime } from '@kavka/client'
 import type { KafkaClient, TopicView } from '@kavka/client'
+import { counted, existingTopics, numbered } from '@kavka/operations'
 import { ConfigResourceType } from '@kavka/protocol'
 import { section, table } from '../../output/table.ts'
 import { watchableCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
+import { warnOnce } from '../../session/warn-once.ts'
 import { formatSize } from '../../units.ts'
 import { logDirsOf } from '../log-dirs.ts'
 import { describedConfigs } from '../config/described-configs.ts'
-import { existingTopics } from './existing-topics.ts'
 import { remoteSizes } from './tier-sizes.ts'
 
 interface PartitionRow {
@@ -34,9 +35,19 @@ export function addDescribeTopicCommand(topic: Command): void {
   ).action((names: readonly string[], options: ClientOptions) =>
     runAndPrint(options, async (client) => {
       const described = await Promise.all((await existingTopics(client, names)).map((view) => describe(client, view)))
+      warnOfUnknownOffsets(described.flatMap(({ partitions }) => partitions))
       return { json: described, text: described.map(textOf).join('\n') }
     }),
   )
+}
+
+function warnOfUnknownOffsets(partitions: readonly PartitionRow[]): void {
+  const unknown = partitions.filter(({ start, end }) => start === null || end === null)
+  const silent = [...new Set(unknown.flatMap(({ leader }) => leader ?? []))].toSorted((a, b) => a - b)
+  const offline = unknown.filter(({ leader }) => leader === null).length
+  if (silent.length > 0)
+    warnOnce(`${numbered('broker', silent)} did not respond, so some offsets and sizes are unknown`)
+  if (offline > 0) warnOnce(`the offsets and sizes of ${counted(offline, 'offline partition')} are unknown`)
 }
 
 type Described = Awaited<ReturnType<typeof describe>>

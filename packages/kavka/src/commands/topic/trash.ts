@@ -1,12 +1,11 @@
 import type { Command } from 'commander'
-import { listTrash, trashDisabledReason } from '@kavka/operations'
+import { listTrash, timeText, trashDisabledReason } from '@kavka/operations'
 import type { TrashedTopicSummary } from '@kavka/protocol'
 import { table } from '../../output/table.ts'
 import { watchableCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { formatSize } from '../../units.ts'
-import { formatTime } from './trashed-topics.ts'
 
 export function addTrashCommand(topic: Command): void {
   watchableCommand(
@@ -35,8 +34,8 @@ export function addTrashCommand(topic: Command): void {
         row.partitions,
         formatSize(row.sizeBytes),
         ...(hasRemote ? [formatSize(row.remoteBytes ?? null)] : []),
-        formatTime(row.deletedAtMs),
-        formatTime(row.expiresAtMs),
+        timeText(row.deletedAtMs),
+        timeText(row.expiresAtMs),
         row.status,
       ])
       return { json: rows, text: table(['TOPIC', 'ID', 'PARTITIONS', ...sizes, 'DELETED', 'EXPIRES', 'STATUS'], cells) }

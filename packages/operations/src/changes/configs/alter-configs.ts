@@ -47,7 +47,7 @@ export const alterConfigsChange: Change<
   readonly (NamedOutcome & Pick<ResourceSettings, 'configs'>)[]
 > = {
   async read(client, input, isShown) {
-    const resources = await describeResources(client, input.resources.map(expanded))
+    const resources = await describeResources(client, input.resources.map(expanded), input)
     if (!isShown) return { resources, impact: NO_IMPACT, validation: NOT_VALIDATED }
     const [impact, validation] = await Promise.all([
       readImpact(client, resources),

@@ -1,16 +1,18 @@
 /** Reads what a change of settings affects. */
-import { BrokerError } from '@kavka/client'
-import type { KafkaClient } from '@kavka/client'
-import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
+import { ClientError } from '@kavka/client'
+import type { ConfigResource, KafkaClient } from '@kavka/client'
+import { formatDuration, topicConfigKeys, UNIT_MS } from '@kavka/kernel'
+import { ConfigResourceType } from '@kavka/protocol'
 import { backupRequest } from '../../admin/backup-request.ts'
 import { trashRetentionMsOf } from '../topics/delete-topics.ts'
 import { READ_TIMEOUT } from '../topics/existing-topics.ts'
-import { nullIfFailed } from '../topics/topic-batches.ts'
+import { limitOf, nullIfFailed } from '../topics/topic-batches.ts'
+import type { BatchOptions } from '../topics/topic-batches.ts'
 import { NO_READERS, topicReaders } from '../topics/topic-readers.ts'
 import type { TopicReaders } from '../topics/topic-readers.ts'
 import { readLosses, RETENTION_KEYS, tighteningOf } from './retention-loss.ts'
 import type { RetentionLoss, Tightening } from './retention-loss.ts'
-import { describeSettings, sourceOf } from './setting-changes.ts'
+import { describeSettings, SOURCE, sourceOf } from './setting-changes.ts'
 import type { ResourceSettings, Setting } from './setting-changes.ts'
 import { BACKUP_RETENTION, TRASH_RETENTION } from './setting-risks.ts'
 import type { RiskEvidence } from './setting-risks.ts'
@@ -41,9 +43,10 @@ const TOPIC_KEYS = Object.keys(RETENTION_KEYS)
 export async function describeResources(
   client: KafkaClient,
   resources: readonly ResourceSettings[],
+  options: BatchOptions,
 ): Promise<readonly DescribedResource[]> {
   const topics = resources.filter(isTopic).map(({ name }) => name)
-  const running = (await client.refresh(topics)).brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
+  const [first] = (await client.refresh(topics, limitOf(options))).brokers.toSorted((a, b) => a.nodeId - b.nodeId)
   const others = resources.filter((resource) => !isBroker(resource))
   const described = await describeSettings(
     client,
@@ -51,13 +54,9 @@ export async function describeResources(
   )
   const settings = new Map(others.map((resource, index) => [resource, described[index]!]))
   for (const resource of resources.filter(isBroker)) {
-    // A request to a stopped broker would wait until it times out.
-    if (resource.name !== '' && !running.includes(Number(resource.name))) {
-      const text = `Broker ${resource.name} is not running; running brokers: ${running.join(', ')}`
-      throw new BrokerError(ErrorCode.BROKER_NOT_AVAILABLE, text)
-    }
+    requireRunning(client, resource)
     // The cluster-wide resource lists only its overrides. A broker also lists the values behind them.
-    const broker = resource.name === '' ? running[0] : Number(resource.name)
+    const broker = resource.name === '' ? first?.nodeId : Number(resource.name)
     if (broker === undefined) continue
     const [own] = await describeSettings(client, [{ ...resource, name: String(broker), keys: null }], broker)
     settings.set(resource, own!)
@@ -69,12 +68,21 @@ export async function describeResources(
   }))
 }
 
+/** Throws if the resource is a stopped broker, because a request to it would wait until it times out. */
+export function requireRunning(client: KafkaClient, resource: ConfigResource): void {
+  const running = client.cluster.brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
+  if (!isBroker(resource) || resource.name === '' || running.includes(Number(resource.name))) return
+  const text = `Broker ${resource.name} is not running; running brokers: ${running.join(', ')}`
+  throw new ClientError(text)
+}
+
 export async function readImpact(client: KafkaClient, resources: readonly DescribedResource[]): Promise<ConfigImpact> {
+  const fallback = await retentionFallback(client, resources)
   const tightenings = resources
     .filter(isTopic)
-    .flatMap((topic) => tighteningOf(topic.name, topic.settings, sourceOf(topic), topic.configs) ?? [])
+    .flatMap((one) => tighteningOf(one.name, withFallback(one.settings, fallback.ms), sourceOf(one), one.configs) ?? [])
   const brokers = resources.filter(isBroker)
-  const inherited = await Promise.all(brokers.map((broker) => inheritedTightenings(client, broker)))
+  const inherited = await Promise.all(brokers.map((broker) => inheritedTightenings(client, broker, fallback.ms)))
   const all = [...tightenings, ...inherited.flatMap((one) => one.tightenings)]
   const names = all.map(({ topic }) => topic)
   const isChanged = (key: string) => brokers.some(({ configs }) => key in configs)
@@ -84,13 +92,44 @@ export async function readImpact(client: KafkaClient, resources: readonly Descri
     isChanged(TRASH_RETENTION) ? trashRetentionMsOf(client) : null,
     isChanged(BACKUP_RETENTION) ? restorePointAges(client).catch(nullIfFailed) : null,
   ])
-  return { losses, readers, trashRetentionMs, restorePointAgesMs, unknown: inherited.flatMap((one) => one.unknown) }
+  const unknown = [fallback, ...inherited].flatMap((one) => one.unknown)
+  return { losses, readers, trashRetentionMs, restorePointAgesMs, unknown }
+}
+
+/** The synonyms of `retention.ms` omit the brokers' settings in minutes and hours, which an unset can fall back to. */
+async function retentionFallback(
+  client: KafkaClient,
+  resources: readonly ResourceSettings[],
+): Promise<{ readonly ms: number; readonly unknown: readonly string[] }> {
+  const assumedMs = topicConfigKeys.retentionMs.default!
+  const isUnset = resources.some(
+    ({ configs }) => configs['retention.ms'] === null || configs['log.retention.ms'] === null,
+  )
+  const [broker] = client.cluster.brokers
+  if (!isUnset || broker === undefined) return { ms: assumedMs, unknown: [] }
+  const units = { 'log.retention.minutes': UNIT_MS.m, 'log.retention.hours': UNIT_MS.h }
+  const resource = { type: ConfigResourceType.BROKER, name: String(broker.nodeId), keys: Object.keys(units) }
+  const [settings] = await describeSettings(client, [resource], broker.nodeId)
+  for (const [key, unitMs] of Object.entries(units)) {
+    const value = settings?.find(({ name }) => name === key)?.value ?? null
+    if (value !== null) return { ms: Math.max(-1, Number(value) * unitMs), unknown: [] }
+  }
+  const text = `The brokers' log.retention.hours could not be read. The plan assumes ${formatDuration(assumedMs)}.`
+  return { ms: assumedMs, unknown: [text] }
+}
+
+function withFallback(settings: readonly Setting[] | null, retentionMs: number): readonly Setting[] | null {
+  const last = { name: 'log.retention.ms', value: String(retentionMs), source: SOURCE.default }
+  return (
+    settings?.map((one) => (one.name === 'retention.ms' ? { ...one, synonyms: [...one.synonyms, last] } : one)) ?? null
+  )
 }
 
 /** A broker's default applies to every topic without an override. */
 async function inheritedTightenings(
   client: KafkaClient,
   resource: ResourceSettings,
+  fallbackMs: number,
 ): Promise<{ readonly tightenings: readonly Tightening[]; readonly unknown: readonly string[] }> {
   const entries = Object.entries(RETENTION_KEYS).filter(([, brokerKey]) => brokerKey in resource.configs)
   if (entries.length === 0) return { tightenings: [], unknown: [] }
@@ -105,7 +144,8 @@ async function inheritedTightenings(
   const hidden = described.filter((settings) => settings === null).length
   return {
     tightenings: names.flatMap(
-      (name, index) => tighteningOf(name, described[index]!, sourceOf(resource), changes) ?? [],
+      (name, index) =>
+        tighteningOf(name, withFallback(described[index]!, fallbackMs), sourceOf(resource), changes) ?? [],
     ),
     unknown:
       hidden === 0 ? [] : [`The settings of ${hidden} of the topics could not be read. They may have overrides.`],

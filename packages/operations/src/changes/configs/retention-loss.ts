@@ -105,7 +105,7 @@ export function lossEffects(losses: readonly RetentionLoss[]): readonly Effect[]
     limitsText,
   )
   const compacted = losses.filter(({ startsCompaction }) => startsCompaction)
-  const text = `Compaction erases all but the latest record of each key in ${namesText(compacted)}, out of ${recordsText(compacted.flatMap(({ counts }) => counts))}. Records without a key are erased, and rejected from now on.`
+  const text = `Compaction erases all but the latest record of each key in ${namesText(compacted)}, out of ${recordsText(compacted.flatMap(({ counts }) => counts))}. Records without a key are rejected from now on.`
   return [
     ...Array.from(byLimits, ([limits, some]) => retentionEffect(limits, some)),
     ...(compacted.length === 0 ? [] : [{ kind: 'erases', text } as const]),

@@ -1,6 +1,5 @@
 /** Reads settings with the values behind them, and computes the value that a change makes effective. */
 import type { ConfigEntry, ConfigResource, KafkaClient } from '@kavka/client'
-import { UNIT_MS } from '@kavka/kernel'
 import { ConfigResourceType } from '@kavka/protocol'
 import { READ_TIMEOUT } from '../topics/existing-topics.ts'
 import { isFailure, nullIfFailed } from '../topics/topic-batches.ts'
@@ -38,11 +37,10 @@ export function valueAfter(setting: Setting | undefined, source: number, value: 
   const isOverridden = source !== SOURCE.group && setting.configSource < source
   if (isOverridden || (value === null && setting.configSource !== source)) return setting.value
   if (value !== null) return value
-  const fallback = setting.synonyms.find((one) => one.source !== source && one.value !== null)
-  if (fallback === undefined) return null
-  const factor = fallback.name.endsWith('.hours') ? UNIT_MS.h : fallback.name.endsWith('.minutes') ? UNIT_MS.m : 1
-  if (factor === 1 || !setting.name.endsWith('.ms')) return fallback.value
-  return String(Math.max(-1, Number(fallback.value) * factor))
+  // A synonym in minutes or hours has another unit.
+  const isFallback = ({ name, source: other }: Setting['synonyms'][number]) =>
+    other !== source && !/\.(minutes|hours)$/.test(name)
+  return setting.synonyms.find((one) => isFallback(one) && one.value !== null)?.value ?? null
 }
 
 /** Returns the settings of each resource, or null if they cannot be read. `keys` is null for all settings. */

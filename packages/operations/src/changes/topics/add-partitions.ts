@@ -35,10 +35,10 @@ export const addPartitionsChange: Change<
   readonly Expansion[],
   readonly NamedOutcome[]
 > = {
-  async read(client, { topics }, isShown) {
-    const wanted = new Map(topics.map((topic) => [topic.name, topic]))
+  async read(client, input, isShown) {
+    const wanted = new Map(input.topics.map((topic) => [topic.name, topic]))
     const names = [...wanted.keys()]
-    const views = await existingTopics(client, names)
+    const views = await existingTopics(client, names, input)
     const expansions = views.map(({ name, partitions: { length: from } }) => {
       const topic = wanted.get(name)!
       return { name, from, count: Math.min(INT32_MAX, 'count' in topic ? topic.count : from + topic.add) }

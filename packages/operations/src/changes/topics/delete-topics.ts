@@ -2,7 +2,7 @@
 import { BrokerError, deleteTopics } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { formatDuration } from '@kavka/kernel'
-import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
+import { ErrorCode, isInternalTopic, TRASHED_TOPIC_PARTITIONS_MAX, ZERO_UUID } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import { listTrash, purgeTopic, trashDisabledReason } from '../../admin/trash.ts'
 import type { Change } from '../change.ts'
@@ -10,7 +10,7 @@ import type { Effect } from '../plan.ts'
 import { existingTopics, READ_TIMEOUT, topicsText } from './existing-topics.ts'
 import { countRecords, isComplete, recordsText, totalRecords, uncountedTexts } from './record-counts.ts'
 import type { PartitionCount } from './record-counts.ts'
-import { batchesOf, isFailure, nullIfFailed, sendBatches } from './topic-batches.ts'
+import { batchesOf, isFailure, limitOf, nullIfFailed, sendBatches } from './topic-batches.ts'
 import type { BatchOptions, NamedOutcome } from './topic-batches.ts'
 import { NO_READERS, readerEffects, topicReaders } from './topic-readers.ts'
 import type { TopicReaders } from './topic-readers.ts'
@@ -41,10 +41,10 @@ type Steps = Pick<TopicDeletionEvidence, 'topics' | 'trashRetentionMs'>
 export const deleteTopicsChange: Change<TopicDeletion, TopicDeletionEvidence, Steps, readonly NamedOutcome[]> = {
   async read(client, input, isShown) {
     const names = [...new Set(input.topics)]
-    const { topics: listed } = await client.refresh(names)
+    const { topics: listed } = await client.refresh(names, limitOf(input))
     const denied = listed.filter(({ errorCode }) => errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
     const visible = names.filter((name) => !denied.some((topic) => topic.name === name))
-    const views = await existingTopics(client, visible)
+    const views = await existingTopics(client, visible, input)
     const ids = new Map(views.map(({ name, topicId }) => [name, topicId]))
     const [trashRetentionMs, counts, readers] = await Promise.all([
       input.purge === true ? 0 : trashRetentionMsOf(client),
@@ -107,12 +107,17 @@ function effectOf(name: string, counts: readonly PartitionCount[], keptMs: numbe
   const what = `topic ${name} with ${recordsText(counts)}`
   const count = counts.length > 0 && isComplete(counts) ? { count: totalRecords(counts) } : {}
   if (keptMs === null) return { kind: 'deletes', text: `Deletes ${what}.`, ...count }
-  if (keptMs > 0) {
-    const text = `Moves ${what} to the trash. It can be restored for ${formatDuration(keptMs)}, unless a disk runs low.`
-    return { kind: 'deletes', text, ...count }
-  }
   const reason = isPurged
     ? 'Restore points of a backup keep the records until they expire.'
-    : 'The trash is not enabled.'
-  return { kind: 'erases', text: `Erases ${what} for good. ${reason}`, ...count }
+    : bypassReason(name, counts.length, keptMs)
+  if (reason !== null) return { kind: 'erases', text: `Erases ${what} for good. ${reason}`, ...count }
+  const text = `Moves ${what} to the trash. It can be restored for ${formatDuration(keptMs)}, unless a disk runs low.`
+  return { kind: 'deletes', text, ...count }
+}
+
+function bypassReason(name: string, partitions: number, keptMs: number): string | null {
+  if (keptMs === 0) return 'The trash is not enabled.'
+  if (isInternalTopic(name)) return 'The trash does not keep internal topics.'
+  if (partitions <= TRASHED_TOPIC_PARTITIONS_MAX) return null
+  return `The trash does not keep a topic with more than ${TRASHED_TOPIC_PARTITIONS_MAX} partitions.`
 }

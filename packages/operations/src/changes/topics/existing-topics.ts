@@ -11,8 +11,12 @@ import type { Target } from '../plan.ts'
 export const READ_TIMEOUT = { timeoutMs: 5_000 } as const
 
 /** Rejects for an unknown topic, and suggests similar names. */
-export async function existingTopics(client: KafkaClient, names: readonly string[]): Promise<readonly TopicView[]> {
-  const { topics } = await client.refresh(names)
+export async function existingTopics(
+  client: KafkaClient,
+  names: readonly string[],
+  { timeoutMs }: { readonly timeoutMs?: number } = {},
+): Promise<readonly TopicView[]> {
+  const { topics } = await client.refresh(names, timeoutMs === undefined ? {} : { timeoutMs })
   const codes = new Map(topics.map(({ name, errorCode }) => [name, errorCode]))
   const missing = names.find((name) => codes.get(name) !== ErrorCode.NONE || client.cluster.topic(name) === null)
   if (missing !== undefined) throw await missingTopicError(client, missing, codes.get(missing))

@@ -47,14 +47,14 @@ export function batchesOf<Item>(items: readonly Item[], partitionsOf: (item: Ite
 /** `failureText` starts the message of the error, as in "Failed to create topic". */
 export async function sendBatches<Item, Result extends NamedOutcome>(
   batches: readonly (readonly Item[])[],
-  { continueOnError = false, timeoutMs }: BatchOptions,
+  options: BatchOptions,
   failureText: string,
   send: (batch: readonly Item[], options: { readonly timeoutMs?: number }) => Promise<readonly Result[]>,
 ): Promise<readonly Result[]> {
   const outcomes: Result[] = []
   for (const batch of batches) {
-    const results = await send(batch, timeoutMs === undefined ? {} : { timeoutMs })
-    const failed = continueOnError ? undefined : results.find(isFailure)
+    const results = await send(batch, limitOf(options))
+    const failed = options.continueOnError === true ? undefined : results.find(isFailure)
     if (failed !== undefined)
       throw new BrokerError(failed.errorCode, `${failureText} ${failed.name}: ${reasonOf(failed)}`)
     outcomes.push(...results)
@@ -78,6 +78,10 @@ export async function validateBatches<Item>(
 /** `action` is a verb phrase that the name completes, such as "create topic". */
 export function rejectionOf(action: string, outcome: NamedOutcome): Refusal {
   return { code: errorName(outcome.errorCode), text: `Cannot ${action} ${outcome.name}: ${reasonOf(outcome)}` }
+}
+
+export function limitOf({ timeoutMs }: BatchOptions): { readonly timeoutMs?: number } {
+  return timeoutMs === undefined ? {} : { timeoutMs }
 }
 
 export function isFailure({ errorCode }: Outcome): boolean {
