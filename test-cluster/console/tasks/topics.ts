@@ -29,28 +29,77 @@ export const topicTasks: Tasks = {
 
     await admin.follow('Settings')
     await admin.click('Edit retention.ms')
-    await admin.enter({ Value: '7200000' })
+    await admin.enter({ Value: '3d' })
+    await admin.sees(/older than 3 days: none of 1 record/)
+    await admin.enter({ 'Type returns to confirm': 'returns' })
     await admin.submit('Save')
-    await admin.row('retention.ms', '7200000 (2 h)', 'Topic').waitFor()
+    await admin.row('retention.ms', '259200000 (3 days)', 'Topic').waitFor()
 
     await admin.follow('Partitions')
     await admin.click('Add partitions')
+    await admin.sees('About 67% of the keys of returns move')
     await admin.submit('Add')
     await admin.sees('3 × 3')
 
     await admin.click('Delete records')
     await admin.enter({ 'Type returns to confirm': 'returns' })
+    assert.ok(await admin.button('Delete').isDisabled())
+    await admin.enter({ Offset: '5000' })
+    await admin.sees('Offset 5000 is past the end')
+    assert.ok(await admin.button('Delete').isDisabled())
+    await admin.page.getByLabel('Delete before').selectOption('end')
+    await admin.sees('Erases 1 of 1 record')
     await admin.submit('Delete')
     await admin.follow('Records')
     await admin.sees('There are no records to show.')
 
     await admin.click('Delete topic')
+    await admin.sees('Moves topic returns with 0 records to the trash')
     await admin.enter({ 'Type returns to confirm': 'return' })
     assert.ok(await admin.button('Delete').isDisabled())
     await admin.enter({ 'Type returns to confirm': 'returns' })
     await admin.submit('Delete')
     await admin.row('orders').waitFor()
     await admin.row('returns').waitFor({ state: 'detached' })
+  },
+
+  'a topic that was replaced is not deleted, and a deleted topic has no actions': async ({ admin, cluster }) => {
+    const create = () => cluster.api('POST', '/topics', { name: 'leaflets', partitions: 1 })
+    await create()
+    await admin.open('/topics/leaflets/settings')
+    await admin.button('Delete topic').waitFor()
+    await cluster.api('DELETE', '/topics/leaflets')
+    await admin.sees('Topic leaflets does not exist')
+    assert.equal(await admin.button('Delete topic').or(admin.button('Produce')).count(), 0)
+
+    await create()
+    const { id } = (await cluster.api('DELETE', '/dry-run/topics/leaflets')) as { id: string }
+    await cluster.api('DELETE', '/topics/leaflets')
+    await create()
+    await assert.rejects(cluster.api('DELETE', `/topics/leaflets?plan=${id}`), /PLAN_OUTDATED/)
+    await cluster.api('DELETE', '/topics/leaflets')
+  },
+
+  'a dialog cannot be closed while its action runs': async ({ admin, cluster }) => {
+    await cluster.api('POST', '/topics', { name: 'flyers', partitions: 1 })
+    const held = Promise.withResolvers<void>()
+    await admin.page.route('**/api/v1/topics/flyers?plan=*', (route) => held.promise.then(() => route.continue()))
+    try {
+      await admin.open('/topics/flyers')
+      await admin.click('Delete topic')
+      await admin.enter({ 'Type flyers to confirm': 'flyers' })
+      await admin.click('Delete')
+      await admin.button('Working…').waitFor()
+      assert.ok(await admin.button('Cancel').isDisabled())
+      // A browser lets a page veto only the first Escape.
+      for (let count = 0; count < 3; count++) await admin.page.keyboard.press('Escape')
+      assert.ok(await admin.button('Working…').isVisible())
+      held.resolve()
+      await admin.row('orders').waitFor()
+    } finally {
+      held.resolve()
+      await admin.page.unrouteAll()
+    }
   },
 
   'a dialog shows errors, and works with the keyboard alone': async ({ admin }) => {
@@ -73,10 +122,13 @@ export const topicTasks: Tasks = {
       internal: false,
       name: `topic-${index}`,
     }))
-    await admin.page.route('**/api/v1/topics', (route) => route.fulfill({ json: { topics: many } }))
+    await admin.page.route('**/api/v1/topics', (route) =>
+      route.fulfill({ json: { topics: many, unresponsiveBrokers: [3] } }),
+    )
     try {
       await admin.open('/topics')
       await admin.row('topic-0').waitFor()
+      await admin.sees('Broker 3 did not respond')
       assert.ok((await admin.row().count()) < 100)
       await admin.page.locator('.table-scroll').press('End')
       await admin.row('topic-9999').waitFor()

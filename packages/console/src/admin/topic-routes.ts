@@ -1,31 +1,24 @@
-import { createPartitions, createTopics, deleteTopics } from '@kavka/client'
 import { route } from '@kavka/http'
 import type { Route } from '@kavka/http'
-import { deleteRecordsChange } from '@kavka/operations'
+import { addPartitionsChange, createTopicsChange, deleteRecordsChange, deleteTopicsChange } from '@kavka/operations'
 import { authorizedOperations } from '../authorized-operations.ts'
 import type { ConsoleNode } from '../console-node.ts'
 import * as contract from '../contracts/topics.ts'
 import type { TimelineRecorder } from '../overview/timeline-recorder.ts'
 import { changeRoutes } from './change-routes.ts'
 import { checked } from './checked.ts'
-import { existingTopic, rejectInternalTopic, WRITE_TIMEOUT } from './partitions.ts'
+import { rejectInternalTopic, WRITE_TIMEOUT } from './partitions.ts'
 import { describeTopic, groupsOfTopic, producersOfTopic, summarize } from './topic-views.ts'
 
 export function topicRoutes(node: ConsoleNode, recorder: TimelineRecorder): readonly Route[] {
   return [
     route({
       ...contract.listTopics,
-      handle: async (context) => {
+      handle: (context) => {
         const access = node.accessOf(context)
         const topics = [...node.image().topics.byName.values()].filter(({ name }) => access.mayDescribeTopic(name))
-        return {
-          topics: await summarize(
-            node,
-            context.kafka,
-            recorder,
-            topics.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
-          ),
-        }
+        const sorted = topics.toSorted((a, b) => (a.name < b.name ? -1 : 1))
+        return summarize(node, context.kafka, recorder, sorted)
       },
     }),
     route({
@@ -45,22 +38,26 @@ export function topicRoutes(node: ConsoleNode, recorder: TimelineRecorder): read
 }
 
 const writeRoutes = (node: ConsoleNode): readonly Route[] => [
-  route({
+  ...changeRoutes({
     ...contract.createTopic,
-    handle: async ({ kafka, body }) => checked(await createTopics(kafka, [body], WRITE_TIMEOUT)),
+    change: createTopicsChange,
+    inputOf: ({ body }) => ({ topics: [body], ...WRITE_TIMEOUT }),
+    responseOf: checked,
   }),
-  route({
+  ...changeRoutes({
     ...contract.deleteTopic,
-    handle: async ({ kafka, params }) => checked(await deleteTopics(kafka, [params.topic], WRITE_TIMEOUT)),
+    change: deleteTopicsChange,
+    inputOf: ({ params }) => ({ topics: [params.topic], ...WRITE_TIMEOUT }),
+    responseOf: checked,
   }),
-  route({
+  ...changeRoutes({
     ...contract.addPartitions,
-    handle: async ({ kafka, params, body }) => {
-      rejectInternalTopic(node, params.topic, 'add partitions to')
-      const { name, partitions } = await existingTopic(kafka, params.topic)
-      const count = Math.min(2 ** 31 - 1, partitions.length + body.add)
-      return checked(await createPartitions(kafka, [{ name, count }], WRITE_TIMEOUT))
+    change: addPartitionsChange,
+    inputOf: ({ params: { topic }, body: { add } }) => {
+      rejectInternalTopic(node, topic, 'add partitions to')
+      return { topics: [{ name: topic, add }], ...WRITE_TIMEOUT }
     },
+    responseOf: checked,
   }),
   ...changeRoutes({
     ...contract.deleteRecords,

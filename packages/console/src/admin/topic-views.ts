@@ -7,7 +7,7 @@ import { missingReplicas } from '@kavka/operations'
 import { ErrorCode, GROUP_METADATA_TOPIC } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import type { ConsoleNode } from '../console-node.ts'
-import type { TopicDetail, TopicGroups, TopicProducers, TopicSummary } from '../contracts/topics.ts'
+import type { TopicDetail, TopicGroups, TopicList, TopicProducers, TopicSummary } from '../contracts/topics.ts'
 import type { TimelineRecorder } from '../overview/timeline-recorder.ts'
 import { completenessOf } from './completeness.ts'
 import { BROKER_TIMEOUT, fromEveryBroker, nullIfFailed, reportsOf } from './every-broker.ts'
@@ -32,7 +32,7 @@ export async function summarize(
   kafka: KafkaClient,
   recorder: TimelineRecorder,
   topics: readonly Placed[],
-): Promise<TopicSummary[]> {
+): Promise<TopicList> {
   const [reports, groups] = await Promise.all([
     reportsOf(kafka, 'topics', topics.length === 1 ? topics[0]!.name : null),
     reportsOf(kafka, 'groups', 'totals'),
@@ -52,7 +52,7 @@ export async function summarize(
   const lags = new Map<string, number | null>()
   for (const { topic, lag } of groups.flatMap(({ value }) => value ?? []).flatMap((group) => group.topics))
     lags.set(topic, lag === null || lags.get(topic) === null ? null : Math.max(lag, lags.get(topic) ?? 0))
-  return topics.map(({ name, partitions }) => {
+  const summaries = topics.map(({ name, partitions }) => {
     const registered = node.image().topics.byName.get(name)?.partitions
     const tier = tierOfTopic(node, name)
     const [recordsInPerSec = null, bytesInPerSec = null] = recorder.rateOf(name) ?? []
@@ -76,6 +76,8 @@ export async function summarize(
       isLagUnknown: incomplete || lags.get(name) === null,
     }
   })
+  const silent = [...reports, ...groups].filter(({ value }) => value === null).map(({ broker }) => broker)
+  return { topics: summaries, unresponsiveBrokers: [...new Set(silent)].toSorted((a, b) => a - b) }
 }
 
 export async function describeTopic(
@@ -96,7 +98,15 @@ export async function describeTopic(
       partitions.map(({ partition }) => ({ topic, partition, time })),
       { ...BROKER_TIMEOUT, isOnce: true },
     )
-  const [[summary], starts, ends, sizes] = await Promise.all([
+  const [
+    {
+      topics: [summary],
+      unresponsiveBrokers,
+    },
+    starts,
+    ends,
+    sizes,
+  ] = await Promise.all([
     summarize(node, kafka, recorder, [{ name: topic, partitions }]),
     offsets(OffsetTime.EARLIEST),
     offsets(OffsetTime.LATEST),
@@ -115,7 +125,7 @@ export async function describeTopic(
       remoteBytes: summary!.remoteBytes == null ? null : (tier.partitions.get(one.partition)?.sizeBytes ?? 0),
     }),
   }))
-  return { ...summary!, partitionDetails }
+  return { ...summary!, partitionDetails, unresponsiveBrokers }
 }
 
 function tierOfTopic(node: ConsoleNode, name: string): Tier | null {
@@ -180,5 +190,5 @@ export async function producersOfTopic(kafka: KafkaClient, topic: string): Promi
       transactionStartOffset: currentTxnStartOffset < 0 ? null : currentTxnStartOffset,
     })),
   )
-  return { producers }
+  return { producers, incomplete: results.some(({ value }) => value === null) }
 }

@@ -1,25 +1,19 @@
 /** Deleted topics. The controller checks the caller's ACLs. */
-import type { KafkaClient } from '@kavka/client'
 import { HttpError, route } from '@kavka/http'
 import type { Route } from '@kavka/http'
-import { listTrash, purgeTopic, restoreTopic, trashDisabledReason } from '@kavka/operations'
-import type { TrashedTopicSummary } from '@kavka/protocol'
+import {
+  listTrash,
+  notInTrashError,
+  purgeTopicsChange,
+  restoreTopicChange,
+  trashDisabledReason,
+} from '@kavka/operations'
 import type { ConsoleNode } from '../console-node.ts'
 import * as contract from '../contracts/trash.ts'
+import { changeRoutes } from './change-routes.ts'
 import { checked } from './checked.ts'
 
 const RESTORE_WAIT_MS = 10_000
-
-function notInTrash(id: string): HttpError {
-  const causes = 'It has expired, or another request has restored or purged it'
-  return new HttpError(404, 'UNKNOWN_TOPIC_ID', `The trash has no topic with ID ${id}. ${causes}`)
-}
-
-async function trashedTopic(kafka: KafkaClient, id: string): Promise<TrashedTopicSummary> {
-  const found = (await listTrash(kafka)).topics.find(({ topicId }) => topicId === id)
-  if (found === undefined) throw notInTrash(id)
-  return found
-}
 
 export function trashRoutes(node: ConsoleNode): readonly Route[] {
   return [
@@ -37,23 +31,23 @@ export function trashRoutes(node: ConsoleNode): readonly Route[] {
         return { retentionMs: listing.retentionMs, disabledReason: trashDisabledReason(listing), topics }
       },
     }),
-    route({
+    ...changeRoutes({
       ...contract.restoreTopic,
-      handle: async ({ kafka, params, body }) => {
-        const { topicId, name: former } = await trashedTopic(kafka, params.id)
-        const { name = former, allowDataLoss = false } = body
-        const outcome = await restoreTopic(kafka, { topicId, name, allowDataLoss, waitMs: RESTORE_WAIT_MS })
-        if (outcome.status === 'superseded') throw notInTrash(topicId)
+      change: restoreTopicChange,
+      inputOf: ({ params: { id }, body }) => ({ topic: { id }, ...body, waitMs: RESTORE_WAIT_MS }),
+      responseOf: (outcome) => {
+        if (outcome.status === 'superseded') throw notInTrashError(outcome.topicId)
         if (outcome.status === 'failed')
-          throw new HttpError(409, 'RESTORE_FAILED', `Topic ${former} was not restored: ${outcome.problem}`)
+          throw new HttpError(409, 'RESTORE_FAILED', `Topic ${outcome.formerName} was not restored: ${outcome.problem}`)
         const warning = outcome.loss && `Records may be missing. ${outcome.loss.split('. ')[0]}.`
-        return { name, status: outcome.status, warning }
+        return { name: outcome.name, status: outcome.status, warning }
       },
     }),
-    route({
+    ...changeRoutes({
       ...contract.purgeTopic,
-      handle: async ({ kafka, params }) =>
-        checked([await purgeTopic(kafka, (await trashedTopic(kafka, params.id)).topicId)]),
+      change: purgeTopicsChange,
+      inputOf: ({ params: { id } }) => ({ topics: [{ id }] }),
+      responseOf: checked,
     }),
   ]
 }

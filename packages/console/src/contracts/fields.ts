@@ -25,7 +25,10 @@ export const config = z.object({
 })
 export const configList = z.object({ configs: z.array(config) })
 /** A null value restores the default. */
-export const configChanges = z.object({ configs: z.record(resourceName, z.string().nullable()) })
+export const configChanges = z.object({
+  configs: z.record(resourceName, z.string().nullable()).describe('Values can have units, such as 7d or 1GiB'),
+  force: z.boolean().optional().describe('Store unknown broker settings'),
+})
 
 export type Config = z.infer<typeof config>
 export type ConfigList = z.infer<typeof configList>

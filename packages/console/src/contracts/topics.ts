@@ -48,8 +48,13 @@ const partition = z.object({
   remoteBytes,
 })
 
-const topicList = z.object({ topics: z.array(topicSummary) })
-const topicDetail = topicSummary.extend({ partitionDetails: z.array(partition), authorizedOperations })
+const unresponsiveBrokers = z.array(z.number()).describe('The records, sizes and groups of these brokers are missing')
+const topicList = z.object({ topics: z.array(topicSummary), unresponsiveBrokers })
+const topicDetail = topicSummary.extend({
+  partitionDetails: z.array(partition),
+  unresponsiveBrokers,
+  authorizedOperations,
+})
 const topicGroups = z.object({
   groups: z.array(
     z.object({
@@ -73,6 +78,7 @@ const topicProducers = z.object({
       transactionStartOffset: count,
     }),
   ),
+  incomplete: z.boolean().describe('The leader of a partition did not respond'),
 })
 const newTopic = z.object({
   name: resourceName,

@@ -19,6 +19,11 @@ export class ApiError extends Error {
   }
 }
 
+/** The resource was deleted or denied, so its last data must not be shown. */
+export function isGone(error: unknown): boolean {
+  return error instanceof ApiError && (error.status === 403 || error.status === 404)
+}
+
 /** A template tag that encodes the names in a path. */
 export function path(parts: TemplateStringsArray, ...names: readonly (string | number)[]): string {
   return String.raw(parts, ...names.map((name) => encodeURIComponent(name)))

@@ -1,6 +1,6 @@
 import type { UseQueryResult } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
-import { ApiError, UNREACHABLE } from '../api/request.ts'
+import { ApiError, isGone, UNREACHABLE } from '../api/request.ts'
 import { ErrorNotice } from './error-notice.tsx'
 
 /** Renders a query's data. The last data stays visible during an outage, but not after a denial or a deletion. */
@@ -11,8 +11,7 @@ export function Loaded<T>({
   query: UseQueryResult<T>
   children: (data: T) => ReactNode
 }) {
-  const isGone = error instanceof ApiError && (error.status === 403 || error.status === 404)
-  if (error !== null && (data === undefined || isGone)) return <ErrorNotice error={error} />
+  if (error !== null && (data === undefined || isGone(error))) return <ErrorNotice error={error} />
   if (data === undefined)
     return (
       <p className="empty loading" role="status">

@@ -15,10 +15,13 @@ interface Props<Result> extends Omit<ActionDialogProps<Result>, 'run'> {
   readonly body?: object | null
   /** Replaces placeholders of `body` when the plan is applied, so that no preview sends or caches a password. */
   readonly secrets?: object
+  /** Replaces `confirmName` for a change whose input decides whether it is destructive. */
+  readonly confirmNameIfDestructive?: string
 }
 
 /** Shows the plan of a change while the user fills in the form, and applies exactly that plan. */
-export function ChangeDialog<Result>({ method, resource, body, secrets, children, ...dialog }: Props<Result>) {
+export function ChangeDialog<Result>(props: Props<Result>) {
+  const { method, resource, body, secrets, confirmNameIfDestructive, children, ...dialog } = props
   const preview = usePreview<Plan>(`/dry-run${resource}`, body, method)
   const plan = preview.isSuccess && !preview.isFetching ? preview.data : null
   const run = async (): Promise<Result> => {
@@ -35,7 +38,12 @@ export function ChangeDialog<Result>({ method, resource, body, secrets, children
     }
   }
   return (
-    <ActionDialog {...dialog} disabled={dialog.disabled === true || plan?.refusals.length !== 0} run={run}>
+    <ActionDialog
+      confirmName={plan?.isDestructive ? confirmNameIfDestructive : undefined}
+      {...dialog}
+      disabled={dialog.disabled === true || plan?.refusals.length !== 0}
+      run={run}
+    >
       {children}
       {plan !== null && <PlanNotice plan={plan} />}
       {preview.isError && <ErrorNotice error={preview.error} />}

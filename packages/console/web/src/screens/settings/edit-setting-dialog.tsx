@@ -1,9 +1,9 @@
 import { useState } from 'react'
 import { commands } from '../../api/contracts.ts'
 import type { Config } from '../../api/contracts.ts'
-import { path, request } from '../../api/request.ts'
+import { path } from '../../api/request.ts'
 import { Checkbox } from '../../components/checkbox.tsx'
-import { ActionDialog } from '../../components/dialog/action-dialog.tsx'
+import { ChangeDialog } from '../../components/dialog/change-dialog.tsx'
 import { TextField } from '../../components/text-field.tsx'
 
 export interface SettingsOwner {
@@ -24,11 +24,14 @@ export function EditSettingDialog({
   const [isRemoved, setRemoved] = useState(false)
   const changes = (text: string) => ({ configs: { [config.name]: isRemoved ? null : text } })
   return (
-    <ActionDialog
+    <ChangeDialog
       title={`Edit ${config.name}`}
       submitLabel="Save"
       command={commands.alterConfigs(owner.type, owner.name, changes(config.sensitive ? 'SECRET' : value))}
-      run={() => request('PATCH', path`/${owner.type}s/${owner.name}/configs`, changes(value))}
+      confirmNameIfDestructive={owner.name}
+      method="PATCH"
+      resource={path`/${owner.type}s/${owner.name}/configs`}
+      body={changes(value)}
       onClose={onClose}
     >
       <TextField
@@ -42,6 +45,6 @@ export function EditSettingDialog({
       {config.source === owner.type && (
         <Checkbox label="Remove the override and use the default" checked={isRemoved} onChange={setRemoved} />
       )}
-    </ActionDialog>
+    </ChangeDialog>
   )
 }

@@ -13,7 +13,7 @@ export function DeleteRecordsDialog({
   topic: TopicDetail
   onClose: () => void
 }) {
-  const [before, setBefore] = useState('end')
+  const [before, setBefore] = useState('')
   const [partition, setPartition] = useState('')
   const deletion = { before, partitions: partition === '' ? undefined : [Number(partition)] }
   return (
@@ -21,14 +21,14 @@ export function DeleteRecordsDialog({
       title={`Delete records of ${name}`}
       submitLabel="Delete"
       confirmName={name}
-      command={commands.deleteRecords(name, deletion)}
+      command={commands.deleteRecords(name, { ...deletion, before: before || 'POSITION' })}
       method="POST"
       resource={path`/topics/${name}/delete-records`}
       body={before === '' ? null : deletion}
       onClose={onClose}
     >
       <div className="fields">
-        <PositionField label="Delete before" kinds={['end', 'offset', 'time']} initial={before} onChange={setBefore} />
+        <PositionField label="Delete before" kinds={['offset', 'time', 'end']} initial={before} onChange={setBefore} />
         <PartitionField count={partitions} none="All" value={partition} onChange={setPartition} />
       </div>
     </ChangeDialog>

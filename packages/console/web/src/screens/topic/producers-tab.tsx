@@ -3,6 +3,7 @@ import { path } from '../../api/request.ts'
 import { useResource } from '../../api/use-resource.ts'
 import { Ago } from '../../components/ago.tsx'
 import { Loaded } from '../../components/loaded.tsx'
+import { Notice } from '../../components/notice.tsx'
 import type { Column } from '../../components/table/columns.ts'
 import { DataTable } from '../../components/table/data-table.tsx'
 import { numberColumn } from '../../components/table/number-column.ts'
@@ -25,17 +26,26 @@ export function ProducersTab({ topic }: { topic: string }) {
   const query = useResource<TopicProducers>(path`/topics/${topic}/producers`)
   return (
     <Loaded query={query}>
-      {({ producers }) => (
-        <div className="card">
-          <DataTable
-            label="Producers"
-            rows={producers}
-            columns={COLUMNS}
-            order="Producer ID"
-            rowKey={(row) => `${row.producerId}/${row.partition}`}
-            empty="No idempotent or transactional producer has written to this topic."
-          />
-        </div>
+      {({ producers, incomplete }) => (
+        <>
+          {incomplete && (
+            <Notice tone="warning" title="The list is partial: the leader of a partition did not respond" />
+          )}
+          <div className="card">
+            <DataTable
+              label="Producers"
+              rows={producers}
+              columns={COLUMNS}
+              order="Producer ID"
+              rowKey={(row) => `${row.producerId}/${row.partition}`}
+              empty={
+                incomplete
+                  ? 'The other leaders know no producers.'
+                  : 'No idempotent or transactional producer has written to this topic.'
+              }
+            />
+          </div>
+        </>
       )}
     </Loaded>
   )

@@ -1,6 +1,6 @@
 import { Link, useParams } from '@tanstack/react-router'
 import type { TopicDetail } from '../../api/contracts.ts'
-import { path } from '../../api/request.ts'
+import { isGone, path } from '../../api/request.ts'
 import { useResource } from '../../api/use-resource.ts'
 import { Ago } from '../../components/ago.tsx'
 import { Loaded } from '../../components/loaded.tsx'
@@ -16,18 +16,16 @@ import { ProducersTab } from './producers-tab.tsx'
 import { TopicActions } from './topic-actions.tsx'
 import { TopicBadges } from './topic-badges.tsx'
 import { TopicGroupsTab } from './topic-groups-tab.tsx'
+import { UnresponsiveNotice } from './unresponsive-notice.tsx'
 
 export function TopicScreen() {
   const { topic: name, tab } = useParams({ from: '/topics/$topic/{-$tab}' })
   const query = useResource<TopicDetail>(path`/topics/${name}`)
+  const live = isGone(query.error) ? undefined : query.data
   return (
     <>
-      <PageHeader
-        title={name}
-        parent={<Link to="/topics">Topics</Link>}
-        badges={query.data && <TopicBadges topic={query.data} />}
-      >
-        {query.data && <TopicActions topic={query.data} />}
+      <PageHeader title={name} parent={<Link to="/topics">Topics</Link>} badges={live && <TopicBadges topic={live} />}>
+        {live && <TopicActions topic={live} />}
       </PageHeader>
       <Loaded query={query}>
         {(topic) => (
@@ -43,6 +41,7 @@ export function TopicScreen() {
                 </p>
               </Notice>
             )}
+            <UnresponsiveNotice brokers={topic.unresponsiveBrokers} />
             <Stats
               items={[
                 { label: 'Records', value: formatCount(topic.records) },

@@ -16,6 +16,7 @@ import { TopicLink } from '../../navigation/topic-link.tsx'
 import { useFilter } from '../../navigation/use-filter.ts'
 import { useUrlState } from '../../navigation/use-url-state.ts'
 import { TopicBadges } from '../topic/topic-badges.tsx'
+import { UnresponsiveNotice } from '../topic/unresponsive-notice.tsx'
 import { CreateTopicDialog } from './create-topic-dialog.tsx'
 
 const columnsOf = (isTiered: boolean): Column<TopicSummary>[] => [
@@ -78,6 +79,7 @@ export function TopicsScreen() {
           onChange={(checked) => setUrl({ internal: checked ? 'true' : '' })}
         />
       </div>
+      <UnresponsiveNotice brokers={query.data?.unresponsiveBrokers ?? []} />
       <Loaded query={query}>
         {() => (
           <div className="card">

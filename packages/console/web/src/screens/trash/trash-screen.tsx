@@ -2,20 +2,19 @@ import { Trash2, Undo2 } from 'lucide-react'
 import { useState } from 'react'
 import { commands } from '../../api/contracts.ts'
 import type { Trash, TrashedTopic } from '../../api/contracts.ts'
-import { path, request } from '../../api/request.ts'
+import { path } from '../../api/request.ts'
 import { useResource } from '../../api/use-resource.ts'
 import { Ago } from '../../components/ago.tsx'
 import { Badge } from '../../components/badge.tsx'
 import { CodeText } from '../../components/code-text.tsx'
 import { ActionButton } from '../../components/dialog/action-button.tsx'
-import { ActionDialog } from '../../components/dialog/action-dialog.tsx'
+import { ChangeDialog } from '../../components/dialog/change-dialog.tsx'
 import { Notice } from '../../components/notice.tsx'
 import type { Column } from '../../components/table/columns.ts'
 import { ListPage } from '../../components/table/list-page.tsx'
 import { numberColumn } from '../../components/table/number-column.ts'
 import { sizeColumns } from '../../components/table/size-columns.ts'
-import { formatBytes, formatDuration } from '../../format/quantities.ts'
-import { formatAgo } from '../../format/times.ts'
+import { formatDuration } from '../../format/quantities.ts'
 import { RestoreDialog } from './restore-dialog.tsx'
 
 /** The latest time that a Date can hold. */
@@ -30,20 +29,15 @@ function Status({ topic: { restore, incompletePartitions, problem } }: { topic: 
 
 function PurgeDialog({ topic, onClose }: { topic: TrashedTopic; onClose: () => void }) {
   return (
-    <ActionDialog
+    <ChangeDialog
       title={`Purge ${topic.name}`}
       submitLabel="Purge"
       confirmName={topic.name}
       command={commands.purgeTopic(topic)}
-      run={() => request('DELETE', path`/trash/${topic.topicId}`)}
+      method="DELETE"
+      resource={path`/trash/${topic.topicId}`}
       onClose={onClose}
-    >
-      <p>
-        This erases the records ({formatBytes(topic.sizeBytes + topic.remoteBytes)}) of the topic that was deleted{' '}
-        {formatAgo(topic.deletedAtMs)}. It cannot be undone. A live topic with the same name is not affected. If the
-        cluster has a backup, its restore points keep the records until they expire.
-      </p>
-    </ActionDialog>
+    />
   )
 }
 
@@ -121,7 +115,12 @@ export function TrashScreen() {
           </p>
         )}
       </ListPage>
-      {restoring !== null && <RestoreDialog topic={restoring} onClose={() => setRestoring(null)} />}
+      {restoring !== null && (
+        <RestoreDialog
+          topic={query.data?.topics.find(({ topicId }) => topicId === restoring.topicId) ?? restoring}
+          onClose={() => setRestoring(null)}
+        />
+      )}
     </>
   )
 }
