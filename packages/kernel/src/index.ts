@@ -151,15 +151,7 @@ export { parseInSteps, stringifyInSteps } from './json-steps.ts'
 export { createMetrics } from './metrics/metrics.ts'
 export type { Counter, CounterFamily, GaugeSample, Metrics, Summary, SummaryFamily } from './metrics/metrics.ts'
 export { exponentialBackoffMs } from './backoff.ts'
-export {
-  formatAsSeconds,
-  formatBytes,
-  formatDuration,
-  parseBytes,
-  parseDuration,
-  parseIsoDuration,
-  UNIT_MS,
-} from './units.ts'
+export { formatAsSeconds, formatBytes, formatDuration, parseDuration, parseIsoDuration, UNIT_MS } from './units.ts'
 export { DeadlineTimer } from './deadline-timer.ts'
 export { isAddressRange, isInAddressRange, networkOf, networksOf, problemOfAddressRange } from './address-ranges.ts'
 export { unlimitedReplyMemory } from './reply-memory.ts'

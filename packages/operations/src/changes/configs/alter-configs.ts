@@ -1,6 +1,7 @@
 /** Sets and removes settings of topics, brokers and groups. */
 import { alterManyConfigs } from '@kavka/client'
 import type { ConfigResource, KafkaClient } from '@kavka/client'
+import { formatBytes, formatDuration } from '@kavka/kernel'
 import type { Change } from '../change.ts'
 import type { Effect, Target } from '../plan.ts'
 import { uncountedTexts } from '../topics/record-counts.ts'
@@ -16,7 +17,7 @@ import type { BatchOptions, NamedOutcome, Validation } from '../topics/topic-bat
 import { readerEffects } from '../topics/topic-readers.ts'
 import { describeResources, isBroker, NO_IMPACT, readImpact } from './config-evidence.ts'
 import type { ConfigImpact, DescribedResource } from './config-evidence.ts'
-import { expandedSettings } from './expanded-settings.ts'
+import { expandedSettings } from '../topics/expanded-settings.ts'
 import { lossEffects } from './retention-loss.ts'
 import { resourceText, SOURCE, sourceOf, valueAfter } from './setting-changes.ts'
 import type { ResourceSettings } from './setting-changes.ts'
@@ -149,14 +150,17 @@ function effectsOf(resource: DescribedResource, impact: ConfigImpact): readonly 
     const after = value ?? valueAfter(setting, source, null)
     const [verb, to] =
       value === null
-        ? ['Resets', after === null ? 'its default' : `its default, ${shown(after)}`]
-        : ['Sets', shown(value)]
-    const text = `${verb} ${key} of ${subject}${before === null ? '' : ` from ${shown(before)}`} to ${to}.`
+        ? ['Resets', after === null ? 'its default' : `its default, ${shown(key, after)}`]
+        : ['Sets', shown(key, value)]
+    const text = `${verb} ${key} of ${subject}${before === null ? '' : ` from ${shown(key, before)}`} to ${to}.`
     const risk = riskOf(subject, key, [before, after], impact)
     return [{ kind: 'changes', text }, ...(risk === null ? [] : [risk])]
   })
 }
 
-function shown(value: string): string {
+function shown(key: string, value: string): string {
+  const format = key.endsWith('.ms') ? formatDuration : key.endsWith('.bytes') ? formatBytes : null
+  const amount = Number(value)
+  if (format !== null && amount >= 1_000 && Number.isSafeInteger(amount)) return `${value} (${format(amount)})`
   return value === '' ? 'an empty value' : value
 }

@@ -10,7 +10,7 @@ import { limitOf, nullIfFailed } from '../topics/topic-batches.ts'
 import type { BatchOptions } from '../topics/topic-batches.ts'
 import { NO_READERS, topicReaders } from '../topics/topic-readers.ts'
 import type { TopicReaders } from '../topics/topic-readers.ts'
-import { readLosses, RETENTION_KEYS, tighteningOf } from './retention-loss.ts'
+import { readLosses, RETENTION_KEYS, TIERING_KEY, tighteningOf } from './retention-loss.ts'
 import type { RetentionLoss, Tightening } from './retention-loss.ts'
 import { describeSettings, SOURCE, sourceOf } from './setting-changes.ts'
 import type { ResourceSettings, Setting } from './setting-changes.ts'
@@ -38,7 +38,7 @@ export const NO_IMPACT: ConfigImpact = {
   restorePointAgesMs: null,
 }
 
-const TOPIC_KEYS = Object.keys(RETENTION_KEYS)
+const TOPIC_KEYS = [...Object.keys(RETENTION_KEYS), TIERING_KEY]
 
 export async function describeResources(
   client: KafkaClient,
@@ -50,7 +50,10 @@ export async function describeResources(
   const others = resources.filter((resource) => !isBroker(resource))
   const described = await describeSettings(
     client,
-    others.map((one) => ({ ...one, keys: [...Object.keys(one.configs), ...(isTopic(one) ? TOPIC_KEYS : [])] })),
+    others.map((one) => ({
+      ...one,
+      keys: [...new Set([...Object.keys(one.configs), ...(isTopic(one) ? TOPIC_KEYS : [])])],
+    })),
   )
   const settings = new Map(others.map((resource, index) => [resource, described[index]!]))
   for (const resource of resources.filter(isBroker)) {

@@ -18,12 +18,16 @@ export const RETENTION_KEYS = {
   'cleanup.policy': 'log.cleanup.policy',
 } as const
 
+export const TIERING_KEY = 'remote.storage.enable'
+
 /** The limits of a topic that a change makes stricter. */
 export interface Tightening {
   readonly topic: string
   readonly retentionMs: number | null
   readonly retentionBytes: number | null
   readonly startsCompaction: boolean
+  /** `retention.bytes` then covers the bucket too, so the size on disk says nothing. */
+  readonly isTiered: boolean
 }
 
 export interface RetentionLoss extends Tightening {
@@ -55,7 +59,8 @@ export function tighteningOf(
   const [retentionMs, retentionBytes] = [stricter('retention.ms'), stricter('retention.bytes')]
   const startsCompaction = policyAfter.includes('compact') && !policyBefore.includes('compact')
   if (retentionMs === null && retentionBytes === null && !startsCompaction) return null
-  return { topic, retentionMs, retentionBytes, startsCompaction }
+  const isTiered = settings?.some(({ name, value }) => name === TIERING_KEY && value === 'true') ?? true
+  return { topic, retentionMs, retentionBytes, startsCompaction, isTiered }
 }
 
 function limitOf(text: string | null): number {
@@ -73,7 +78,7 @@ export async function readLosses(
   )
   const [counts, sizes] = await Promise.all([
     countRecords(client, viewsOf(tightenings), new Map(cutoffs)),
-    leaderSizes(client, viewsOf(tightenings.filter(({ retentionBytes }) => retentionBytes !== null))),
+    leaderSizes(client, viewsOf(tightenings.filter((one) => one.retentionBytes !== null && !one.isTiered))),
   ])
   const sized = counts.map((count) => ({ ...count, sizeBytes: sizes.get(`${count.topic} ${count.partition}`) ?? null }))
   const byTopic = Map.groupBy(sized, ({ topic }) => topic)

@@ -1,11 +1,11 @@
 /** Creates topics. */
 import { createTopics } from '@kavka/client'
 import type { NewTopic } from '@kavka/client'
-import { ErrorCode } from '@kavka/protocol'
+import { ErrorCode, unifiedTopicName } from '@kavka/protocol'
 import { counted } from '../../diagnosis/wording.ts'
 import type { Change } from '../change.ts'
-import { expandedSettings } from '../configs/expanded-settings.ts'
-import type { Effect } from '../plan.ts'
+import { expandedSettings } from './expanded-settings.ts'
+import type { Effect, Refusal } from '../plan.ts'
 import { topicsText } from './existing-topics.ts'
 import { batchesOf, NOT_VALIDATED, rejectionOf, sendBatches, VALIDATE_ONLY, validateBatches } from './topic-batches.ts'
 import type { BatchOptions, NamedOutcome, Validation } from './topic-batches.ts'
@@ -42,7 +42,7 @@ export const createTopicsChange: Change<TopicCreation, Validation, readonly NewT
       targets: [],
       effects: [...effects, ...(isPartial ? failures : []).map(({ text }): Effect => ({ kind: 'affects', text }))],
       unknown,
-      refusals: isPartial ? [] : failures,
+      refusals: [...(isPartial ? [] : failures), ...(continueOnError === true ? [] : collisions(topics))],
       steps,
     }
   },
@@ -58,6 +58,20 @@ export const createTopicsChange: Change<TopicCreation, Validation, readonly NewT
 
 function expanded(topics: readonly NewTopic[]): readonly NewTopic[] {
   return topics.map((topic) => ({ ...topic, configs: expandedSettings(topic.configs ?? {}) }))
+}
+
+/** The controller compares the new names only within one batch. */
+function collisions(topics: readonly NewTopic[]): readonly Refusal[] {
+  const groups = Map.groupBy(
+    topics.map(({ name }) => name),
+    unifiedTopicName,
+  )
+  return [...groups.values()]
+    .filter((names) => names.length > 1)
+    .map((names) => ({
+      code: 'INVALID_TOPIC_EXCEPTION',
+      text: `Cannot create topics ${names.join(' and ')}: names must differ in more than dots and underscores.`,
+    }))
 }
 
 function topicBatches(topics: readonly NewTopic[]): readonly (readonly NewTopic[])[] {

@@ -29,6 +29,11 @@ test.each([
   expect(steps[0]!.configs).toEqual({ 'retention.ms': '259200000' })
 })
 
+test('refuses new names that collide', () => {
+  const { refusals } = createTopicsChange.plan({ topics: [{ name: 'a.b' }, { name: 'a_b' }] }, NOT_VALIDATED)
+  expect(refusals).toMatchObject([{ code: 'INVALID_TOPIC_EXCEPTION' }])
+})
+
 test.each([
   [3, 6, /About 50% of the keys[^]*totals \(streams application[^]*must be reset/],
   [3, 4, /About 75% of the keys/],

@@ -31,7 +31,8 @@ export function EditSettingDialog({
       confirmNameIfDestructive={owner.name}
       method="PATCH"
       resource={path`/${owner.type}s/${owner.name}/configs`}
-      body={changes(value)}
+      // The broker lists this key, even if only a plug-in reads it.
+      body={{ ...changes(value), force: true }}
       onClose={onClose}
     >
       <TextField
