@@ -95,7 +95,9 @@ async function leaderSizes(client: KafkaClient, view: TopicView): Promise<Readon
     Array.from(leaders, async (leader) => {
       const led = view.partitions.filter(({ leaderId }) => leaderId === leader)
       const partitions = led.map(({ partition }) => ({ topic: view.name, partition }))
-      return (await logDirsOf(client, leader, partitions)) ?? []
+      const reported = await logDirsOf(client, leader, partitions)
+      if (reported === null) warnOnce(`broker ${leader} did not report the sizes of its partitions`)
+      return reported ?? []
     }),
   )
   const replicas = logDirs.flat().flatMap((logDir) => logDir.replicas)
