@@ -78,7 +78,7 @@ test(
     await run('topic create secured')
     await run('user create ada', 'first\n')
     expect(await errorOf('user create ada', 'x')).toContain('already exists')
-    expect(await errorOf(`produce secured a ${asAda('first')}`)).toContain('not authorized')
+    expect(await errorOf(`produce secured a ${asAda('first')}`)).toContain('Not authorized')
     expect(await errorOf('acl create user:ada --producer --topic secured')).toContain('use User:ada')
     expect(await json('acl create ada --deny -o read --topic secured --dry-run')).toMatchObject({
       effects: [{ kind: 'revokes' }],

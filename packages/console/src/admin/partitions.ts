@@ -1,7 +1,7 @@
 /** Resolves the topics, partitions and positions that a request names. */
-import { BrokerError, listedOffsetsAt, positionIn, resolvePosition } from '@kavka/client'
+import { BrokerError, listedOffsetsAt, resolvePosition } from '@kavka/client'
 import type { KafkaClient, ResolvedPosition, TopicView } from '@kavka/client'
-import { HttpError } from '@kavka/http'
+import { chosenPartitions, existingTopics, parsedPosition } from '@kavka/operations'
 import { ErrorCode } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import type { ConsoleNode } from '../console-node.ts'
@@ -15,12 +15,7 @@ export const WRITE_TIMEOUT = { timeoutMs: 15_000 } as const
 export type Isolation = 'read_uncommitted' | 'read_committed'
 
 export async function existingTopic(kafka: KafkaClient, name: string): Promise<TopicView> {
-  const { topics } = await kafka.refresh([name], READ_TIMEOUT)
-  const code = topics[0]?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-  if (code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) throw new BrokerError(code, `Topic ${name} does not exist`)
-  const topic = kafka.cluster.topic(name)
-  if (code !== ErrorCode.NONE || topic === null) throw new BrokerError(code)
-  return topic
+  return (await existingTopics(kafka, [name], READ_TIMEOUT))[0]!
 }
 
 /** Brokers protect only Kafka's internal topics, because other schema registries write to theirs as clients. */
@@ -35,11 +30,7 @@ export async function partitionsOf(
   topic: string,
   wanted?: readonly number[],
 ): Promise<readonly TopicPartition[]> {
-  const { partitions } = await existingTopic(kafka, topic)
-  const missing = wanted?.find((partition) => partition >= partitions.length)
-  if (missing !== undefined)
-    throw new BrokerError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${topic} has no partition ${missing}`)
-  return Array.from(new Set(wanted ?? partitions.keys()), (partition) => ({ topic, partition }))
+  return chosenPartitions([await existingTopic(kafka, topic)], wanted)
 }
 
 export function resolve(
@@ -48,11 +39,7 @@ export function resolve(
   text: string,
   isolation: Isolation = 'read_uncommitted',
 ): Promise<readonly ResolvedPosition[]> {
-  const position = positionIn(text, kafka.scheduler.wallMs())
-  if (position === null) {
-    const forms = 'start, end, an offset (42), -10 for the last ten records, or a time (@2026-12-31T12:00Z, @-2h)'
-    throw new HttpError(400, 'INVALID_REQUEST', `Invalid position '${text}': use ${forms}`)
-  }
+  const position = parsedPosition(text, kafka.scheduler.wallMs())
   return resolvePosition(partitions, position, (time) =>
     listedOffsetsAt(kafka, partitions, time, { ...READ_TIMEOUT, isolationLevel: isolation, withGaps: true }),
   )

@@ -1,10 +1,10 @@
 import type { Consumer, ConsumerRecord, Position, Restart } from '@kavka/client'
+import { chosenPartitions, existingTopics } from '@kavka/operations'
 import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { warnOnce } from '../session/warn-once.ts'
 import { offsetsOf, parsePosition } from './positions.ts'
 import { PrintedRecords, READER_EXIT_MS } from './printed-records.ts'
-import { chosenPartitions, existingTopics } from './topic/existing-topics.ts'
 import { matchingTopics, topicPattern } from './topic/topic-pattern.ts'
 
 export interface ReadOptions {

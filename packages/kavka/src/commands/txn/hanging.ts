@@ -1,7 +1,7 @@
 /** A hanging transaction is open in a partition but unknown to every coordinator. */
 import type { Command } from 'commander'
 import { findHangingTransactions } from '@kavka/client'
-import { abortTransactionChange } from '@kavka/operations'
+import { abortTransactionChange, chosenPartitions, existingTopics } from '@kavka/operations'
 import { table } from '../../output/table.ts'
 import { clientCommand, wholeNumber } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
@@ -9,7 +9,6 @@ import { changeCommand, runChange } from '../../session/run-change.ts'
 import type { ChangeOptions } from '../../session/run-change.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { parseDuration } from '../../units.ts'
-import { chosenPartitions, existingTopics } from '../topic/existing-topics.ts'
 
 interface AbortOptions extends ChangeOptions {
   readonly partition: number
