@@ -120,12 +120,12 @@ function caseOf(method: string, root: string, path: string): SweepCase {
         async run() {
           const response = await state.cluster.http(method, url, body ?? (method === 'GET' ? undefined : {}))
           // A dry run returns a refusal as part of its plan.
-          const isExpected = response.status === status || (path.startsWith('/dry-run/') && response.status === 200)
+          const isExpected = response.status === status || (path.endsWith('/dry-run') && response.status === 200)
           const hasFailed = status === undefined ? response.status >= 300 : !isExpected
           if (hasFailed || response.text.includes('event: failure'))
             throw new Error(`The route returned ${response.status}. Give it a call. ${response.text.slice(0, 400)}`)
         },
-        undo: path.startsWith('/dry-run/') ? undefined : undo,
+        undo: path.endsWith('/dry-run') ? undefined : undo,
       }
     },
   }

@@ -10,13 +10,6 @@ const READ_ONLY = [
 ]
 const RECORD_WRITING = ['produce, consume']
 const PROCESS_RUNNING = ['dev, server, cluster, chaos app']
-/** These commands do not have their plans yet. */
-const PENDING = [
-  'topic create, topic add-partitions, topic delete, topic restore, topic purge, config set, config unset',
-  'group delete, queue redrive, streams redrive, txn terminate, txn abort',
-  'schema register, schema delete, user create, user set-password, user delete, acl create, quota set, quota delete',
-  'secure, install-service, rotate admin-password, rotate secret, rotate ca, profile create, profile use, profile delete',
-]
 
 function namesIn(...lists: readonly (readonly string[])[]): string[] {
   return lists.flat().flatMap((line) => line.split(', '))
@@ -33,7 +26,7 @@ function* runnable(parent: Command, prefix = ''): Iterable<readonly [string, Com
 
 test('every command that changes something has --dry-run', async () => {
   const commands = new Map(runnable(await commandTree()))
-  const exempt = namesIn(READ_ONLY, RECORD_WRITING, PROCESS_RUNNING, PENDING)
+  const exempt = namesIn(READ_ONLY, RECORD_WRITING, PROCESS_RUNNING)
   const lacking = [...commands].filter(([, { options }]) => !options.some(({ long }) => long === '--dry-run'))
   expect(lacking.map(([name]) => name).filter((name) => !exempt.includes(name))).toEqual([])
   expect(exempt.filter((name) => !commands.has(name))).toEqual([])

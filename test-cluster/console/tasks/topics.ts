@@ -73,7 +73,7 @@ export const topicTasks: Tasks = {
     assert.equal(await admin.button('Delete topic').or(admin.button('Produce')).count(), 0)
 
     await create()
-    const { id } = (await cluster.api('DELETE', '/dry-run/topics/leaflets')) as { id: string }
+    const { id } = (await cluster.api('DELETE', '/topics/leaflets/dry-run')) as { id: string }
     await cluster.api('DELETE', '/topics/leaflets')
     await create()
     await assert.rejects(cluster.api('DELETE', `/topics/leaflets?plan=${id}`), /PLAN_OUTDATED/)

@@ -46,7 +46,7 @@ export function changeRoutes<Params, Query, Body, Response, Input, Evidence, Ste
     }),
     route({
       ...contract,
-      path: `/dry-run${contract.path}`,
+      path: `${contract.path}/dry-run`,
       summary: `${contract.summary}: plan only`,
       writes: false,
       status: 200,

@@ -1,4 +1,4 @@
-/** The response of every route under `/dry-run`. */
+/** The response of every route that ends in `/dry-run`. */
 import { EFFECT_KINDS } from '@kavka/operations'
 import * as z from 'zod'
 

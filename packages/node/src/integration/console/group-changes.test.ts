@@ -57,7 +57,7 @@ test('a replay does not skip, and a confirmed plan keeps its offsets while recor
   expect(await api.call('POST', path, { to: '-3' })).toMatchObject(refusal(400, 'skip 5 unread records'))
   expect(await api.call('POST', path, { to: '11' })).toMatchObject(refusal(400, 'past the end'))
   const body = { to: '-3', rewindOnly: true }
-  const { id, pinned } = await api.send<Api.Plan>('POST', `/dry-run${path}`, body)
+  const { id, pinned } = await api.send<Api.Plan>('POST', `${path}/dry-run`, body)
   await send(0)
   const confirmed = [`${path}?plan=${id}`, { ...body, ...(pinned as object) }] as const
   expect(await api.send('POST', ...confirmed)).toMatchObject({ partitions: [{ after: 7, lagAfter: 4 }, { after: 2 }] })
@@ -88,7 +88,7 @@ test('each group of a shared DLQ is redriven once, after an offset that covers a
   const path = '/topics/dlq/redrive'
   const sent = async (body: object) => (await api.send<Api.Redriven>('POST', path, body)).sent
   expect(await api.call('POST', path, {})).toMatchObject(refusal(400, 'charger (2 to send), mailer (3 to send)'))
-  expect(await api.send('POST', `/dry-run${path}`, { group: 'mailer' })).toMatchObject({
+  expect(await api.send('POST', `${path}/dry-run`, { group: 'mailer' })).toMatchObject({
     effects: [
       { kind: 'repeats', count: 3 },
       { kind: 'affects', count: 2 },
@@ -115,7 +115,7 @@ test('a later transaction of the same producer is not terminated', async () => {
     return { transactionalId, producerId, producerEpoch, startedAtMs }
   }
   const [path, first, unnamed] = ['/transactions/terminate', await begin(), { transactionalId: 'payer' }]
-  const { id } = await api.send<Api.Plan>('POST', `/dry-run${path}`, unnamed)
+  const { id } = await api.send<Api.Plan>('POST', `${path}/dry-run`, unnamed)
   await payer.commitTransaction()
   const second = await begin()
   expect(await api.call('POST', path, first)).toMatchObject(refusal(400, 'a later one'))
@@ -143,7 +143,7 @@ test('a hanging transaction is aborted, which releases the last stable offset', 
   const path = '/transactions/hanging/abort'
   for (const other of [{ producerEpoch: 2 }, { producerId: '1' }, { startOffset: 1 }])
     expect(await api.call('POST', path, { ...chosen, ...other })).toMatchObject({ status: 400 })
-  const { id } = await api.send<Api.Plan>('POST', `/dry-run${path}`, chosen)
+  const { id } = await api.send<Api.Plan>('POST', `${path}/dry-run`, chosen)
   expect(await stable()).toEqual([0])
   await api.send('POST', `${path}?plan=${id}`, chosen)
   await eventually(async () => expect(await stable()).toEqual([2]))

@@ -85,7 +85,7 @@ test('applies exactly the plan that a dry run showed, and only to the same topic
   await create('planned')
   await api.send('POST', '/topics/planned/records', { value: 'shown' })
   expect(await api.call('POST', path, { before: '5000' })).toMatchObject({ status: 400 })
-  const plan = await api.send<Api.Plan>('POST', `/dry-run${path}`, { before: 'end' })
+  const plan = await api.send<Api.Plan>('POST', `${path}/dry-run`, { before: 'end' })
   expect(plan).toMatchObject({ isDestructive: true, effects: [{ kind: 'erases', count: 1 }], refusals: [] })
   await api.send('POST', '/topics/planned/records', { value: 'later' })
   expect(await api.call('POST', `${path}?plan=${plan.id}`, { before: 'end' })).toMatchObject({ status: 409 })
@@ -240,7 +240,7 @@ test('brokers, the quorum and reassignments are served; node controls are not', 
   const { partitionDetails } = await api.get<Api.TopicDetail>('/topics/notes')
   const replicas = partitionDetails[0]!.replicas.toReversed()
   const fewer = { topic: 'notes', partition: 0, replicas: replicas.slice(0, 1) }
-  const plan = await api.send<Api.Plan>('POST', '/dry-run/reassignments', fewer)
+  const plan = await api.send<Api.Plan>('POST', '/reassignments/dry-run', fewer)
   expect(plan.isDestructive).toBe(true)
   await api.send('POST', '/reassignments', { topic: 'notes', partition: 0, replicas })
   await matches('/topics/notes', { partitionDetails: [{ replicas }] })

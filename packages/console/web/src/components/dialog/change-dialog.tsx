@@ -22,7 +22,7 @@ interface Props<Result> extends Omit<ActionDialogProps<Result>, 'run'> {
 /** Shows the plan of a change while the user fills in the form, and applies exactly that plan. */
 export function ChangeDialog<Result>(props: Props<Result>) {
   const { method, resource, body, secrets, confirmNameIfDestructive, children, ...dialog } = props
-  const preview = usePreview<Plan>(`/dry-run${resource}`, body, method)
+  const preview = usePreview<Plan>(`${resource}/dry-run`, body, method)
   const plan = preview.isSuccess && !preview.isFetching ? preview.data : null
   const run = async (): Promise<Result> => {
     const pinned = plan!.pinned as object | undefined

@@ -35,7 +35,7 @@ export function ResetOffsetsDialog({ group, onClose }: { group: GroupDetail; onC
   const reset: OffsetReset = { to, topics: topic === '' ? undefined : [topic], ...options }
   const [resource, body] = [path`/groups/${group.id}/reset-offsets`, to === '' ? null : reset]
   // The dialog makes the same query, so the table shows the plan that it applies.
-  const plan = usePreview<Plan>(`/dry-run${resource}`, body).data
+  const plan = usePreview<Plan>(`${resource}/dry-run`, body).data
   const offered = OPTIONS.filter(
     ({ field, offeredFor }) => field in options || plan?.refusals.some(({ allowedBy }) => allowedBy === offeredFor),
   )
