@@ -1,7 +1,7 @@
 /**
  * For each tool in packages/tools, generates a launcher in packages/kavka/bin/kafka and two `bin` entries in the
- * package.json files and the lockfile. Also lists all commands in docs/reference/commands.md. `--check` writes nothing
- * and fails if a file would change.
+ * package.json files and the lockfile. Also lists all commands in docs/reference/commands.md, and writes the JSON
+ * Schema of `kavka apply`. `--check` writes nothing and fails if a file would change.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -9,6 +9,7 @@ import { root } from './toolchain.mjs'
 
 const { toolNames } = await import('../packages/tools/dist/index.js')
 const { commandTree } = await import('../packages/kavka/dist/command-tree.js')
+const { jsonSchema } = await import('../packages/kavka/dist/apply/file/format.js')
 const kavka = join(root, 'packages/kavka')
 
 const bin = { kavka: './bin/kavka.cjs' }
@@ -35,6 +36,8 @@ for (const [path, prefix] of [
   )
 }
 write(lockfile, `${JSON.stringify(lock, null, 2)}\n`)
+
+write(join(root, 'docs/reference/apply.schema.json'), `${JSON.stringify(jsonSchema(), null, 2)}\n`)
 
 /** These options are documented once, at the top of the page. */
 const SHARED = ['--brokers', '--profile', '--command-config', '--property', '--json']

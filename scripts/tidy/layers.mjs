@@ -116,7 +116,7 @@ export const layers = {
       'testkit',
       'tiering',
     ],
-    outside: ['commander', 'pino'],
+    outside: ['commander', 'pino', 'yaml'],
   },
 
   // packages/features/

@@ -49,6 +49,16 @@ rollout:
   # If false, Kubernetes restarts the pods. It can stop a pod while another one is down.
   enabled: true
 
+# A Job that runs `kavka apply` after each install and upgrade. It uses the credentials, labels and annotations of `scaling`.
+apply:
+  # An existing ConfigMap with the YAML and schema files: kubectl create configmap shop --from-file=DIRECTORY
+  configMap: ""
+  # Secrets whose keys become variables of the Job, for `password: {env: NAME}`.
+  envFrom: []
+  #  - secretRef: {name: shop-passwords}
+  # Further options, such as [--allow-unsecured].
+  args: []
+
 # A suspended CronJob that runs `kavka chaos`. Start it with `kubectl create job chaos --from=cronjob/NAME-chaos`.
 # It uses the credentials, labels and annotations of `scaling`.
 chaos:

@@ -18,6 +18,8 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, () => Promise<AddC
     consume: async () => (await import('./commands/consume.ts')).addConsumeCommand,
   },
   'Manage a cluster:': {
+    apply: async () => (await import('./commands/apply.ts')).addApplyCommand,
+    export: async () => (await import('./commands/apply.ts')).addExportCommand,
     topic: async () => (await import('./commands/topic/index.ts')).addTopicCommands,
     group: async () => (await import('./commands/group/index.ts')).addGroupCommands,
     queue: async () => (await import('./commands/queue/index.ts')).addQueueCommands,

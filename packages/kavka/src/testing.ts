@@ -23,6 +23,11 @@ export interface ClusterOptions {
   readonly log?: 'error' | 'warn' | 'info' | 'debug'
   /** Serves the web console and the HTTP API (`/api/v1`) on loopback, without authentication. Default: false. */
   readonly console?: boolean
+  /**
+   * Files or directories for `kavka apply`, which are applied before `startCluster` resolves. ACLs are skipped unless
+   * `properties` sets an authorizer.
+   */
+  readonly apply?: string | readonly string[]
 }
 
 export interface Duration {

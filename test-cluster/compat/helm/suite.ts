@@ -15,6 +15,7 @@ const testdata = fileURLToPath(new URL('testdata', import.meta.url))
 
 /** Enables every optional feature. */
 const everything = ['--values', join(testdata, 'everything-values.yaml')]
+const APPLY = '--set=apply.configMap=shop'
 /** Excludes dashboards and alerts, which the chart copies verbatim. */
 const withoutCopies = ['--set', 'metrics.alerts.enabled=false,metrics.dashboards.enabled=false']
 
@@ -55,7 +56,8 @@ export const helmSuite: CompatSuite = {
     },
     {
       name: 'every object is valid',
-      run: () => each([[], everything, [...everything, SECURED], ['--set=scaling.enabled=false']], validate),
+      run: () =>
+        each([[], everything, [...everything, SECURED, APPLY], ['--set=scaling.enabled=false', APPLY]], validate),
     },
     { name: 'invalid values are rejected with an error that names them', run: () => each(WRONG_VALUES, refuse) },
     { name: 'no secret setting reaches a ConfigMap', run: () => Promise.resolve(checkSecretSettings()) },

@@ -26,7 +26,7 @@ test('unknown names are rejected instead of ignored', async () => {
 
 test('an unknown option is rejected with a suggestion', async () => {
   await expect(startCluster({ node: 3 } as object)).rejects.toThrow(
-    'startCluster: unknown option node; valid options: nodes, clock, seed, properties, log, console; did you mean nodes?',
+    'startCluster: unknown option node; valid options: nodes, clock, seed, properties, log, console, apply; did you mean nodes?',
   )
   await expect(startNode({ ports: 9092 } as object)).rejects.toThrow(
     'startNode: unknown option ports; valid options: port, data, properties, log, console; did you mean port?',

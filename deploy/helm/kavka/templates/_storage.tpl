@@ -19,7 +19,7 @@
 
 {{/* The version's +DIGEST is left out, because Flux can change it with every commit. */}}
 {{- define "kavka.checksumWithoutStorage" -}}
-{{ list (splitList "+" .Chart.Version | first) (omit .Values "storage") | toJson | sha256sum }}
+{{ list (splitList "+" .Chart.Version | first) (omit .Values "storage" "apply") | toJson | sha256sum }}
 {{- end }}
 
 {{/*

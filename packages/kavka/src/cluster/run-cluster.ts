@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks'
-import { systemScheduler } from '@kavka/kernel'
+import { systemScheduler, visibleText } from '@kavka/kernel'
 import { commandWithout, ignoredVariablesWarning } from '../node/left-over-variables.ts'
 import { bucketOfLocalCluster } from '../node/local-bucket.ts'
 import { readableLine } from '../node/readable-line.ts'
@@ -14,13 +14,16 @@ import { lastLines } from './last-lines.ts'
 import { checkLogFiles, memberArguments, startMember } from './member-process.ts'
 import type { MemberProcess } from './member-process.ts'
 import { restartHint } from './restart-hint.ts'
-import { welcome } from './welcome.ts'
+import { connectionOf, welcome } from './welcome.ts'
 
 /**
  * Runs each node of a directory as a process and prints usage hints. Ctrl-C stops all nodes; a second Ctrl-C kills
  * them.
  */
-export async function runCluster(directory: string): Promise<void> {
+export async function runCluster(directory: string, filesToApply?: readonly string[]): Promise<void> {
+  const apply = filesToApply && (await import('../apply/apply-at-start.ts')).prepareApply(filesToApply)
+  const running = new AbortController()
+  const applyFailure = Promise.withResolvers<Error>()
   const members = readClusterDirectory(directory)
   const leftOver = ignoredVariablesWarning(process.env)
   if (leftOver !== null) process.stdout.write(`${leftOver}\n`)
@@ -39,7 +42,13 @@ export async function runCluster(directory: string): Promise<void> {
       const started = slots.flatMap(({ member, serving }) => (serving === null ? [] : { member, ...serving }))
       hasServed = started.length > 0
       const startedInMs = performance.now() - startedMs
-      if (hasServed) process.stdout.write(welcome(started, { nodeCount: members.length, startedInMs }))
+      if (!hasServed) return
+      const text = welcome(started, { nodeCount: members.length, startedInMs })
+      if (apply === undefined) return void process.stdout.write(text)
+      apply({ ...connectionOf(started), allowUnsecured: true, signal: running.signal }).then(
+        (plan) => process.stdout.write(`\n${visibleText(plan)}${text}`),
+        applyFailure.resolve,
+      )
     },
     exited: (member, exit, consoleUrl) => {
       reportExit(member, processes.get(member)!, exit)
@@ -54,12 +63,14 @@ export async function runCluster(directory: string): Promise<void> {
     for (const { child } of slots) child?.signal('SIGKILL')
     process.exit(130)
   })
-  const hasEnded = await Promise.race([stopRequested, supervisor.finished.then(() => true)])
-  if (hasEnded === true && !hasServed) throw new UsageError('kavka: no node could start')
+  const ending = await Promise.race([stopRequested, supervisor.finished.then(() => true), applyFailure.promise])
+  running.abort()
+  if (ending === true && !hasServed) throw new UsageError('kavka: no node could start')
   process.stdout.write('\nStopping …\n')
   supervisor.stop()
   await supervisor.finished
   process.stdout.write('Stopped.\n')
+  if (ending instanceof Error) throw ending
   if (slots.some(({ lastExit }) => lastExit?.code !== 0 && lastExit?.signal === null)) process.exitCode = 1
 }
 

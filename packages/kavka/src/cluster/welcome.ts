@@ -34,12 +34,27 @@ Press Ctrl-C to stop all nodes. The data is kept for the next start.
 `
 }
 
+/** How an administrator on this host reaches the cluster. */
+export function connectionOf(members: readonly StartedMember[]) {
+  const brokers = members.filter(({ clientAddress }) => clientAddress !== null)
+  return {
+    brokers: brokers.map(({ clientAddress }) => clientAddress).join(','),
+    registryUrl: urlOf(brokers, SCHEMA_REGISTRY),
+    commandConfig: clientFileOf(members[0]!.member),
+  }
+}
+
+function urlOf(brokers: readonly StartedMember[], prefix: string): string | null {
+  const serving = brokers.find(({ member }) => hasLocalFeature(member.settings, prefix))
+  const port = serving?.member.settings.explicit.get(`${prefix}.port`)?.trim() ?? ''
+  if (serving?.httpUrl == null || port === '0') return null
+  return port === '' ? serving.httpUrl : serving.httpUrl.replace(/\d+$/, port)
+}
+
 function urlLines(brokers: readonly StartedMember[]): string {
   const lineOf = (title: string, prefix: string): string => {
-    const serving = brokers.find(({ member }) => hasLocalFeature(member.settings, prefix))
-    const port = serving?.member.settings.explicit.get(`${prefix}.port`)?.trim() ?? ''
-    if (serving?.httpUrl == null || port === '0') return ''
-    return `${title}: ${port === '' ? serving.httpUrl : serving.httpUrl.replace(/\d+$/, port)}\n`
+    const url = urlOf(brokers, prefix)
+    return url === null ? '' : `${title}: ${url}\n`
   }
   const lines =
     lineOf('Console', 'kavka.console') + lineOf('Schema registry', SCHEMA_REGISTRY) + lineOf('REST Proxy', REST_PROXY)

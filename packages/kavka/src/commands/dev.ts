@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Command } from 'commander'
 import { commandName } from '../command-name.ts'
+import { applyAfterStart, applyOption } from '../node/apply-option.ts'
+import type { ApplyOptions } from '../node/apply-option.ts'
 import { ignoredVariablesWarning } from '../node/left-over-variables.ts'
 import { bucketOfSingleNode } from '../node/local-bucket.ts'
 import { localHttpProperties } from '../node/local-console.ts'
@@ -11,7 +13,7 @@ import { withoutSyncIfTemporary } from '../node/temporary-data.ts'
 import { wholeNumber } from '../session/client-options.ts'
 import { UsageError } from '../usage-error.ts'
 
-interface DevOptions {
+interface DevOptions extends ApplyOptions {
   readonly port: number
   readonly data?: string
   readonly override: readonly string[]
@@ -31,6 +33,7 @@ export function addDevCommand(program: Command): void {
       (one, before: string[]) => [...before, one],
       [],
     )
+    .addOption(applyOption())
     .description('run one node for development')
     .action(async (options: DevOptions) => {
       const { runNode } = await import('../node/run-node.ts')
@@ -40,7 +43,8 @@ export function addDevCommand(program: Command): void {
       const settings = settingsOf(new Map([...properties, ...localHttpProperties(settingsOf(properties))]))
       const leftOver = ignoredVariablesWarning(process.env)
       try {
-        await runNode(leftOver === null ? settings : { ...settings, warnings: [leftOver, ...settings.warnings] })
+        const warnings = leftOver === null ? settings.warnings : [leftOver, ...settings.warnings]
+        await runNode({ ...settings, warnings }, null, await applyAfterStart(options, settings, 'development'))
       } catch (error) {
         throw isPortTaken(error) ? new UsageError(portAdvice(options.port)) : error
       } finally {

@@ -1,4 +1,7 @@
+import { Option } from 'commander'
 import type { Command } from 'commander'
+import { applyAfterStart, applyOption } from '../node/apply-option.ts'
+import type { ApplyOptions } from '../node/apply-option.ts'
 import { refuseUnreachableNode } from '../node/default-listeners.ts'
 import { withLastingData } from '../node/lasting-data.ts'
 import { readNodeSettings } from '../node/node-settings.ts'
@@ -18,20 +21,23 @@ export function addServerCommand(program: Command): void {
       [],
     )
     .option('--check', 'validate the settings, keys and data directories, and exit without starting the node')
+    .addOption(applyOption().env('KAVKA_APPLY'))
+    .addOption(new Option('--apply-config <file>', 'the client properties for --apply').env('KAVKA_APPLY_CONFIG'))
     .description('run one node in the foreground')
-    .action(async (file: string | undefined, options: { override: string[]; check?: true }) => {
+    .action(async (file: string | undefined, options: ApplyOptions & { override: string[]; check?: true }) => {
       if (process.env[CHILD_VARIABLE] !== undefined && process.send !== undefined)
         return (await import('../processes/run-child.ts')).runChild()
       const settings = withLastingData(
         readNodeSettings({ file: file ?? null, environment: process.env, overrides: options.override }),
       )
       refuseUnreachableNode(settings.layout, settings.givenKeys)
+      const afterStart = await applyAfterStart(options, settings, 'server')
       if (options.check) return check(settings)
       const { runNode, withNewClusterWarning } = await import('../node/run-node.ts')
       if (settings.config.kavkaProcesses === 1 && furtherDirectoriesOf(settings).length === 0)
-        return runNode(withNewClusterWarning(settings))
+        return runNode(withNewClusterWarning(settings), null, afterStart)
       const { runHost } = await import('../processes/run-host.ts')
-      return runHost(withNewClusterWarning(settings))
+      return runHost(withNewClusterWarning(settings), afterStart)
     })
 }
 

@@ -6,6 +6,7 @@ import type { Monitoring, ProcessMonitoring, RunningNode } from '@kavka/node'
 import type { Serving } from '../supervisor/messages.ts'
 import { UsageError } from '../usage-error.ts'
 import { BUILD } from '../version.ts'
+import type { AfterStart } from './apply-option.ts'
 import { tuneHeapGrowth } from './heap-growth.ts'
 import { collectGarbage, collectWhenIdle, sinceLastCall, usedByObjects } from './idle-collection.ts'
 import { REST_PROXY, SCHEMA_REGISTRY } from './local-console.ts'
@@ -40,7 +41,11 @@ export interface HostChannel {
  * Runs one node in this process until a stop signal arrives, even during startup. Resolves after the controlled
  * shutdown.
  */
-export async function runNode(settings: LoadedNodeSettings, host: HostChannel | null = null): Promise<void> {
+export async function runNode(
+  settings: LoadedNodeSettings,
+  host: HostChannel | null = null,
+  afterStart?: AfterStart,
+): Promise<void> {
   const root = createLogger(process.env)
   const logger = host === null ? root : root.child({ process: settings.config.nodeId })
   disableDumpSignals(logger)
@@ -66,6 +71,20 @@ export async function runNode(settings: LoadedNodeSettings, host: HostChannel | 
   if (!started.ok && isStopping) return
   if (!started.ok) throw new UsageError(`kavka: ${started.error}`)
   const node = started.value
+  if (afterStart !== undefined) {
+    // Scripts that wait for the line below can then use the declared topics.
+    const waiting = new AbortController()
+    try {
+      const failure = await Promise.race([afterStart(node, waiting.signal), stopRequested, node.failed])
+      if (failure instanceof Error) halt(failure)
+    } catch (error) {
+      await node.stop()
+      throw error
+    } finally {
+      waiting.abort()
+    }
+    if (isStopping) return node.stop()
+  }
   const { clusterId, clientAddress, httpUrl, consoleUrl } = node
   const text = host?.isFirst === false ? `${node.servingLine} ${STARTED}\n` : servingText(node)
   const channel = host ?? supervisor

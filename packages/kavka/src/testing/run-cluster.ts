@@ -24,6 +24,7 @@ const optionNames: KnownNames<ClusterOptions> = {
   properties: true,
   log: true,
   console: true,
+  apply: true,
 }
 
 /** Options that `kavka/testing` does not publish. */
@@ -41,6 +42,8 @@ export async function runCluster(options: ClusterOptions, internal?: InternalOpt
     throw new Error(`startCluster: nodes must be an integer from 1 to ${NODES_MAX}, not ${count}`)
   if (mode !== 'wall' && mode !== 'manual')
     throw new Error(`startCluster: clock must be wall or manual, not ${String(mode)}`)
+  const paths = [options.apply ?? []].flat()
+  const apply = paths.length === 0 ? null : (await import('../apply/apply-at-start.ts')).prepareApply(paths)
   const clock = new TestClock({ mode: 'wall' })
   const calendar = new TestClock({ mode })
   const random = (purpose: string): Random => (seed === undefined ? systemRandom : seededRandom(seed ^ hashOf(purpose)))
@@ -121,6 +124,8 @@ export async function runCluster(options: ClusterOptions, internal?: InternalOpt
   })
   try {
     await Promise.all(Array.from(members.values(), (member) => member.start()))
+    const registryUrl = members.values().find((one) => one.schemaRegistryUrl !== null)?.schemaRegistryUrl ?? null
+    await apply?.({ brokers: cluster.bootstrap.join(','), registryUrl, allowUnsecured: true })
   } catch (error) {
     await cluster.stop().catch(() => {})
     throw error

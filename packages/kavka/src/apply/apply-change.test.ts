@@ -1,0 +1,167 @@
+import { resolve } from 'node:path'
+import { KafkaClient } from '@kavka/client'
+import { applyChange, planChange } from '@kavka/operations'
+import { endpointsOf } from '../registry/registry-access.ts'
+import { RegistryClient } from '../registry/registry-client.ts'
+import { startCluster } from '../testing.ts'
+import type { Cluster } from '../testing.ts'
+import { applyFilesChange } from './apply-change.ts'
+import type { ApplyInput } from './apply-change.ts'
+import { exportCluster } from './export-cluster.ts'
+import { declarationIn } from './file/load.ts'
+
+jest.setTimeout(60_000)
+
+const EXAMPLE = resolve('docs/examples/apply/shop.yaml')
+const UNCHANGED = { steps: [], effects: [], refusals: [] }
+
+function connect(cluster: Cluster, properties: Record<string, string> = {}) {
+  const client = new KafkaClient({ 'bootstrap.servers': cluster.bootstrap.join(), ...properties })
+  const registry = async () => new RegistryClient(await endpointsOf(cluster.schemaRegistryUrl, {}))
+  const inputOf = (text: string, options = {}): ApplyInput => ({
+    declaration: declarationIn([['a.yaml', text]]),
+    registry,
+    ...options,
+  })
+  return {
+    client,
+    plan: (text: string, options?: Partial<ApplyInput>) => planChange(client, applyFilesChange, inputOf(text, options)),
+    apply: (text: string, options?: Partial<ApplyInput>) =>
+      applyChange(client, applyFilesChange, inputOf(text, options)),
+    exported: async () => (await exportCluster(client, registry)).text,
+    [Symbol.dispose]: () => client.close(),
+  }
+}
+
+describe("a cluster that starts with the manual's file", () => {
+  let cluster: Cluster
+  beforeAll(async () => {
+    cluster = await startCluster({ nodes: 3, apply: EXAMPLE })
+  })
+  afterAll(() => cluster.stop())
+
+  test('has its resources, and its export changes nothing', async () => {
+    using session = connect(cluster)
+    const text = await session.exported()
+    for (const part of ['retention.ms: 30d', 'compatibility: FULL', 'deadLetterTopic: dlq.mails', '10MiB'])
+      expect(text).toContain(part)
+    expect(text).not.toContain('_schemas')
+    expect(await session.plan(text)).toMatchObject(UNCHANGED)
+  })
+
+  test('an incompatible schema fails the whole plan, unless the file also changes the level', async () => {
+    using session = connect(cluster)
+    const file = (level: string) =>
+      `topics: {extra: }\nschemas:\n  orders-value: {schema: '"int"', compatibility: ${level}}`
+    const refused = await session.apply(file('FULL'))
+    expect(refused.plan.refusals[0]!.text).toMatch(/^a\.yaml:3: schemas\.orders-value: .* is incompatible/)
+    expect(await session.exported()).not.toContain('extra')
+    expect((await session.apply(file('NONE'))).kind).toBe('applied')
+    expect(await session.plan(file('NONE'))).toMatchObject(UNCHANGED)
+  })
+
+  test('a schema can reference one that the same run registers', async () => {
+    using session = connect(cluster)
+    const file = `schemas:
+  user-value:
+    references: {Name: {subject: name}}
+    schema: '{"type":"record","name":"User","fields":[{"name":"name","type":"Name"}]}'
+  name: {schema: '{"type":"record","name":"Name","fields":[]}'}`
+    expect((await session.apply(file)).plan.effects).toHaveLength(2)
+    expect(await session.plan(file)).toMatchObject(UNCHANGED)
+    expect(await session.plan(await session.exported())).toMatchObject(UNCHANGED)
+  })
+
+  test('the replication factor and the partitions change in one run', async () => {
+    using session = connect(cluster)
+    const file = 'topics: {mails: {replicas: 2, partitions: 4}}'
+    expect((await session.apply(file)).kind).toBe('applied')
+    await cluster.clock.advance({ seconds: 1 })
+    expect(await session.plan(file)).toMatchObject(UNCHANGED)
+    expect(await session.exported()).toMatch(/ mails:\n +partitions: 4\n +replicas: 2\n {2}\w/)
+    const { refusals } = await session.plan('topics:\n  mails: {replicas: 4}\n  wide: {replicas: 4}')
+    expect(refusals.map(({ text }) => text.split(':', 2).join(':'))).toEqual(['a.yaml:3', 'a.yaml:2'])
+  })
+
+  test('ACLs without an authorizer need an option', async () => {
+    using session = connect(cluster)
+    expect((await session.plan('users: {a: {produces: b}}')).refusals).toMatchObject([{ allowedBy: 'allowUnsecured' }])
+  })
+})
+
+describe('a secured cluster without a trash', () => {
+  const jaas = (module: string, options: string) => `org.apache.kafka.common.security.${module} required ${options};`
+  const as = (mechanism: string, name: string, password: string) => ({
+    'security.protocol': 'SASL_PLAINTEXT',
+    'sasl.mechanism': mechanism,
+    'sasl.jaas.config': jaas(
+      mechanism === 'PLAIN' ? 'plain.PlainLoginModule' : 'scram.ScramLoginModule',
+      `username="${name}" password="${password}"`,
+    ),
+  })
+  const ROOT = as('PLAIN', 'root', 'root-secret')
+  let cluster: Cluster
+  beforeAll(async () => {
+    cluster = await startCluster({
+      properties: {
+        'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+        'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-512',
+        'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+        'listener.name.plaintext.plain.sasl.jaas.config': jaas(
+          'plain.PlainLoginModule',
+          'username="root" password="root-secret" user_root="root-secret"',
+        ),
+        'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+        'super.users': 'User:root;User:ANONYMOUS',
+        'kavka.topic.trash.retention.ms': 0,
+        'kavka.schema.registry.enable': false,
+      },
+    })
+  })
+  afterAll(() => {
+    delete process.env['APPLY_PASSWORD']
+    return cluster.stop()
+  })
+
+  test('only a changed password is set, and no plan or export contains it', async () => {
+    using session = connect(cluster, ROOT)
+    const file = 'users: {shop: {password: {env: APPLY_PASSWORD}, produces: orders}}'
+    expect((await session.plan(file)).refusals[0]!.text).toContain('the variable APPLY_PASSWORD is not set')
+    for (const password of ['first-secret', 'second-secret']) {
+      process.env['APPLY_PASSWORD'] = password
+      const { plan } = await session.apply(file)
+      expect(plan.steps.map(({ summary }) => summary)).toContain('Set the password of user shop')
+      expect(JSON.stringify(plan)).not.toContain(password)
+      expect(await session.plan(file)).toMatchObject({ ...UNCHANGED, unknown: [] })
+    }
+    const { text } = await exportCluster(session.client, () =>
+      Promise.resolve({ list: () => Promise.resolve([]) } as never),
+    )
+    expect(text).toMatch(/\n {2}shop:\n {4}produces: \[orders\]\n/)
+    expect(await session.plan(text)).toMatchObject(UNCHANGED)
+    const deletion = 'users: {shop: {delete: true}}'
+    expect((await session.apply(deletion)).plan.steps).toHaveLength(2)
+    expect(await session.plan(deletion)).toMatchObject(UNCHANGED)
+  })
+
+  test('a caller that gives up its own access finishes the run first', async () => {
+    using root = connect(cluster, ROOT)
+    process.env['APPLY_PASSWORD'] = 'old-secret'
+    await root.apply(
+      'users: {ops: {password: {env: APPLY_PASSWORD}, acls: {allow: all, cluster: true}}, app: {produces: a}}',
+    )
+    using ops = connect(cluster, as('SCRAM-SHA-512', 'ops', 'old-secret'))
+    const file = 'users: {ops: {acls: {allow: describe, cluster: true}}, app: {produces: b}}'
+    const { plan } = await ops.apply(file)
+    expect(plan.steps.map(({ summary }) => summary)).toEqual(['Create 3 ACLs', 'Delete 2 ACLs', 'Delete 1 ACL'])
+    expect(await root.plan(file)).toMatchObject(UNCHANGED)
+  })
+
+  test('a deletion needs an option', async () => {
+    using session = connect(cluster, ROOT)
+    await session.apply('topics: {old: }')
+    const file = 'topics: {old: {delete: true}}'
+    expect((await session.apply(file)).plan.refusals).toMatchObject([{ allowedBy: 'allowErase' }])
+    expect((await session.apply(file, { allowErase: true })).plan.effects).toMatchObject([{ kind: 'erases' }])
+  })
+})
