@@ -94,7 +94,7 @@ describe('a listener with OAUTHBEARER', () => {
     const withoutCsrfToken = { headers: { cookie: admin.headers['cookie']! } }
     expect(await call(nodes, '/topics', withoutCsrfToken, { name: 'orders' })).toMatchObject({ status: 403 })
     expect(await call(nodes, '/topics', admin, { name: 'orders' })).toMatchObject({ status: 201 })
-    expect((await call(nodes, '/topics', tom)).body).toEqual({ topics: [] })
+    expect((await call(nodes, '/topics', tom)).body).toEqual({ topics: [], unresponsiveBrokers: [] })
     await call(nodes, '/session', { ...admin, method: 'DELETE' })
     expect(await call(nodes, '/topics', admin)).toMatchObject({ status: 401 })
   })
@@ -151,7 +151,7 @@ describe('a listener with mTLS', () => {
     expect(await call(nodes, '/topics', other, { name: 'orders' })).toMatchObject({ status: 403 })
     expect(await call(nodes, '/topics', ada, { name: 'orders' })).toMatchObject({ status: 201 })
     expect(await call(nodes, '/topics', ada)).toMatchObject({ body: { topics: [{ name: 'orders' }] } })
-    expect((await call(nodes, '/topics', other)).body).toEqual({ topics: [] })
+    expect((await call(nodes, '/topics', other)).body).toEqual({ topics: [], unresponsiveBrokers: [] })
   })
 
   test('a missing, untrusted or expired certificate does not log in', async () => {

@@ -146,7 +146,10 @@ test('the reports between brokers require ClusterAction', async () => {
 
 test('users and ACLs are created, listed and deleted', async () => {
   await admin.send('PUT', '/users/erin', { mechanism: 'SCRAM-SHA-256', password: 'erin-password' })
-  expect(await new ConsoleClient(nodes, 'erin:erin-password').get('/topics')).toEqual({ topics: [] })
+  expect(await new ConsoleClient(nodes, 'erin:erin-password').get('/topics')).toEqual({
+    topics: [],
+    unresponsiveBrokers: [],
+  })
   expect(await admin.get('/users')).toMatchObject({ users: [{ name: 'erin' }] })
   await admin.send('DELETE', '/users/erin')
   expect(await admin.get('/users')).toEqual({ users: [] })
