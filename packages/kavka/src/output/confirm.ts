@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline/promises'
+import { isatty } from 'node:tty'
 import { UsageError } from '../usage-error.ts'
 
 export interface ConfirmOptions {
@@ -6,8 +7,9 @@ export interface ConfirmOptions {
   readonly yes?: true
 }
 
+/** Does not use `process.stdin`, which would open the stream. */
 export function willPrompt({ yes }: ConfirmOptions): boolean {
-  return yes !== true && process.stdin.isTTY
+  return yes !== true && isatty(0)
 }
 
 /** Prompts before a destructive operation if standard input is a terminal. Throws if the user declines. */
