@@ -1,8 +1,10 @@
 /** Keys in unexpected partitions stop the application before a wrong result, and each remedy gives the batch result. */
 import { crc32 } from 'node:zlib'
-import { deleteTopics } from '@kavka/client'
+import { createPartitions, deleteTopics, throwFirstError } from '@kavka/client'
+import { TimeWindows } from '@kavka/streams'
 import { NUMBERS } from '../../streams/event-topics.ts'
 import { count, withRemedySteps } from './remedy-steps.ts'
+import { TEXT, withApplication } from './scripted-application.ts'
 import type { Define } from './scripted-application.ts'
 
 const MISPLACED = /Topic \w is not partitioned as .*stream\(\)\.repartition\(\).*kavka streams reset app/
@@ -98,3 +100,51 @@ test('state behind a repartition continues when the input gains partitions, whil
     await steps.write('a', 0)
     await steps.runUntil(3, recounted)
   }))
+
+const rekeyedJoin: Define = (builder) =>
+  builder
+    .stream('a', TEXT)
+    .repartition({ name: 'k' })
+    .leftJoin(builder.stream('b', TEXT).repartition({ name: 'r' }).toTable({ store: 't' }), (_, row) => row ?? 'none')
+    .to('out', TEXT)
+const finalCounts: Define = (builder) =>
+  builder
+    .stream('a', TEXT)
+    .repartition({ name: 'k' })
+    .groupByKey()
+    .windowedBy(TimeWindows.of(1_000, { grace: 0 }), { emit: 'close' })
+    .count({ store: 's' })
+    .toStream()
+    .map(({ key }, count) => [key, `${key} ${count}`])
+    .to('out', TEXT)
+
+// The heartbeats have their default interval, so the task of a new partition starts seconds after its first record.
+describe('if an input gains a partition', () => {
+  type Put = (topic: string, partition: number, value: string, delayMs: number) => Promise<void>
+  const expectAfterGrowth = (define: Define, name: string, write: (put: Put) => Promise<void>, expected: string) =>
+    withApplication({ a: 1, b: 1 }, async (app) => {
+      await app.launch(define)
+      await app.sleep(11_700)
+      throwFirstError(await createPartitions(app.admin, [{ name, count: 2 }]))
+      await app.until(() => app.admin.refresh([name]).then(({ topics }) => topics[0]!.partitions.length === 2))
+      const startMs = Math.floor(app.client.process.wallMs() / 1_000) * 1_000 + 1_000
+      await write(async (topic, partition, value, delayMs) => {
+        await app.sleep(Math.max(0, startMs + delayMs - app.client.process.wallMs()))
+        await app.put(topic, 'k', value, { partition, timestamp: startMs + delayMs })
+      })
+      expect(await app.valuesOf('out', 1)).toEqual([expected])
+    })
+
+  test('a join finds a row of the new partition', () =>
+    expectAfterGrowth(rekeyedJoin, 'b', (put) => put('b', 1, 'row', 0).then(() => put('a', 0, '', 1)), 'row'))
+
+  test('a record of the new partition does not see a later row', () =>
+    expectAfterGrowth(rekeyedJoin, 'a', (put) => put('a', 1, '', 0).then(() => put('b', 0, 'row', 1)), 'none'))
+
+  test('a final result counts a record of the new partition', () => {
+    const write = async (put: Put): Promise<void> => {
+      for (const delayMs of [0, 1_000]) for (const partition of [1, 0]) await put('a', partition, '', delayMs)
+    }
+    return expectAfterGrowth(finalCounts, 'a', write, 'k 2')
+  })
+})

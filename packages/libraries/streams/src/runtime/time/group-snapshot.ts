@@ -35,10 +35,11 @@ export function snapshotOf(
     topics.get(topic)![partition] = { end: ends[index]!, offset: -1, watermark: -1, partitionTime: -1, sortedTime: -1 }
   const timeOf = (time = -1): number => Math.min(plausibleTime(time, wallMs), wallMs)
   for (const { topic, partition, offset, metadata } of committed.map(resumable)) {
+    const ofTopic = topics.get(topic)
+    if (ofTopic?.[partition] === undefined) continue
     const { partitionTime, entries } = decodeCommitMetadata(metadata)
-    const ofTopic = topics.get(topic)!
     ofTopic[partition] = {
-      end: ofTopic[partition]!.end,
+      end: ofTopic[partition].end,
       offset,
       watermark: timeOf(entries.get(watermarkEntryOf(topic))),
       partitionTime: timeOf(partitionTime),

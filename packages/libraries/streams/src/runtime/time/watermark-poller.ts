@@ -4,7 +4,6 @@
  */
 import { abortable } from '@kavka/client-api/connection'
 import { topicPartitionName } from '@kavka/protocol'
-import type { TopicPartition } from '@kavka/protocol'
 import type { GroupSupport } from '../../task/task-time.ts'
 import type { Environment } from '../base/environment.ts'
 import { Lookups } from '../base/lookups.ts'
@@ -16,7 +15,7 @@ import { WindowWatermarks } from './window-watermarks.ts'
 import { WriteOutages } from './write-outages.ts'
 
 const POLL_MS = 500
-/** Members and partition counts rarely change. */
+/** Members rarely change. */
 const POLLS_PER_DESCRIBE = 10
 
 export class WatermarkPoller {
@@ -28,7 +27,6 @@ export class WatermarkPoller {
   readonly #watermarks: WindowWatermarks
   readonly #arrivals: ArrivalTimes
   readonly #outages: WriteOutages
-  #partitions: readonly TopicPartition[] = []
   #support: GroupSupport = { hasWatermarks: true, hasOrderedJoins: true }
 
   constructor(environment: Environment, signal: AbortSignal) {
@@ -64,10 +62,6 @@ export class WatermarkPoller {
 
   async #describe(): Promise<void> {
     const { logger, timePlan } = this.#environment
-    const topics = await this.#lookups.topics([...this.#topics])
-    this.#partitions = topics.flatMap(({ name, partitions }) =>
-      partitions.map(({ partition }) => ({ topic: name, partition })),
-    )
     const members = await this.#lookups.members()
     // Only this library uses its process ID as its member ID.
     const java = members.find(({ memberId, processId }) => memberId !== processId)
@@ -93,9 +87,12 @@ export class WatermarkPoller {
   /** Waits while any partition cannot be read, so such a partition is never idle. */
   async #poll(tasks: readonly RunningTask[], startedMs: number): Promise<void> {
     const { timePlan, scheduler, admin } = this.#environment
-    const partitions = this.#partitions
     const wallMs = Math.floor(scheduler.wallMs())
-    const committed = await this.#lookups.lastCommitted(partitions)
+    const committed = await this.#lookups.lastCommitted(null)
+    // This follows the clock and the offsets, so that a partition that it lacks has no record older than their times.
+    const partitions = (await this.#lookups.topics([...this.#topics])).flatMap((topic) =>
+      topic.partitions.map(({ partition }) => ({ topic: topic.name, partition })),
+    )
     const joined = partitions.filter(
       ({ topic }) => timePlan.joinedTopics.includes(topic) && !timePlan.upstream.has(topic),
     )
