@@ -99,6 +99,54 @@ test('a fill that is interrupted after a commit is completed by the next instanc
     await steps.runUntil(12, joined('new'))
   }))
 
+const summed =
+  (store: string): Define =>
+  (builder) =>
+    builder
+      .table('a', { store, ...NUMBERS })
+      .groupBy((key, value) => [key.replace('-other', ''), value], NUMBERS)
+      .aggregate(
+        () => 0,
+        (_, value, sum) => sum + value,
+        (_, value, sum) => sum - value,
+        { store: 'sums', value: NUMBERS.value },
+      )
+      .toStream()
+      .to('out', NUMBERS)
+
+test.each(['autoOffsetReset', 'a seek'])('an aggregate does not subtract the rows that %s has skipped', (cause) =>
+  withRemedySteps({ a: 1 }, async (steps, world) => {
+    await steps.write('a', 10)
+    if (cause === 'a seek') await commitOffsets(world.admin, 'app', [{ topic: 'a', partition: 0, offset: KEYS.length }])
+    world.spawn(summed('t'), cause === 'a seek' ? {} : { autoOffsetReset: 'latest' })
+    await world.sleep(10_000)
+    for (const key of KEYS) await world.put('a', `${key}-other`, '1')
+    await steps.write('a', 2)
+    await steps.expectAll(3)
+  }),
+)
+
+test('an aggregate of a table stays correct after a rewind that keeps the state', () =>
+  withRemedySteps({ a: 1 }, async (steps, world) => {
+    for (const value of [10, 20]) await steps.write('a', value)
+    await steps.runUntil(20, summed('t'))
+    await commitOffsets(world.admin, 'app', [{ topic: 'a', partition: 0, offset: KEYS.length }])
+    await steps.write('a', 1)
+    await steps.runUntil(1, summed('t'))
+  }))
+
+test('a renamed table needs a reset if an aggregate has its rows, because the topic may have lost them', () =>
+  withRemedySteps({ a: 1 }, async (steps, world) => {
+    await steps.write('a', 10)
+    await steps.runUntil(10, summed('old'))
+    await deleteRecords(world.admin, [{ topic: 'a', partition: 0, beforeOffset: KEYS.length }])
+    await steps.write('a', 1)
+    await steps.expectStop(summed('new'), /Store new is new.*kavka streams reset app/)
+    await steps.reset(['a'], ['app-old-changelog', 'app-sums-changelog', 'app-sums-repartition'])
+    await commitOffsets(world.admin, 'app', [{ topic: 'a', partition: 0, offset: KEYS.length }])
+    await steps.runUntil(1, summed('new'))
+  }))
+
 test('a table with the timestamp 0 gives its rows to older records', () =>
   withRemedySteps({ a: 1, b: 1 }, async (steps) => {
     await steps.write('a', 1, { time: 1 })

@@ -54,7 +54,9 @@ export class Table {
     const name = given.name === undefined ? undefined : nameOf('groupBy', 'name', given.name)
     this.flow.requirePrevious()
     const input = groupInput(name, (operator, topic) => {
-      const changes = extend(this.flow, 'groupBy', regroup(select, key, repartitionTopicOf(topic)))
+      const changes = extend(this.flow, 'groupBy', regroup(select, key, repartitionTopicOf(topic)), {
+        subtractedStores: this.flow.stores,
+      })
       const encoded = { ...changes, key, value: changeSerde(value) }
       return { ...repartitioned(operator, encoded, topic, { usesWholeKey: true }), value }
     })

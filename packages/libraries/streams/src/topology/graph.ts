@@ -29,6 +29,8 @@ export interface GraphNode {
   readonly keyedBy?: readonly GraphNode[]
   /** Whether the operator's store has the latest value of each key of its parent, which is an input topic. */
   readonly isTopicTable?: boolean
+  /** The stores of a grouped table. Its aggregates subtract the previous value of a row, which comes from them. */
+  readonly subtractedStores?: readonly StoreDeclaration[]
   /** The node whose table a stream joins. */
   readonly table?: GraphNode
   readonly isAsync?: boolean
@@ -52,6 +54,15 @@ export function connectedGroups<T>(items: readonly T[], linksOf: (item: T) => re
 
 export function storesOf(nodes: readonly GraphNode[]): StoreDeclaration[] {
   return [...new Set(nodes.flatMap((node) => node.stores ?? []))]
+}
+
+/**
+ * The tables that can be filled from their topic. A fill reaches no other operator, so an aggregate would later
+ * subtract other rows than it has added.
+ */
+export function fillableTablesOf(nodes: readonly GraphNode[]): GraphNode[] {
+  const subtracted = new Set(nodes.flatMap(({ subtractedStores = [] }) => subtractedStores))
+  return nodes.filter(({ isTopicTable, stores }) => isTopicTable === true && !subtracted.has(stores![0]!))
 }
 
 export function sinksOf(nodes: readonly GraphNode[]): TopicUse[] {

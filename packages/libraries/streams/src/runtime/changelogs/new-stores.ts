@@ -2,7 +2,7 @@
 import { changelogTopicOf } from '../../operators/store-serdes.ts'
 import { decodeCommitMetadata } from '../../task/commit-metadata.ts'
 import { DataFlow } from '../../time/data-flow.ts'
-import { storesOf } from '../../topology/graph.ts'
+import { fillableTablesOf, storesOf } from '../../topology/graph.ts'
 import { TopologyError } from '../../types/errors.ts'
 import type { Environment } from '../base/environment.ts'
 import type { Lookups } from '../base/lookups.ts'
@@ -18,12 +18,13 @@ export async function checkForNewStores({ topology, settings }: Environment, loo
   const committed = await lookups.lastCommitted(null)
   // A reset or a seek commits no time.
   const processed = committed.filter(({ metadata }) => decodeCommitMetadata(metadata).partitionTime >= 0)
+  const fillable = fillableTablesOf(flow.nodes)
   const inputs = new Map<string, { readonly store: string; readonly topic: string }>()
   for (const store of stores) {
     const { name } = store.spec
     const writer = flow.nodes.find((node) => node.stores?.includes(store))!
-    // A table is filled from its topic, and `ChangelogGuard` reports a deleted changelog.
-    if (writer.isTopicTable === true || neededOffsetOf(name, committed) !== undefined) continue
+    // `ChangelogGuard` reports a deleted changelog.
+    if (fillable.includes(writer) || neededOffsetOf(name, committed) !== undefined) continue
     const topic = flow
       .topicsOf(flow.ancestorsOf([writer]))
       .find((one) => processed.some((offset) => offset.topic === one))

@@ -1,5 +1,6 @@
 /** Prepares an active task: restores its stores, and finds the offsets of its inputs. */
 import { resumable } from '../../task/sorted-position.ts'
+import { fillableTablesOf } from '../../topology/graph.ts'
 import type { Environment } from '../base/environment.ts'
 import { Lookups } from '../base/lookups.ts'
 import { neededOffsetOf } from '../changelogs/needed-offsets.ts'
@@ -51,7 +52,7 @@ async function missingRowsOf(
   { cursors, committed }: Pick<StartingPoint, 'cursors' | 'committed'>,
 ): Promise<MissingRows[]> {
   const missing: MissingRows[] = []
-  for (const { stores, parents } of subtopology.nodes.filter(({ isTopicTable }) => isTopicTable)) {
+  for (const { stores, parents } of fillableTablesOf(subtopology.nodes)) {
     const store = stores![0]!
     const source = subtopology.sources.find(({ node }) => node === parents[0])!
     const cursor = cursors.find(({ topic }) => topic === source.topic)
