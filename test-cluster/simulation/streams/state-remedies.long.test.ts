@@ -182,6 +182,41 @@ test.each(['a seek', 'deleting the internal topics'])('deleted offsets are corre
   }),
 )
 
+const copied: Define = (builder) => builder.stream('a', NUMBERS).to('out')
+
+test.each([
+  ['a seek', 2 * KEYS.length],
+  ['a new output topic', 2 * KEYS.length],
+  ['a new applicationId', 3 * KEYS.length],
+])('an application without state does not repeat its output after its group is deleted, until %s', (remedy, length) =>
+  withRemedySteps({ a: 1 }, async (steps, world) => {
+    await steps.write('a', 1)
+    const { disk } = await steps.runUntil(1, copied)
+    await deleteGroup(world.admin, 'app')
+    await steps.write('a', 2)
+    // A restart with the same state directory has the same transactional ID, and must not erase the evidence.
+    for (const same of [disk, disk, undefined])
+      await expect(world.launch(copied, same)).rejects.toThrow(/no committed offsets, but topic out.*kavka group seek/)
+    if (remedy === 'a seek')
+      await commitOffsets(world.admin, 'app', [{ topic: 'a', partition: 0, offset: KEYS.length }])
+    if (remedy === 'a new output topic') {
+      await deleteTopics(world.admin, ['out'])
+      await world.topics.create(['out'], 1)
+    }
+    await steps.runUntil(2, copied, remedy === 'a new applicationId' ? { applicationId: 'ap' } : {})
+    expect(await world.topics.read('out')).toHaveLength(length)
+  }),
+)
+
+test('a new application can share its output topic, also with one whose ID starts with its own', () =>
+  withRemedySteps({ a: 1, b: 1 }, async (steps, world) => {
+    await steps.write('b', 1)
+    await steps.runUntil(1, (builder) => builder.stream('b', NUMBERS).to('out'), { applicationId: 'app-2' })
+    await (await world.launch(copied)).close()
+    await steps.write('a', 2)
+    await steps.runUntil(2, copied)
+  }))
+
 test('after deleted input, a seek to the log start offset counts all other records', () =>
   withRemedySteps({ a: 1 }, async (steps, world) => {
     await steps.write('a', 0)

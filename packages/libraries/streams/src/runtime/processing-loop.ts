@@ -17,7 +17,7 @@ import { reconcile, reportedTasks } from './group/reconcile.ts'
 import { commitDelayMs } from './tasks/commit-timing.ts'
 import { Purger, tasksWithNewInputs } from './tasks/housekeeping.ts'
 import { surveyKeys } from './tasks/key-survey.ts'
-import { checkForLostOffsets } from './tasks/lost-offsets.ts'
+import { checkForLostOffsets, checkForRepeatedOutput } from './tasks/lost-offsets.ts'
 import { TaskSet } from './tasks/task-set.ts'
 import { Writer } from './tasks/writer.ts'
 import { WatermarkPoller } from './time/watermark-poller.ts'
@@ -113,6 +113,7 @@ export class ProcessingLoop {
   async #openWriter(): Promise<void> {
     const lookups = new Lookups(this.#environment, this.#controls.ending)
     await lookups.checkTopics()
+    await checkForRepeatedOutput(this.#environment, lookups)
     await abortable(this.#writer.open(), this.#controls.ending)
     await checkForLostOffsets(this.#environment, lookups)
   }

@@ -7,6 +7,7 @@ import {
   fetchCommitted,
   isRetriable,
   leaderSource,
+  listTransactions,
   offsetsAt,
   OffsetTime,
   readRecords,
@@ -98,6 +99,15 @@ export class Lookups {
 
   async hasOffsets(): Promise<boolean> {
     return (await this.lastCommitted(null)).length > 0
+  }
+
+  /** The transactional IDs whose last transaction has committed. Omits those of unavailable coordinators. */
+  async committedTransactions(): Promise<string[]> {
+    const filters = { stateFilters: ['CompleteCommit'] }
+    const listed = await this.#retry(() =>
+      listTransactions(this.#environment.admin, filters, { onUnavailable: () => {} }),
+    )
+    return listed.map(({ transactionalId }) => transactionalId)
   }
 
   async members(): Promise<Awaited<ReturnType<typeof describeStreamsGroup>>['members']> {
