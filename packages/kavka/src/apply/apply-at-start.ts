@@ -23,6 +23,7 @@ export interface StartedCluster {
 }
 
 const RETRY_BACKOFF_MS = 2_000
+const NO_OPTIONS = 'A start does not take that option. Run `kavka apply` with it.'
 
 /** Throws at once for an invalid file. The returned function resolves with the text of the applied plan. */
 export function prepareApply(paths: readonly string[]): (cluster: StartedCluster) => Promise<string> {
@@ -57,7 +58,9 @@ export function prepareApply(paths: readonly string[]): (cluster: StartedCluster
       )
       if (!mayPass || performance.now() >= deadlineMs || cluster.signal?.aborted === true) {
         if (outcome instanceof Error) throw outcome
-        throw new UsageError(refusals.map((refusal) => `kavka: ${commandRefusalText(refusal)}`).join('\n'))
+        const hasOption = refusals.some(({ allowedBy }) => allowedBy !== undefined)
+        const lines = [...refusals.map(commandRefusalText), ...(hasOption ? [NO_OPTIONS] : [])]
+        throw new UsageError(lines.map((line) => `kavka: ${line}`).join('\n'))
       }
       await delay(RETRY_BACKOFF_MS, undefined, { ref: false })
     }

@@ -15,6 +15,8 @@ jest.setTimeout(60_000)
 const EXAMPLE = resolve('docs/examples/apply/shop.yaml')
 const UNCHANGED = { steps: [], effects: [], refusals: [] }
 
+const topicFile = (name: string, config: string) => `topics: {${name}: {config: {${config}}}}`
+
 function connect(cluster: Cluster, properties: Record<string, string> = {}) {
   const client = new KafkaClient({ 'bootstrap.servers': cluster.bootstrap.join(), ...properties })
   const registry = async () => new RegistryClient(await endpointsOf(cluster.schemaRegistryUrl, {}))
@@ -81,6 +83,33 @@ describe("a cluster that starts with the manual's file", () => {
     expect(await session.exported()).toMatch(/ mails:\n +partitions: 4\n +replicas: 2\n {2}\w/)
     const { refusals } = await session.plan('topics:\n  mails: {replicas: 4}\n  wide: {replicas: 4}')
     expect(refusals.map(({ text }) => text.split(':', 2).join(':'))).toEqual(['a.yaml:3', 'a.yaml:2'])
+  })
+
+  test.each([
+    ['forever', 'retention.ms: -1', '', 'retention.ms'],
+    ['table', 'cleanup.policy: compact', '', 'cleanup.policy'],
+    ['short', 'cleanup.policy: compact, retention.ms: 1h', 'retention.ms: 1h', 'cleanup.policy'],
+    ['mixed', 'retention.ms: 30d', 'retention.bytes: 1GiB', 'retention.ms'],
+  ])('topic %s with {%s} keeps its records if the file has only {%s}', async (name, before, after, key) => {
+    using session = connect(cluster)
+    expect((await session.apply(topicFile(name, before))).kind).toBe('applied')
+    const file = topicFile(name, after)
+    expect((await session.apply(file)).plan.refusals).toMatchObject([
+      { allowedBy: 'allowErase', text: expect.stringMatching(`^a.yaml:1: topics.${name}: .* ${key}=`) as string },
+    ])
+    expect(await session.plan(topicFile(name, before))).toMatchObject(UNCHANGED)
+    expect((await session.apply(file, { allowErase: true })).kind).toBe('applied')
+  })
+
+  test.each([
+    ['longer', 'retention.ms: 1h', ''],
+    ['declared', 'retention.ms: -1, retention.bytes: 1GiB, cleanup.policy: delete', 'retention.ms: 1h'],
+    ['compacted', 'cleanup.policy: compact, retention.ms: -1', 'cleanup.policy: compact'],
+  ])('topic %s goes from {%s} to {%s} without an option', async (name, before, after) => {
+    using session = connect(cluster)
+    await session.apply(topicFile(name, before))
+    const { kind, plan } = await session.apply(topicFile(name, after))
+    expect([kind, plan.steps.length]).toEqual(['applied', 1])
   })
 
   test('ACLs without an authorizer need an option', async () => {

@@ -22,7 +22,7 @@ export interface ApplyInput extends AccessOptions {
   readonly declaration: Declaration
   /** Called only if the files declare schemas. */
   readonly registry: () => Promise<RegistryClient>
-  /** Allows the deletion of a topic in a cluster without a trash. */
+  /** Allows a deletion that bypasses the trash, and the reset of a setting that keeps records. */
   readonly allowErase?: boolean | undefined
 }
 

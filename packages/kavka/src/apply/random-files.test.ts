@@ -56,7 +56,7 @@ const contents = fc.record({
 type Content = typeof contents extends fc.Arbitrary<infer Value> ? Value : never
 
 const registry = () => Promise.reject(new UsageError('no registry'))
-const inputOf = (text: string) => ({ declaration: declarationIn([['random.yaml', text]]), registry })
+const inputOf = (text: string) => ({ declaration: declarationIn([['random.yaml', text]]), registry, allowErase: true })
 const plain = (values: object = {}) =>
   Object.entries(values).map(([key, value]) => [key, PLAIN[value as string] ?? (value as string)] as const)
 const aclFact = (acl: Acl) =>

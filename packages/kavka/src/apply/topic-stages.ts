@@ -44,7 +44,9 @@ export async function alterationStages(
       ),
     ),
     ...(partitions.length === 0 ? [] : [stageOf(client, addPartitionsChange, { topics: partitions })]),
-    ...(settings.length === 0 ? [] : [stageOf(client, alterConfigsChange, { resources: settings })]),
+    ...(settings.length === 0
+      ? []
+      : [stageOf(client, alterConfigsChange, { resources: settings, refusesErasingResets: !allowErase })]),
     ...(deletedTopics.length === 0 ? [] : [deletionStage(client, deletedTopics, allowErase)]),
   ])
 }

@@ -26,7 +26,7 @@ export function addApplyCommand(program: Command): void {
     changeCommand(program, 'apply <paths...>', 'make topics, schemas, queues, users, ACLs and quotas match YAML files'),
   )
     .option('--check', 'like --dry-run, with exit code 2 if the cluster differs from the files')
-    .option('--allow-erase', 'delete topics even if the cluster has no trash')
+    .option('--allow-erase', 'delete topics without the trash, and reset undeclared settings that keep records')
     .option('--allow-unsecured', 'skip the ACLs if the cluster has no authorizer, and passwords that are missing')
     .option('--set-passwords', 'set the passwords that cannot be checked, because the listener has no SCRAM')
     .action(async (paths: readonly string[], options: ApplyOptions) => {

@@ -17,6 +17,7 @@ import type { BatchOptions, NamedOutcome, Validation } from '../topics/topic-bat
 import { readerEffects } from '../topics/topic-readers.ts'
 import { describeResources, isBroker, NO_IMPACT, readImpact } from './config-evidence.ts'
 import type { ConfigImpact, DescribedResource } from './config-evidence.ts'
+import { erasingResetRefusals } from './erasing-resets.ts'
 import { expandedSettings } from '../topics/expanded-settings.ts'
 import { lossEffects } from './retention-loss.ts'
 import { resourceText, SOURCE, sourceOf, valueAfter } from './setting-changes.ts'
@@ -31,6 +32,8 @@ export interface ConfigAlteration extends BatchOptions {
   readonly resources: readonly ResourceSettings[]
   /** Stores unknown broker settings. */
   readonly force?: boolean | undefined
+  /** For resets that the user did not name, such as those of the settings that a file lacks. */
+  readonly refusesErasingResets?: boolean
 }
 
 export interface ConfigEvidence {
@@ -49,7 +52,8 @@ export const alterConfigsChange: Change<
 > = {
   async read(client, input, isShown) {
     const resources = await describeResources(client, input.resources.map(expanded), input)
-    if (!isShown) return { resources, impact: NO_IMPACT, validation: NOT_VALIDATED }
+    if (!isShown && input.refusesErasingResets !== true)
+      return { resources, impact: NO_IMPACT, validation: NOT_VALIDATED }
     const [impact, validation] = await Promise.all([
       readImpact(client, resources),
       validateBatches(resourceBatches(resources), (batch) => send(client, batch, VALIDATE_ONLY)),
@@ -57,7 +61,7 @@ export const alterConfigsChange: Change<
     return { resources, impact, validation }
   },
 
-  plan({ force }, { resources, impact, validation }) {
+  plan({ force, refusesErasingResets }, { resources, impact, validation }) {
     const { losses, readers } = impact
     const unknownKeys = resources
       .filter((resource) => isBroker(resource) && force !== true)
@@ -85,7 +89,11 @@ export const alterConfigsChange: Change<
         ...readers.unknown,
         ...validation.unknown,
       ],
-      refusals: [...unknownKeys, ...validation.rejected.map((one) => rejectionOf('change the settings of', one))],
+      refusals: [
+        ...unknownKeys,
+        ...validation.rejected.map((one) => rejectionOf('change the settings of', one)),
+        ...(refusesErasingResets === true ? resources.flatMap((one) => erasingResetRefusals(one, impact)) : []),
+      ],
       steps: resources.map(withoutSecrets),
     }
   },
