@@ -19,6 +19,12 @@ const ERASURES: readonly (readonly [ResourceSettings, RegExp])[] = [
   [topic('forever', { 'retention.ms': null }), /topic forever that are older than 5 h/],
   [topic('table', { 'retention.ms': '1h' }), /^$/],
   [topic('table', { 'cleanup.policy': null }), /topic table that are older than 5 h/],
+  [topic('table', { 'min.compaction.lag.ms': null }), /overwritten records of topic table at once/],
+  [topic('table', { 'min.compaction.lag.ms': '1d' }), /overwritten records of topic table after 24 h/],
+  [topic('table', { 'min.compaction.lag.ms': '60d' }), /^$/],
+  [topic('table', { 'delete.retention.ms': '1h' }), /tombstones of topic table after 60 min/],
+  [topic('plain', { 'delete.retention.ms': '1h' }), /^$/],
+  [brokers({ 'log.cleaner.delete.retention.ms': '1h' }), /tombstones of all brokers after 60 min/],
   [topic('plain', { 'unclean.leader.election.enable': 'true' }), /outside the ISR/],
   [brokers({ 'log.retention.ms': '1h' }), /topic plain that are older than 60 min: up to 6 of 10/],
   [brokers({ 'log.retention.ms': '1h' }, '1'), /topic plain that are older than 60 min: up to 6 of 10/],
@@ -32,7 +38,11 @@ const ERASURES: readonly (readonly [ResourceSettings, RegExp])[] = [
 test('a plan of settings counts what they erase, shows no secret and changes nothing', () =>
   withTieredCluster({ properties: { 'log.retention.hours': '5' } }, async (cluster) => {
     const client = new Commands(cluster.client.address, cluster.client.process, cluster.cluster).connect()
-    const topics = { plain: {}, forever: { 'retention.ms': '-1' }, table: { 'cleanup.policy': 'compact' } }
+    const topics = {
+      plain: {},
+      forever: { 'retention.ms': '-1' },
+      table: { 'cleanup.policy': 'compact', 'min.compaction.lag.ms': '2592000000' },
+    }
     for (const [name, settings] of Object.entries(topics)) {
       await cluster.createTopic(name, settings)
       const nowMs = Math.floor(client.scheduler.wallMs())

@@ -89,6 +89,12 @@ describe("a cluster that starts with the manual's file", () => {
     ['forever', 'retention.ms: -1', '', 'retention.ms'],
     ['table', 'cleanup.policy: compact', '', 'cleanup.policy'],
     ['short', 'cleanup.policy: compact, retention.ms: 1h', 'retention.ms: 1h', 'cleanup.policy'],
+    [
+      'history',
+      'cleanup.policy: compact, min.compaction.lag.ms: 30d',
+      'cleanup.policy: compact',
+      'min.compaction.lag.ms',
+    ],
     ['mixed', 'retention.ms: 30d', 'retention.bytes: 1GiB', 'retention.ms'],
   ])('topic %s with {%s} keeps its records if the file has only {%s}', async (name, before, after, key) => {
     using session = connect(cluster)

@@ -161,7 +161,7 @@ function effectsOf(resource: DescribedResource, impact: ConfigImpact): readonly 
         ? ['Resets', after === null ? 'its default' : `its default, ${shown(key, after)}`]
         : ['Sets', shown(key, value)]
     const text = `${verb} ${key} of ${subject}${before === null ? '' : ` from ${shown(key, before)}`} to ${to}.`
-    const risk = riskOf(subject, key, [before, after], impact)
+    const risk = riskOf(resource, key, [before, after], impact)
     return [{ kind: 'changes', text }, ...(risk === null ? [] : [risk])]
   })
 }

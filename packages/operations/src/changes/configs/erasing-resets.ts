@@ -2,7 +2,7 @@
 import { ConfigResourceType } from '@kavka/protocol'
 import type { Refusal } from '../plan.ts'
 import type { ConfigImpact, DescribedResource } from './config-evidence.ts'
-import { resourceText, SOURCE, valueAfter } from './setting-changes.ts'
+import { SOURCE, valueAfter } from './setting-changes.ts'
 import { riskOf } from './setting-risks.ts'
 
 export function erasingResetRefusals(resource: DescribedResource, impact: ConfigImpact): readonly Refusal[] {
@@ -26,5 +26,5 @@ function mayErase(resource: DescribedResource, key: string, impact: ConfigImpact
   if (key === 'retention.ms') return (loss?.retentionMs ?? null) !== null || impact.unknown.length > 0
   if (key === 'retention.bytes') return (loss?.retentionBytes ?? null) !== null
   if (key === 'cleanup.policy') return loss !== undefined && (loss.startsCompaction || !before?.includes('delete'))
-  return riskOf(resourceText(resource), key, [before, after], impact)?.kind === 'erases'
+  return riskOf(resource, key, [before, after], impact)?.kind === 'erases'
 }

@@ -1,10 +1,19 @@
 /** The effects of settings that can lose data in other ways than by retention. */
+import type { ConfigResource } from '@kavka/client'
 import { formatDuration, UNIT_MS } from '@kavka/kernel'
 import { counted } from '../../diagnosis/wording.ts'
 import type { Effect } from '../plan.ts'
+import { resourceText } from './setting-changes.ts'
+import type { Setting } from './setting-changes.ts'
 
 export const TRASH_RETENTION = 'kavka.topic.trash.retention.ms'
 export const BACKUP_RETENTION = 'kavka.backup.retention.ms'
+
+/** The settings that delay compaction, with the records that they keep. */
+const KEPT_FROM_COMPACTION = new Map([
+  ['min.compaction.lag.ms', 'overwritten records'],
+  ['delete.retention.ms', 'tombstones'],
+])
 
 export interface RiskEvidence {
   /** The setting has no value by default, so only the controller knows it. */
@@ -15,11 +24,12 @@ export interface RiskEvidence {
 
 /** `before` and `after` are effective values, or null if they are unknown. */
 export function riskOf(
-  subject: string,
+  resource: ConfigResource & { readonly settings: readonly Setting[] | null },
   key: string,
   [before, after]: readonly [string | null, string | null],
   evidence: RiskEvidence,
 ): Effect | null {
+  const subject = resourceText(resource)
   const becomes = (value: string) => after?.trim().toLowerCase() === value && before?.toLowerCase() !== value
   if (key === TRASH_RETENTION) return trashRisk(evidence.trashRetentionMs, after === null ? UNIT_MS.d : Number(after))
   if (key === BACKUP_RETENTION && after !== null && Number(after) < Number(before ?? Infinity))
@@ -34,13 +44,21 @@ export function riskOf(
   }
   if (key === 'errors.deadletterqueue.topic.name' && before && !after)
     return { kind: 'skips', text: `Records that ${subject} rejects are archived without a dead-letter record.` }
+  const kept = KEPT_FROM_COMPACTION.get(key.replace(/^log\.cleaner\./, ''))
+  // A broker has no such setting, and its default applies to every compacted topic.
+  const policy = resource.settings?.find(({ name }) => name === 'cleanup.policy')?.value ?? 'compact'
+  if (kept !== undefined && policy.includes('compact') && after !== null && Number(after) < Number(before ?? Infinity))
+    return { kind: 'erases', text: `Compaction can erase the ${kept} of ${subject} ${delayText(Number(after))}.` }
   return null
+}
+
+function delayText(delayMs: number): string {
+  return delayMs === 0 ? 'at once' : `after ${formatDuration(delayMs)}`
 }
 
 function trashRisk(beforeMs: number | null, afterMs: number): Effect | null {
   if (!(afterMs < (beforeMs ?? Infinity))) return null
-  const when = afterMs === 0 ? 'at once' : `after ${formatDuration(afterMs)}`
-  const text = `Topics that are deleted from now on are erased ${when}. Topics in the trash keep their expiry time.`
+  const text = `Topics that are deleted from now on are erased ${delayText(afterMs)}. Topics in the trash keep their expiry time.`
   return { kind: 'erases', text }
 }
 
