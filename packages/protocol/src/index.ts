@@ -128,7 +128,12 @@ export {
   unifiedTopicName,
 } from './names/topic-name.ts'
 export { ConfigResourceType } from './config-resource-type.ts'
-export { TRASHED_TOPIC_PARTITIONS_MAX, updateTrashRequest } from './trash-messages.ts'
+export {
+  TRASHED_PARTITIONS_MAX,
+  TRASHED_TOPIC_PARTITIONS_MAX,
+  TRASHED_TOPICS_MAX,
+  updateTrashRequest,
+} from './trash-messages.ts'
 export type { TrashedTopicSummary, TrashNote } from './trash-messages.ts'
 export { DLQ_HEADER_PREFIX, redriveGroupOf } from './redrive-group.ts'
 export { offsetBefore, offsetsBetween } from './offset-gaps.ts'

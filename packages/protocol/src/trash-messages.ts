@@ -11,6 +11,10 @@ export type TrashedTopicSummary = Omit<ListTrashResponseTopic, 'unknownTags'>
 /** A restore creates all partitions in one atomic batch, which must fit into one entry of the metadata log. */
 export const TRASHED_TOPIC_PARTITIONS_MAX = 10_000
 
+/** Every node keeps the trash in memory. Beyond these limits, the controller purges topics. */
+export const TRASHED_TOPICS_MAX = 1_000
+export const TRASHED_PARTITIONS_MAX = 50_000
+
 export function updateTrashRequest(notes: readonly TrashNote[]): UpdateTrashRequest {
   return {
     reports: notes.filter((note) => note.kind === 'trash-report'),

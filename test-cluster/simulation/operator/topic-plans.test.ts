@@ -1,6 +1,7 @@
 import { alterConfigsChange, applyChange, deleteTopicsChange, planChange } from '@kavka/operations'
 import type { ResourceSettings } from '@kavka/operations'
 import { ConfigResourceType } from '@kavka/protocol'
+import { withBackedUpCluster } from '../backup/backed-up-cluster.ts'
 import { withTieredCluster } from '../tiering/tiered-cluster.ts'
 import { Commands } from './commands.ts'
 
@@ -84,5 +85,19 @@ test('a deletion spares a later topic of the same name, and stops if the trash w
     await cluster.configure(null, { 'kavka.topic.trash.retention.ms': '0' })
     expect(await applyChange(client, deleteTopicsChange, input, second.id)).toMatchObject({ kind: 'outdated' })
     expect(cluster.hosts.image.topics.byName.has('orders')).toBe(true)
+    client.close()
+  }))
+
+test('a deletion does not promise the trash for a topic that is loading from a backup', () =>
+  withBackedUpCluster({}, async (cluster) => {
+    const client = new Commands(cluster.client.address, cluster.client.process, cluster.cluster).connect()
+    await cluster.fill('orders', 4)
+    await cluster.createPoint()
+    cluster.bucket.faults.latencyMs = 500
+    await cluster.beginRestore({ topics: [{ name: 'orders', newName: 'copy' }] })
+    cluster.bucket.faults.latencyMs = 20_000
+    await cluster.sleep(800)
+    const { effects } = await planChange(client, deleteTopicsChange, { topics: ['copy', 'orders'] })
+    expect(effects).toMatchObject([{ kind: 'erases' }, { kind: 'deletes' }])
     client.close()
   }))

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import { KafkaClient } from '@kavka/client'
-import { applyChange, planChange } from '@kavka/operations'
+import { applyChange, deleteTopicsChange, planChange } from '@kavka/operations'
 import { endpointsOf } from '../registry/registry-access.ts'
 import { RegistryClient } from '../registry/registry-client.ts'
 import { startCluster } from '../testing.ts'
@@ -116,6 +116,16 @@ describe("a cluster that starts with the manual's file", () => {
     await session.apply(topicFile(name, before))
     const { kind, plan } = await session.apply(topicFile(name, after))
     expect([kind, plan.steps.length]).toEqual(['applied', 1])
+  })
+
+  test('a deletion that bypasses an enabled trash needs an option', async () => {
+    using session = connect(cluster)
+    const evidence = await deleteTopicsChange.read(session.client, { topics: ['orders'] }, true)
+    const counts = evidence.counts.map((count) => ({ ...count, records: null }))
+    jest.spyOn(deleteTopicsChange, 'read').mockResolvedValueOnce({ ...evidence, counts, isRestoreLoading: true })
+    const file = 'topics: {orders: {delete: true}}'
+    expect((await session.plan(file)).refusals).toMatchObject([{ allowedBy: 'allowErase' }])
+    expect((await session.plan(file)).refusals).toEqual([])
   })
 
   test('ACLs without an authorizer need an option', async () => {

@@ -53,8 +53,13 @@ export async function alterationStages(
 
 async function deletionStage(client: KafkaClient, topics: readonly string[], allowErase: boolean): Promise<Stage> {
   const stage = await stageOf(client, deleteTopicsChange, { topics })
-  if (allowErase || (stage.plan.steps.trashRetentionMs ?? 0) > 0) return stage
-  const text = `Deleting topic ${listed(topics)} may erase its records for good, because the cluster has no trash that is known to be enabled.`
+  const { steps, effects } = stage.plan
+  const isUnknown = steps.trashRetentionMs === null
+  const erasures = effects.filter(({ kind }) => kind === 'erases')
+  if (allowErase || (!isUnknown && erasures.length === 0)) return stage
+  const text = isUnknown
+    ? `Deleting topic ${listed(topics)} may erase its records for good, because the state of the trash is unknown.`
+    : `${counted(erasures.length, 'deletion')} would bypass the trash. ${erasures[0]!.text}`
   const refusal: Refusal = { code: 'POLICY_VIOLATION', text, allowedBy: 'allowErase' }
   return { ...stage, plan: { ...stage.plan, refusals: [...stage.plan.refusals, refusal] } }
 }

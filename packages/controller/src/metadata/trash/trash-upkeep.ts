@@ -1,5 +1,5 @@
 /** The active controller's background work on the trash: it completes restores, and expires and removes entries. */
-import { ConfigResourceType } from '@kavka/protocol'
+import { ConfigResourceType, TRASHED_PARTITIONS_MAX, TRASHED_TOPICS_MAX } from '@kavka/protocol'
 import type { DecisionContext } from '../decision.ts'
 import type { MetadataImage } from '../image.ts'
 import { isActive } from '../partitions/partition-changes.ts'
@@ -15,9 +15,6 @@ import { trashStateRecord } from './trash-part.ts'
 import type { TrashEntry } from './trash-part.ts'
 import { checkRestoreIsSupported } from './trashed-topics.ts'
 
-/** Every node keeps the trash in memory. Beyond these limits, topics are purged (see `purge-order.ts`). */
-export const TRASHED_TOPICS_MAX = 1_000
-const TRASHED_PARTITIONS_MAX = 50_000
 const TRASH_FULL = `the trash is full (${TRASHED_TOPICS_MAX} topics or ${TRASHED_PARTITIONS_MAX} partitions)`
 const RECORDS_PER_PASS_MAX = 1_000
 const PARTITIONS_NAMED_MAX = 10

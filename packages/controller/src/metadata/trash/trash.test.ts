@@ -1,4 +1,4 @@
-import { ApiKey, ConfigResourceType, errorName, updateTrashRequest } from '@kavka/protocol'
+import { ApiKey, ConfigResourceType, errorName, TRASHED_TOPICS_MAX, updateTrashRequest } from '@kavka/protocol'
 import type { ListTrashResponse, TrashNote, TrashReportRecord, Uuid } from '@kavka/protocol'
 import { TestCluster, testUuid } from '../../testing/test-cluster.ts'
 import { registeredFeatures } from '../features/readable-parts.ts'
@@ -8,7 +8,7 @@ import { UNKNOWN_END_MARGIN } from './restored-offsets.ts'
 import { currentTopicId, formerTopicIds } from './restored-topics-part.ts'
 import type { RestoredPartition } from './restored-topics-part.ts'
 import { trashStateRecord } from './trash-part.ts'
-import { TRASHED_TOPICS_MAX, trashUpkeep } from './trash-upkeep.ts'
+import { trashUpkeep } from './trash-upkeep.ts'
 import { isLiveOrRestorable, newClusterTrashRecord } from './trashed-topics.ts'
 
 const DAY_MS = 86_400_000

@@ -2,8 +2,16 @@
 import { BrokerError, deleteTopics } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { formatDuration } from '@kavka/kernel'
-import { ErrorCode, isInternalTopic, TRASHED_TOPIC_PARTITIONS_MAX, ZERO_UUID } from '@kavka/protocol'
+import {
+  ErrorCode,
+  isInternalTopic,
+  TRASHED_PARTITIONS_MAX,
+  TRASHED_TOPIC_PARTITIONS_MAX,
+  TRASHED_TOPICS_MAX,
+  ZERO_UUID,
+} from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
+import { backupRequest } from '../../admin/backup-request.ts'
 import { listTrash, purgeTopic, trashDisabledReason } from '../../admin/trash.ts'
 import type { Change } from '../change.ts'
 import type { Effect } from '../plan.ts'
@@ -33,6 +41,8 @@ export interface TopicDeletionEvidence {
   readonly trashRetentionMs: number | null
   readonly counts: readonly PartitionCount[]
   readonly readers: TopicReaders
+  /** Whether a restore may be loading topics from a backup. It is read only if some records were not counted. */
+  readonly isRestoreLoading: boolean
 }
 
 /** The retention is a step, so that a plan that promised the trash is outdated once the trash is disabled. */
@@ -52,17 +62,20 @@ export const deleteTopicsChange: Change<TopicDeletion, TopicDeletionEvidence, St
       isShown && names.length > 0 ? topicReaders(client, names) : NO_READERS,
     ])
     const topics = names.map((name) => ({ name, topicId: ids.get(name) ?? ZERO_UUID }))
-    return { topics, trashRetentionMs, counts, readers }
+    // A loading topic serves no offsets.
+    const isRestoreLoading = Boolean(trashRetentionMs) && !isComplete(counts) && (await mayRestoreBeLoading(client))
+    return { topics, trashRetentionMs, counts, readers, isRestoreLoading }
   },
 
-  plan({ purge }, { topics, trashRetentionMs, counts, readers }) {
+  plan({ purge }, evidence) {
+    const { topics, trashRetentionMs, counts, readers } = evidence
     const countsByTopic = Map.groupBy(counts, ({ topic }) => topic)
     const unknownTrash = 'The state of the trash could not be read. The records may be erased for good.'
     return {
       summary: `Delete ${topicsText(topics.map(({ name }) => name))}${purge === true ? ' permanently' : ''}`,
       targets: topics.map(({ name, topicId }) => ({ type: 'topic', name, id: topicId })),
       effects: topics.flatMap(({ name }) => [
-        effectOf(name, countsByTopic.get(name) ?? [], trashRetentionMs, purge === true),
+        effectOf(name, countsByTopic.get(name) ?? [], evidence, purge === true),
         ...readerEffects(readers, name),
       ]),
       unknown: [...(trashRetentionMs === null ? [unknownTrash] : []), ...uncountedTexts(counts), ...readers.unknown],
@@ -103,7 +116,18 @@ export async function trashRetentionMsOf(client: KafkaClient): Promise<number | 
   }
 }
 
-function effectOf(name: string, counts: readonly PartitionCount[], keptMs: number | null, isPurged: boolean): Effect {
+async function mayRestoreBeLoading(client: KafkaClient): Promise<boolean> {
+  const response = await backupRequest(client, 'DescribeBackup', {}, READ_TIMEOUT).catch(nullIfFailed)
+  return response?.restores.some(({ loadingTopics }) => loadingTopics > 0) ?? true
+}
+
+function effectOf(
+  name: string,
+  counts: readonly PartitionCount[],
+  all: TopicDeletionEvidence,
+  isPurged: boolean,
+): Effect {
+  const keptMs = all.trashRetentionMs
   const what = `topic ${name} with ${recordsText(counts)}`
   const count = counts.length > 0 && isComplete(counts) ? { count: totalRecords(counts) } : {}
   if (keptMs === null) return { kind: 'deletes', text: `Deletes ${what}.`, ...count }
@@ -111,6 +135,8 @@ function effectOf(name: string, counts: readonly PartitionCount[], keptMs: numbe
     ? 'Restore points of a backup keep the records until they expire.'
     : bypassReason(name, counts.length, keptMs)
   if (reason !== null) return { kind: 'erases', text: `Erases ${what} for good. ${reason}`, ...count }
+  const doubt = possibleBypassReason(counts, all)
+  if (doubt !== null) return { kind: 'erases', text: `May erase ${what} for good. ${doubt}`, ...count }
   const text = `Moves ${what} to the trash. It can be restored for ${formatDuration(keptMs)}, unless a disk runs low.`
   return { kind: 'deletes', text, ...count }
 }
@@ -120,4 +146,11 @@ function bypassReason(name: string, partitions: number, keptMs: number): string 
   if (isInternalTopic(name)) return 'The trash does not keep internal topics.'
   if (partitions <= TRASHED_TOPIC_PARTITIONS_MAX) return null
   return `The trash does not keep a topic with more than ${TRASHED_TOPIC_PARTITIONS_MAX} partitions.`
+}
+
+function possibleBypassReason(counts: readonly PartitionCount[], all: TopicDeletionEvidence): string | null {
+  if (all.isRestoreLoading && !isComplete(counts))
+    return 'It may still be loading from a backup, and the trash does not keep such a topic.'
+  if (all.topics.length <= TRASHED_TOPICS_MAX && all.counts.length <= TRASHED_PARTITIONS_MAX) return null
+  return `The trash keeps only ${TRASHED_TOPICS_MAX} topics and ${TRASHED_PARTITIONS_MAX} partitions.`
 }

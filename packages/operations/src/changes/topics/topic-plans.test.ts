@@ -54,10 +54,29 @@ test.each([
   ['__consumer_offsets', 1, [1], 'for good. The trash does not keep internal topics.'],
 ])('deleting %s with a trash retention of %s, case %#', (name, trashRetentionMs, sizes, text) => {
   const counts = sizes.map((records, partition) => ({ topic: name, partition, records, older: 0 }))
-  const evidence = { topics: [{ name, topicId }], trashRetentionMs, counts, readers: NO_READERS }
+  const evidence = {
+    topics: [{ name, topicId }],
+    trashRetentionMs,
+    counts,
+    readers: NO_READERS,
+    isRestoreLoading: false,
+  }
   const { effects, unknown } = deleteTopicsChange.plan({ topics: [name] }, evidence)
   expect(effects[0]!.text).toContain(text)
   expect(unknown.length > 0).toBe(sizes.some((size) => size === null))
+})
+
+test.each([
+  [1_000, 1, 'deletes'],
+  [1_001, 1, 'erases'],
+  [6, 9_000, 'erases'],
+])('deleting %d topics with %d partitions each %s them', (length, partitions, kind) => {
+  const topics = Array.from({ length }, (_, index) => ({ name: `t${index}`, topicId }))
+  const counts = topics.flatMap(({ name: topic }) =>
+    Array.from({ length: partitions }, (_, partition) => ({ topic, partition, records: 1, older: 0 })),
+  )
+  const evidence = { topics, trashRetentionMs: 1, counts, readers: NO_READERS, isRestoreLoading: false }
+  expect(deleteTopicsChange.plan({ topics: [] }, evidence).effects[0]).toMatchObject({ kind })
 })
 
 test.each([
