@@ -19,6 +19,7 @@ import { refusalAt } from './compare.ts'
 import type { Differences } from './compare.ts'
 import type { Declaration } from './declaration.ts'
 import { checkPassword } from './password-check.ts'
+import { removalRefusal } from './removals.ts'
 import { remark, stageOf } from './stage.ts'
 import type { Stage } from './stage.ts'
 
@@ -27,6 +28,8 @@ export interface AccessOptions {
   readonly allowUnsecured?: boolean | undefined
   /** Sets the passwords that cannot be checked. */
   readonly setPasswords?: boolean | undefined
+  /** Refuses a plan that deletes or erases something, or replaces a password. */
+  readonly onlyAdds?: boolean | undefined
 }
 
 /**
@@ -115,7 +118,7 @@ async function changedPasswords(
   client: KafkaClient,
   { users }: Declaration,
   state: ClusterState,
-  { allowUnsecured, setPasswords }: AccessOptions,
+  { allowUnsecured, setPasswords, onlyAdds }: AccessOptions,
 ): Promise<{ readonly changed: readonly UserPassword[]; readonly remarks: Stage }> {
   const stored = new Map(state.users.map((one) => [one.user, one]))
   const [refusals, skipped, unchecked]: [Refusal[], string[], string[]] = [[], [], []]
@@ -132,6 +135,8 @@ async function changedPasswords(
       return [{ name, mode: 'upsert', password: password.value, mechanisms: ['SCRAM-SHA-512', ...ownMechanism] }]
     const verdict = await checkPassword(client, user, password.value)
     if (verdict === 'unknown' && setPasswords !== true) unchecked.push(name)
+    else if (verdict !== 'same' && onlyAdds === true)
+      refusals.push(removalRefusal(`Replaces the password of user ${name}.`))
     else if (verdict !== 'same') return [{ name, mode: 'update', password: password.value }]
     return []
   })

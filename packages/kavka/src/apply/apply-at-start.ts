@@ -17,6 +17,7 @@ export interface StartedCluster {
   /** A file with client properties. */
   readonly commandConfig?: string | null | undefined
   readonly allowUnsecured: boolean
+  readonly onlyAdds?: boolean
   /** How long to retry while other nodes may be starting, or applying the same files. */
   readonly retryMs?: number
   readonly signal?: AbortSignal
@@ -29,7 +30,7 @@ const NO_OPTIONS = 'A start does not take that option. Run `kavka apply` with it
 export function prepareApply(paths: readonly string[]): (cluster: StartedCluster) => Promise<string> {
   const declaration = loadDeclaration(paths)
   const attempt = async (cluster: StartedCluster) => {
-    const { brokers, registryUrl, commandConfig, allowUnsecured, signal } = cluster
+    const { brokers, registryUrl, commandConfig, allowUnsecured, onlyAdds, signal } = cluster
     const given: ClientProperties = commandConfig ? readPropertiesFile(commandConfig) : {}
     const properties = { 'client.id': 'kavka-apply', 'bootstrap.servers': brokers, ...given }
     const registry = async (): Promise<RegistryClient> => {
@@ -41,7 +42,7 @@ export function prepareApply(paths: readonly string[]): (cluster: StartedCluster
     const close = (): void => client.close()
     signal?.addEventListener('abort', close)
     try {
-      return await applyChange(client, applyFilesChange, { declaration, registry, allowUnsecured })
+      return await applyChange(client, applyFilesChange, { declaration, registry, allowUnsecured, onlyAdds })
     } finally {
       signal?.removeEventListener('abort', close)
       close()

@@ -1,6 +1,10 @@
-import { resolve } from 'node:path'
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
 import { KafkaClient } from '@kavka/client'
 import { applyChange, deleteTopicsChange, planChange } from '@kavka/operations'
+import { applyAfterStart } from '../node/apply-option.ts'
+import { readNodeSettings } from '../node/node-settings.ts'
 import { endpointsOf } from '../registry/registry-access.ts'
 import { RegistryClient } from '../registry/registry-client.ts'
 import { startCluster } from '../testing.ts'
@@ -33,6 +37,28 @@ function connect(cluster: Cluster, properties: Record<string, string> = {}) {
     exported: async () => (await exportCluster(client, registry)).text,
     [Symbol.dispose]: () => client.close(),
   }
+}
+
+/** Runs the `--apply` of a server whose listener is the cluster's first broker, and returns its error output. */
+async function startServerWith(cluster: Cluster, text: string, properties: Record<string, string> = {}) {
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'kavka-apply-'))
+  const [file, applyConfig] = [join(directory.path, 'a.yaml'), join(directory.path, 'client.properties')]
+  writeFileSync(file, text)
+  writeFileSync(
+    applyConfig,
+    Object.entries(properties)
+      .map((pair) => `${pair.join('=')}\n`)
+      .join(''),
+  )
+  const overrides = [`log.dirs=${directory.path}/data`, `advertised.listeners=PLAINTEXT://${cluster.bootstrap[0]}`]
+  const settings = readNodeSettings({ file: null, environment: {}, overrides })
+  const afterStart = await applyAfterStart({ apply: [file], applyConfig }, settings, 'server')
+  const stdout = jest.spyOn(process.stdout, 'write').mockReturnValue(true)
+  const stderr = jest.spyOn(process.stderr, 'write').mockReturnValue(true)
+  using spies = new DisposableStack()
+  for (const spy of [stdout, stderr]) spies.defer(() => spy.mockRestore())
+  await afterStart!(null, new AbortController().signal)
+  return stderr.mock.calls.join('')
 }
 
 describe("a cluster that starts with the manual's file", () => {
@@ -128,6 +154,26 @@ describe("a cluster that starts with the manual's file", () => {
     expect((await session.plan(file)).refusals).toEqual([])
   })
 
+  test.each([
+    ['topics: {reused: {delete: true}}', 'topics: {reused: }', 'topic reused'],
+    [topicFile('raised', 'retention.ms: 1d'), topicFile('raised', 'retention.ms: 90d'), 'Retention erases'],
+    ['topics: {safer: {replicas: 1}}', 'topics: {safer: {replicas: 3}}', 'replicas of topic safer'],
+    ['queues: {jobs: }', 'queues: {jobs: {deadLetterTopic: dlq.jobs}}', 'without a dead-letter record'],
+  ])('a server that restarts with the old file %j keeps %j', async (stale, current, reason) => {
+    using session = connect(cluster)
+    expect(await startServerWith(cluster, current)).toBe('')
+    expect(await startServerWith(cluster, stale)).toContain(reason)
+    expect(await session.plan(current)).toMatchObject(UNCHANGED)
+  })
+
+  test('a server adds partitions and retention at its start', async () => {
+    using session = connect(cluster)
+    await session.apply('topics: {early: }')
+    const file = 'topics: {early: {partitions: 2, config: {retention.ms: -1}}}'
+    expect(await startServerWith(cluster, file)).toBe('')
+    expect(await session.plan(file)).toMatchObject(UNCHANGED)
+  })
+
   test('ACLs without an authorizer need an option', async () => {
     using session = connect(cluster)
     expect((await session.plan('users: {a: {produces: b}}')).refusals).toMatchObject([{ allowedBy: 'allowUnsecured' }])
@@ -165,6 +211,7 @@ describe('a secured cluster without a trash', () => {
   })
   afterAll(() => {
     delete process.env['APPLY_PASSWORD']
+    delete process.env['OLD_PASSWORD']
     return cluster.stop()
   })
 
@@ -200,6 +247,19 @@ describe('a secured cluster without a trash', () => {
     const { plan } = await ops.apply(file)
     expect(plan.steps.map(({ summary }) => summary)).toEqual(['Create 3 ACLs', 'Delete 2 ACLs', 'Delete 1 ACL'])
     expect(await root.plan(file)).toMatchObject(UNCHANGED)
+  })
+
+  test.each([
+    ['{password: {env: OLD_PASSWORD}, acls: {deny: read, topic: cards}}', 'password'],
+    ['{password: {env: APPLY_PASSWORD}}', '1 ACL of User:till'],
+    ['{delete: true}', 'user till'],
+  ])('a server that restarts with the old user %s keeps the current one', async (stale, reason) => {
+    using session = connect(cluster, ROOT)
+    Object.assign(process.env, { APPLY_PASSWORD: 'rotated-secret', OLD_PASSWORD: 'leaked-secret' })
+    const current = 'users: {till: {password: {env: APPLY_PASSWORD}, acls: {deny: read, topic: cards}}}'
+    expect(await startServerWith(cluster, current, ROOT)).toBe('')
+    expect(await startServerWith(cluster, `users: {till: ${stale}}`, ROOT)).toContain(reason)
+    expect(await session.plan(current)).toMatchObject(UNCHANGED)
   })
 
   test('a deletion needs an option', async () => {

@@ -13,6 +13,7 @@ import type { ClusterState, OnDenied } from './cluster-state.ts'
 import { compare } from './compare.ts'
 import { DLQ_ENABLE } from './declaration.ts'
 import type { Declaration } from './declaration.ts'
+import { removalRefusals } from './removals.ts'
 import { schemaStages } from './schema-stages.ts'
 import { remark } from './stage.ts'
 import type { Stage } from './stage.ts'
@@ -47,7 +48,8 @@ export const applyFilesChange: Change<ApplyInput, readonly Stage[], readonly Ste
       // New ACLs can deny the caller the changes above.
       accessStages(client, declaration, state, found, input),
     ])
-    return [remark({ refusals: found.refusals }), ...stages.flat()]
+    const removals = input.onlyAdds === true ? removalRefusals(found, state, stages.flat()) : []
+    return [remark({ refusals: [...found.refusals, ...removals] }), ...stages.flat()]
   },
 
   plan({ declaration }, stages) {

@@ -47,6 +47,7 @@ export async function applyAfterStart(
         ...addressesOf(settings, node),
         commandConfig: applyConfig,
         allowUnsecured: !isServer,
+        onlyAdds: isServer,
         retryMs: isServer && !isAlone ? RETRY_MS : 0,
         signal,
       })
