@@ -37,8 +37,8 @@ const state: ClusterState = {
   quotas: [{ entity: [{ type: 'user', name: null }], values: { producer_byte_rate: 1_048_576 } }],
 }
 
-function differences(text: string): object {
-  const found = compare(declarationIn([['a.yaml', text]]), state)
+function differences(text: string, cluster = state): object {
+  const found = compare(declarationIn([['a.yaml', text]]), cluster)
   return Object.fromEntries(Object.entries(found).filter(([, list]) => (list as unknown[]).length > 0))
 }
 
@@ -51,6 +51,18 @@ test.each([
   ['an export with unusual names and values', exportText(exportContent(state, []), [])],
 ])('%s is no difference', (_title, text) => {
   expect(differences(text)).toEqual({})
+})
+
+test.each<[string, Partial<ClusterState>]>([
+  ['a hyphen between spaces', { acls: [{ ...acl('User:a', 'GROUP', 'a - b', 'LITERAL'), operation: 'DESCRIBE' }] }],
+  ['the merge key', { acls: [acl('User:<<', 'GROUP', 'g', 'LITERAL')] }],
+  [
+    '<default>',
+    { quotas: [{ entity: [{ type: 'client-id', name: '<default>' }], values: { producer_byte_rate: 1 } }] },
+  ],
+])('an export with %s as a name is no difference', (_title, parts) => {
+  const odd = { ...state, ...parts }
+  expect(differences(exportText(exportContent(odd, []), []), odd)).toEqual({})
 })
 
 test('a third replica ends the lower min.insync.replicas', () => {

@@ -9,6 +9,7 @@ import type { ClusterState, Overrides, TopicState } from './cluster-state.ts'
 import { DLQ_ENABLE, DLQ_TOPIC } from './declaration.ts'
 import { RESOURCE_KEYS, SHORT_FORMS } from './file/acl-forms.ts'
 import { DEFAULT_ENTITY } from './file/format.ts'
+import { SEVERAL_VALUES } from './file/shape.ts'
 
 type Mapping = Readonly<Record<string, unknown>>
 
@@ -23,7 +24,8 @@ export function exportContent(state: ClusterState, schemas: Iterable<readonly [s
   const queues = [...state.groups].filter(([, config]) => config.keys().some((key) => /^(share|errors)\./.test(key)))
   const isOfUser = ({ entity: [first, second] }: Quota): boolean =>
     first?.type === 'user' && first.name !== null && first.name !== '*' && second === undefined
-  const others = state.quotas.filter((quota) => !isOfUser(quota))
+  // A file cannot tell the name `<default>` from the default entity, so that quota is left out and stays as it is.
+  const others = state.quotas.filter((one) => !isOfUser(one) && one.entity.every(({ name }) => name !== DEFAULT_ENTITY))
   return withoutEmpty({
     topics: sorted(Array.from(state.topics, ([name, topic]) => [name, topicContent(topic)])),
     schemas: sorted(schemas),
@@ -42,6 +44,9 @@ export function exportContent(state: ClusterState, schemas: Iterable<readonly [s
 export function exportText(content: Mapping, notes: readonly string[]): string {
   const document = new Document(content, { aliasDuplicateObjects: false })
   visit(document, {
+    Scalar(key, node) {
+      if (key === 'key' && node.value === '<<') node.type = 'QUOTE_DOUBLE'
+    },
     Seq(_key, node) {
       node.flow = node.items.every((item) => isScalar(item)) && node.items.join(', ').length <= FLOW_WIDTH_MAX
     },
@@ -109,7 +114,7 @@ function aclsContent(acls: readonly Acl[]): Mapping {
     const [resourceKey] = Object.entries(RESOURCE_KEYS).find(([, type]) => type === resourceType) ?? []
     long.push({
       [permission.toLowerCase()]: Array.from(rest, (one) => one.toLowerCase()).toSorted(),
-      ...(resourceKey === undefined ? { cluster: true } : { [resourceKey]: name.includes(',') ? [name] : name }),
+      ...(resourceKey === undefined ? { cluster: true } : { [resourceKey]: SEVERAL_VALUES.test(name) ? [name] : name }),
       ...(host === '*' ? {} : { host }),
       ...(isLiteral ? { literal: true } : {}),
     })

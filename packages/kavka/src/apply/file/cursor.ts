@@ -87,10 +87,11 @@ export class Cursor {
     const [own, merged] = [new Map<string, Cursor>(), new Map<string, Cursor>()]
     for (const { key, value } of isMap(this.node) ? this.node.items : []) {
       const name = isScalar(key) ? String(key.value ?? '') : ''
-      const path = name === '<<' || this.#path === '' ? this.#path || name : `${this.#path}.${name}`
+      const isMerge = isScalar(key) && key.type === 'PLAIN' && name === '<<'
+      const path = isMerge || this.#path === '' ? this.#path || name : `${this.#path}.${name}`
       const child = new Cursor(this.#source, value, path, this.#offsetOf(key), name)
       if (!isScalar(key)) child.report('a key must be a name. If it starts with *, [ or {, put it in quotes')
-      else if (name === '<<') child.#mergeInto(merged, depth)
+      else if (isMerge) child.#mergeInto(merged, depth)
       else if (own.has(name)) child.report(`duplicate key; the first is at ${own.get(name)!.at.split(': ')[0]}`)
       else own.set(name, child)
     }

@@ -81,6 +81,9 @@ export const flag: Shape<boolean> = {
   schema: { type: 'boolean' },
 }
 
+/** Matches a list that has lost its brackets or its line breaks. */
+export const SEVERAL_VALUES = /,|\s-\s/
+
 /** A list, or one item without brackets. */
 export function list<Item>(item: Shape<Item>): Shape<readonly Item[]> {
   return {
@@ -88,7 +91,7 @@ export function list<Item>(item: Shape<Item>): Shape<readonly Item[]> {
     read(cursor) {
       const { node } = cursor
       if (cursor.isEmpty) return []
-      if (isScalar(node) && node.type === 'PLAIN' && /,|\s-\s/.test(String(node.value)))
+      if (isScalar(node) && node.type === 'PLAIN' && SEVERAL_VALUES.test(String(node.value)))
         return cursor.report('write several values as a list, such as [a, b], or put one value in quotes')
       return (isSeq(node) ? cursor.items() : [cursor]).map((one) => item.read(one)).filter((one) => one !== undefined)
     },
