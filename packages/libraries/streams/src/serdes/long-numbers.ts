@@ -49,7 +49,10 @@ function significantDigitsOf(source: string): string {
 function isRounded(source: string): boolean {
   const written = String(Number(source))
   if (written === source) return false
-  return isInteger(source) ? source !== '-0' : significantDigitsOf(written) !== significantDigitsOf(source)
+  if (isInteger(source)) return source !== '-0'
+  // Many libraries write a double with 17 digits, such as 0.10000000000000001 for 0.1. That is the same number.
+  const digits = significantDigitsOf(source)
+  return digits !== significantDigitsOf(written) && digits !== significantDigitsOf(Number(source).toPrecision(17))
 }
 
 /** `keep` returns the value of a number that would be rounded. Only a text with such a number needs a reviver. */
