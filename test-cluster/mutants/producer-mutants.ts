@@ -146,6 +146,6 @@ export const producerMutants: readonly Mutant[] = [
     find: 'firstWrongEntry(index, checksums)',
     replace: 'firstWrongEntry(index, checksums.subarray(0, 0))',
     test: 'packages/storage/src/log/index/corrupt-transaction-index.test.ts',
-    title: 'after the process was killed detects bit flips in the index and in its checksums',
+    title: 'after the process was killed detects a bit flip',
   },
 ]

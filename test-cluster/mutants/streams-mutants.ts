@@ -88,8 +88,8 @@ export const streamsMutants: readonly Mutant[] = [
   {
     name: 'live stream: a guessed watermark drops a record from an updating result',
     file: 'packages/libraries/streams/src/operators/windowed/operator-time.ts',
-    find: 'this.#windows.isFinal ?',
-    replace: 'this.followsWatermark ?',
+    find: 'this.#windows.isFinal ? Math.max',
+    replace: 'this.followsWatermark ? Math.max',
     test: liveTest,
     title: 'updates a closed time window',
   },

@@ -66,23 +66,20 @@ describe.each(['killed', 'closed'] as const)('after the process was %s', (end) =
     expect(aborted(log)).toEqual([1, 2, 3, 4])
   })
 
-  test('detects bit flips in the index and in its checksums', async () => {
+  const flips = Object.entries({ [INDEX]: TRANSACTION_INDEX_ENTRY_BYTES, [CHECKSUMS]: CHECKSUM_BYTES }).flatMap(
+    ([path, entryBytes]) => Array.from({ length: 2 * entryBytes }, (_, index) => [path, entryBytes + index] as const),
+  )
+
+  test.each(flips)('detects a bit flip in %s at byte %d', async (path, position) => {
     const whole = [1, 2, 3].map((producerId) => ({ producerId, firstOffset: 2 * producerId - 2 }))
-    for (const [path, entryBytes] of [
-      [INDEX, TRANSACTION_INDEX_ENTRY_BYTES],
-      [CHECKSUMS, CHECKSUM_BYTES],
-    ] as const) {
-      for (let position = entryBytes; position < 3 * entryBytes; position++) {
-        const fixture = new LogFixture()
-        await stopped(fixture, end)
-        fixture.fs.corrupt(path, position, Buffer.of(fixture.fs.readFile(path)[position]! ^ 1))
-        const log = await fixture.log()
-        const told = whole.map(({ firstOffset }) =>
-          log.abortedTransactions(firstOffset as Offset, (firstOffset + 2) as Offset),
-        )
-        expect({ path, position, told }).toEqual({ path, position, told: whole.map((one) => [one]) })
-      }
-    }
+    const fixture = new LogFixture()
+    await stopped(fixture, end)
+    fixture.fs.corrupt(path, position, Buffer.of(fixture.fs.readFile(path)[position]! ^ 1))
+    const log = await fixture.log()
+    const found = whole.map(({ firstOffset }) =>
+      log.abortedTransactions(firstOffset as Offset, (firstOffset + 2) as Offset),
+    )
+    expect(found).toEqual(whole.map((one) => [one]))
   })
 
   test('detects entries missing from the end of the file', async () => {
