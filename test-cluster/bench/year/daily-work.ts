@@ -72,6 +72,7 @@ async function visit(visitor: Visitor, end: (typeof TRANSACTION_ENDS)[number], s
 async function cleanUpAfter(ask: Ask, day: number): Promise<void> {
   const names = TRANSACTION_ENDS.map((_, index) => nameOf(day, index))
   await ask('DeleteGroups', 2, { groupsNames: names.slice(1).map((name) => `share-${name}`) })
+  await ask('DeleteGroups', 2, { groupsNames: names.map((name) => `streams-${name}`) })
   await ask('DeleteTopics', 5, { topicNames: names, timeoutMs: 10_000 })
   for (const entityName of names) await setQuotas(ask, { entityType: 'client-id', entityName }, CLIENT_QUOTAS, true)
 }
