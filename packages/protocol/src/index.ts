@@ -135,6 +135,7 @@ export {
   updateTrashRequest,
 } from './trash-messages.ts'
 export type { TrashedTopicSummary, TrashNote } from './trash-messages.ts'
+export { BACKOFF_FROM_COUNT, REDELIVERY_BACKOFF_MS_MAX, redeliveryBackoffMs } from './redelivery-backoff.ts'
 export { DLQ_HEADER_PREFIX, redriveGroupOf } from './redrive-group.ts'
 export { offsetBefore, offsetsBetween } from './offset-gaps.ts'
 export type { OffsetGap } from './offset-gaps.ts'

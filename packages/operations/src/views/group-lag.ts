@@ -1,20 +1,15 @@
 /** The members, offsets and lag of a group. Only its `report` needs more than Kafka's APIs. */
-import {
-  BrokerError,
-  ClientError,
-  describeShareGroupOffsets,
-  fetchCommitted,
-  listGroups,
-  listOffsets,
-  OffsetTime,
-} from '@kavka/client'
+import { BrokerError, ClientError, describeShareGroupOffsets, fetchCommitted, listGroups } from '@kavka/client'
 import type { DescribedGroup, KafkaClient } from '@kavka/client'
 import { similarNames } from '@kavka/kernel'
 import type { GroupDetailReport, TopicPartition } from '@kavka/protocol'
-import { ErrorCode, offsetsBetween, topicPartitionName as keyOf } from '@kavka/protocol'
+import { ErrorCode, topicPartitionName as keyOf } from '@kavka/protocol'
 import { brokerReport } from '../admin/broker-report.ts'
+import { deadLetterQueueOf } from './dead-letter-queue.ts'
+import type { DeadLetterQueue } from './dead-letter-queue.ts'
 import { groupMembership } from './group-membership.ts'
 import type { GroupMembership } from './group-membership.ts'
+import { logExtents, retainedLag } from './log-extents.ts'
 
 /**
  * A partition of a topic that the group uses. The group uses a topic if it subscribes to the topic, is assigned the
@@ -35,6 +30,7 @@ export interface GroupLag extends GroupMembership, Pick<DescribedGroup, 'groupId
   readonly partitions: readonly PartitionLag[]
   /** Null if the coordinator is Apache Kafka or an earlier version of Kavka. */
   readonly report: GroupDetailReport | null
+  readonly deadLetterQueue: DeadLetterQueue | null
 }
 
 export async function describeGroupLag(client: KafkaClient, groupId: string): Promise<GroupLag> {
@@ -59,11 +55,7 @@ export async function describeGroupLag(client: KafkaClient, groupId: string): Pr
   const sorted = [...partitions.values()].toSorted((a, b) =>
     a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1,
   )
-  const ends = await listOffsets(
-    client,
-    sorted.map((one) => ({ ...one, time: OffsetTime.LATEST })),
-    { timeoutMs: 5_000, withGaps: true },
-  )
+  const extents = await logExtents(client, sorted, 5_000)
   const report = await brokerReport(client, coordinatorId, 'group', groupId).catch((error: unknown) => {
     if (error instanceof ClientError) return null
     throw error
@@ -74,15 +66,18 @@ export async function describeGroupLag(client: KafkaClient, groupId: string): Pr
     groupId,
     coordinator: client.cluster.broker(coordinatorId)!,
     report,
-    partitions: sorted.map((one, index) => {
+    deadLetterQueue: group.type === 'share' ? await deadLetterQueueOf(client, groupId) : null,
+    partitions: sorted.map((one) => {
       const { offset = null, lag = null } = offsets.get(keyOf(one)) ?? {}
-      const end = ends[index]!.value?.offset ?? null
+      const extent = extents.get(keyOf(one))
+      // A share group has no start offset until its first fetch, but cannot lag on an empty partition.
+      const unstartedLag = group.type === 'share' && extent !== undefined && extent.start === extent.end ? 0 : null
       const members = owners.get(keyOf(one))?.map(({ member }) => member)
       return {
         ...one,
         committed: offset,
-        end,
-        lag: lag ?? (offset === null || end === null ? null : offsetsBetween(offset, end, ends[index]!.value?.gaps)),
+        end: extent?.end ?? null,
+        lag: offset === null ? unstartedLag : retainedLag({ offset, lag }, extent),
         lagSeconds: offset === null ? null : (ages.get(keyOf(one)) ?? null),
         member: members?.map(({ id }) => id).join() ?? null,
         host: members?.map(({ host }) => host).join() ?? null,

@@ -1,6 +1,8 @@
-import { ClientError, describeShareGroupOffsets, fetchCommitted, listOffsets, OffsetTime } from '@kavka/client'
+import { ClientError, describeShareGroupOffsets, fetchCommitted } from '@kavka/client'
 import type { KafkaClient, ListedGroup } from '@kavka/client'
-import { offsetsBetween, topicPartitionName } from '@kavka/protocol'
+import { topicPartitionName } from '@kavka/protocol'
+import type { TopicPartition } from '@kavka/protocol'
+import { logExtents, retainedLag } from './log-extents.ts'
 
 /** Lag is a detail of the group list, which must not wait for an offline partition. */
 const TIMEOUT = { timeoutMs: 3_000 } as const
@@ -10,49 +12,28 @@ export async function totalLags(
   client: KafkaClient,
   groups: readonly ListedGroup[],
 ): Promise<ReadonlyMap<string, number | null>> {
-  const isShare = ({ type }: ListedGroup): boolean => type.toLowerCase() === 'share'
-  const [ofConsumers, ofShares] = await Promise.all([
-    consumerLags(
-      client,
-      groups.filter((group) => !isShare(group)),
-    ),
-    Promise.all(
-      groups.filter(isShare).map(async ({ groupId }) => {
-        const offsets = await describeShareGroupOffsets(client, groupId, TIMEOUT).catch(emptyIfFailed)
-        return [
-          groupId,
-          totalOf(offsets.filter(({ startOffset }) => startOffset !== null).map(({ lag }) => lag)),
-        ] as const
-      }),
-    ),
-  ])
-  return new Map([...ofConsumers, ...ofShares])
+  const stored = await Promise.all(groups.map((group) => offsetsOf(client, group).catch(emptyIfFailed)))
+  const partitions = [...new Map(stored.flat().map((one) => [topicPartitionName(one), one])).values()]
+  const extents = new Map(
+    partitions.length === 0 ? [] : await logExtents(client, partitions, TIMEOUT.timeoutMs).catch(emptyIfFailed),
+  )
+  return new Map(
+    groups.map(({ groupId }, index) => [
+      groupId,
+      totalOf(stored[index]!.map((one) => retainedLag(one, extents.get(topicPartitionName(one))))),
+    ]),
+  )
 }
 
-async function consumerLags(client: KafkaClient, groups: readonly ListedGroup[]) {
-  const committed = await Promise.all(
-    groups.map(({ groupId }) => fetchCommitted(client, groupId, null, TIMEOUT).catch(emptyIfFailed)),
+async function offsetsOf(
+  client: KafkaClient,
+  { groupId, type }: ListedGroup,
+): Promise<readonly (TopicPartition & { readonly offset: number; readonly lag?: number | null })[]> {
+  if (type.toLowerCase() !== 'share') return fetchCommitted(client, groupId, null, TIMEOUT)
+  const offsets = await describeShareGroupOffsets(client, groupId, TIMEOUT)
+  return offsets.flatMap(({ topic, partition, startOffset, lag }) =>
+    startOffset === null ? [] : { topic, partition, offset: startOffset, lag },
   )
-  const queries = new Map(
-    committed
-      .flat()
-      .map(({ topic, partition }) => [
-        topicPartitionName({ topic, partition }),
-        { topic, partition, time: OffsetTime.LATEST },
-      ]),
-  )
-  const listed =
-    queries.size === 0
-      ? []
-      : await listOffsets(client, [...queries.values()], { ...TIMEOUT, withGaps: true }).catch(emptyIfFailed)
-  const ends = new Map(listed.map(({ item, value }) => [topicPartitionName(item), value]))
-  return groups.map(({ groupId }, index) => {
-    const lags = committed[index]!.map((one) => {
-      const end = ends.get(topicPartitionName(one))
-      return end == null ? null : offsetsBetween(one.offset, end.offset, end.gaps)
-    })
-    return [groupId, totalOf(lags)] as const
-  })
 }
 
 function totalOf(lags: readonly (number | null)[]): number | null {

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { addressText } from '@kavka/client'
-import { describeGroupLag } from '@kavka/operations'
+import { counted, describeGroupLag } from '@kavka/operations'
 import type { GroupLag } from '@kavka/operations'
 import { section, table } from '../../output/table.ts'
 import { watchableCommand } from '../../session/client-options.ts'
@@ -24,7 +24,8 @@ export function addDescribeGroupCommand(group: Command): void {
   )
 }
 
-function summaryOf({ groupId, type, state, assignor, coordinator, members, partitions, report }: GroupLag) {
+function summaryOf(group: GroupLag) {
+  const { groupId, type, state, assignor, coordinator, members, partitions, report, deadLetterQueue } = group
   const lag = totalLag(partitions)
   return {
     group: groupId,
@@ -35,6 +36,7 @@ function summaryOf({ groupId, type, state, assignor, coordinator, members, parti
     lag,
     lagSeconds: lag === null ? null : (report?.lagSeconds ?? null),
     diagnosis: report?.diagnosis ?? null,
+    ...(deadLetterQueue === null ? {} : { deadLetterQueue }),
     members: members.map(({ id, clientId, host, assignment }) => ({
       member: id,
       client: clientId,
@@ -48,12 +50,19 @@ function summaryOf({ groupId, type, state, assignor, coordinator, members, parti
 /** Omits the partitions without a committed offset. Null if a leader did not answer, or if nothing is committed. */
 function totalLag(partitions: GroupLag['partitions']): number | null {
   const lags = partitions.filter(({ committed }) => committed !== null).map(({ lag }) => lag)
-  if (lags.includes(null) || (lags.length === 0 && partitions.some(({ end }) => end !== 0))) return null
+  if (lags.includes(null) || (lags.length === 0 && partitions.some(({ end, lag }) => end !== 0 && lag !== 0)))
+    return null
   return lags.reduce<number>((sum, lag) => sum + lag!, 0)
 }
 
+function deadLetterText({ topic, awaitingRedrive: count }: NonNullable<GroupLag['deadLetterQueue']>): string {
+  if (count === null) return `${topic} (record count unknown)`
+  if (count === 0) return `${topic} has no records awaiting a redrive.`
+  return `${topic} has ${counted(count, 'record')} awaiting a redrive. Run \`kavka queue redrive ${topic}\` when the jobs can succeed.`
+}
+
 function textOf(group: GroupLag): string {
-  const { type, members, partitions, lag: known, lagSeconds, diagnosis, ...rest } = summaryOf(group)
+  const { type, members, partitions, lag: known, lagSeconds, diagnosis, deadLetterQueue, ...rest } = summaryOf(group)
   const unknown = partitions.filter(({ lag }) => lag === null).length
   const summary = {
     ...rest,
@@ -65,19 +74,20 @@ function textOf(group: GroupLag): string {
           ? known
           : `${known}, excluding ${unknown} of ${partitions.length} partitions`,
     ...(lagSeconds === null ? {} : { 'lag in seconds': Math.round(lagSeconds) }),
+    ...(deadLetterQueue === undefined ? {} : { DLQ: deadLetterText(deadLetterQueue) }),
     ...(diagnosis === null ? {} : { diagnosis: diagnosis.summary, advice: diagnosis.advice }),
   }
-  const evidence = (diagnosis?.evidence ?? []).map((fact, index) => [index === 0 ? 'evidence' : '', fact])
+  const evidence = (diagnosis?.evidence ?? []).map((fact) => ['evidence', fact])
   const rows = partitions.map(({ topic, partition, committed, end, lag, member }) => [
     topic,
     partition,
     committed,
     end,
-    committed === null ? null : (lag ?? 'Unknown'),
+    lag ?? (committed === null ? null : 'Unknown'),
     member,
   ])
   const { column, offset, reset } = type === 'share' ? START_OFFSETS : COMMITTED_OFFSETS
-  const uncommitted = partitions.filter(({ committed }) => committed === null).length
+  const uncommitted = partitions.filter(({ committed, lag }) => committed === null && lag === null).length
   return [
     table([summary.group, ''], [...Object.entries(summary).slice(1), ...evidence]),
     ...(members.length === 0

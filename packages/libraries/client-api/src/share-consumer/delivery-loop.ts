@@ -4,6 +4,7 @@ import type { ShareConsumer, ShareRecord } from '@kavka/client'
 import { TimeSlicer } from '@kavka/kernel'
 import type { TopicPartition } from '@kavka/protocol'
 import type { HandlerTimeout } from '../base/handler-timeout.ts'
+import { holdMsOf } from './failure-backoff.ts'
 import type { HandlerPool } from './handler-pool.ts'
 
 export interface Work {
@@ -25,8 +26,6 @@ const PREFETCH_MS = 100
 const DURATION_WEIGHT = 0.2
 /** Leaves time for a renewal that waits behind a fetch. */
 const RENEW_AT_FRACTION = 1 / 3
-/** Covers the default delivery limit. Without a limit the broker backs off, and held records would block new ones. */
-const BACKOFF_DELIVERIES_MAX = 4
 
 export class DeliveryLoop {
   readonly #core: ShareConsumer
@@ -150,9 +149,7 @@ export class DeliveryLoop {
   }
 
   #finish(record: ShareRecord, type: AcknowledgeType): void {
-    const { deliveryCount } = record
-    const backsOff = type === AcknowledgeType.RELEASE && deliveryCount <= BACKOFF_DELIVERIES_MAX
-    const backoffMs = backsOff ? this.#work.failureBackoffMs * 2 ** (deliveryCount - 1) : 0
+    const backoffMs = type === AcknowledgeType.RELEASE ? holdMsOf(record.deliveryCount, this.#work.failureBackoffMs) : 0
     if (backoffMs > 0 && !this.#isStopping && this.#locks.has(record)) this.#failed.set(record, this.#nowMs + backoffMs)
     else this.#acknowledge(record, type)
   }

@@ -29,8 +29,8 @@ export interface ShareConsumerConfig {
   handlerTimeout?: number
   /**
    * The time for which a record stays locked after its handler has thrown or called `release`, so that a short outage
-   * does not use up its delivery attempts. It doubles with each delivery, and applies to the first four. Other records
-   * are handled meanwhile. Default: 2,000 ms.
+   * does not use up its delivery attempts. It doubles up to the fourth delivery, and shrinks when the broker's backoff
+   * replaces it. Other records are handled meanwhile. Default: 2,000 ms.
    */
   failureBackoff?: number
   rackId?: string

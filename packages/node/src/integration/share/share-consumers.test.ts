@@ -155,7 +155,7 @@ test('archived records go to the dead-letter topic with their origin and reason'
     letters.map(({ value, headers }) => [String(value), ...headers.map(({ value: told }) => String(told))]),
   ).toEqual([
     ['bad', 'payments', '0', '0', 'p', '1', 'rejected by the consumer', topicId],
-    ['slow', 'payments', '0', '1', 'p', '2', 'delivered too often without an acknowledgment', topicId],
+    ['slow', 'payments', '0', '1', 'p', '2', 'reached the delivery limit', topicId],
   ])
   const scraped = await (await fetch(`http://127.0.0.1:${cluster.nodes.get(1)!.node.httpPort}/metrics`)).text()
   expect(scraped).toContain(

@@ -107,7 +107,8 @@ export function observations(partition: AssessedPartition, { nowMs, memberCount 
       : `The group has no committed offset for ${name}, which has at least ${counted(lag, 'new record')}.`,
     rhythm.samples >= RHYTHM_SAMPLES_MIN &&
       `Recently, the offset advanced at least every ${formatDuration(Math.max(1_000, rhythm.mostMs))} while records waited.`,
-    deleted > 0 && `${counted(deleted, 'offset')} after the committed offset had been deleted before a commit.`,
+    deleted > 0 &&
+      `The log now starts at offset ${offset + deleted}, so the group may have missed up to ${counted(deleted, 'deleted record')}.`,
     atEnd !== undefined && `A client with the ID ${atEnd.clientId} fetches at the end of the partition.`,
     idle !== undefined &&
       `A client with the ID ${idle.clientId} has not fetched the partition for ${formatDuration(idle.idleMs)}.`,

@@ -17,8 +17,9 @@ export const failingRecords: Rule = ({ partitions }) => {
     blocked.length === 0
       ? 'Other records are still delivered.'
       : `Too many records wait in ${named(blocked)}, so no new records are delivered there.`
+  const where = affected.length === 1 ? `of ${named(affected)}` : `in ${affected.length} partitions`
   return diagnosis('failing-records', affected, {
-    summary: `The members repeatedly fail to process ${counted(total, 'record')} of ${named(affected)}. ${effect}`,
+    summary: `The members repeatedly fail to process ${counted(total, 'record')} ${where}. ${effect}`,
     advice:
       'Check the logs of the members. The broker redelivers a record until a member accepts or rejects it. To set such records aside, configure errors.deadletterqueue.topic.name on the group.',
     evidence: affected

@@ -3,6 +3,7 @@
  * with the same state share a run, so memory grows with the in-flight records and not with the offset range.
  */
 import { assert } from '@kavka/kernel'
+import { BACKOFF_FROM_COUNT } from '@kavka/protocol'
 
 /**
  * Persisted states use Kafka's numbers. A record in the `archiving` state waits for its write to the dead-letter queue
@@ -44,9 +45,6 @@ export interface DeliveryRun extends Delivery {
   /** Inclusive. */
   readonly lastOffset: number
 }
-
-/** The first redelivery is immediate, because a member that leaves also releases records that it has not tried. */
-export const BACKOFF_FROM_COUNT = 2
 
 /** Adjacent acknowledged and archived runs are not merged as long as there are at most this many runs. */
 const EXACT_RUNS_MAX = 1_000

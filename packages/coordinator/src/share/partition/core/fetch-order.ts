@@ -2,8 +2,9 @@
  * Chooses where the next fetch reads. Released records come first, in offset order. Without a delivery limit, the
  * lowest offsets could then occupy the members for ever, so retries rotate and alternate with new records.
  */
+import { BACKOFF_FROM_COUNT } from '@kavka/protocol'
 import type { AcquiredRange } from './acquisition.ts'
-import { BACKOFF_FROM_COUNT, DeliveryState } from './delivery-runs.ts'
+import { DeliveryState } from './delivery-runs.ts'
 import type { DeliveryRuns } from './delivery-runs.ts'
 import { isUnlimited, roomForNew } from './redelivery.ts'
 import type { ShareSettings } from './share-settings.ts'

@@ -2,17 +2,15 @@
  * The policy for records that fail in a group without a delivery limit. They are redelivered with a growing backoff,
  * and do not keep other records from being delivered.
  */
-import { exponentialBackoffMs } from '@kavka/kernel'
+import { BACKOFF_FROM_COUNT, redeliveryBackoffMs } from '@kavka/protocol'
 import type { FailingRecords } from '@kavka/protocol'
 import { DELAYED_RECORDS_MAX } from './delays.ts'
-import { BACKOFF_FROM_COUNT, DeliveryState, isSettled, lengthOf } from './delivery-runs.ts'
+import { DeliveryState, isSettled, lengthOf } from './delivery-runs.ts'
 import type { DeliveryRuns } from './delivery-runs.ts'
 import type { ShareSettings } from './share-settings.ts'
 
 /** The count is an int16 on the wire and in the stored state. */
 const DELIVERY_COUNT_MAX = 32_767
-const BACKOFF_MS_MIN = 250
-const BACKOFF_MS_MAX = 30_000
 /** Records that are due within one step share a deadline. */
 const STEP_MS = 50
 /** A record is reported after this many failed deliveries. */
@@ -29,8 +27,7 @@ export function isUnlimited({ deliveryCountMax }: ShareSettings): boolean {
 /** Returns the time of the next delivery after a failed one, or null if the record is available at once. */
 export function backoffEndMs(deliveryCount: number, settings: ShareSettings, nowMs: number): number | null {
   if (!isUnlimited(settings) || deliveryCount < BACKOFF_FROM_COUNT) return null
-  const backoffMs = exponentialBackoffMs(deliveryCount - BACKOFF_FROM_COUNT, BACKOFF_MS_MIN, BACKOFF_MS_MAX)
-  return Math.ceil((nowMs + backoffMs) / STEP_MS) * STEP_MS
+  return Math.ceil((nowMs + redeliveryBackoffMs(deliveryCount)) / STEP_MS) * STEP_MS
 }
 
 /** Returns how many more records may be delivered for the first time. */

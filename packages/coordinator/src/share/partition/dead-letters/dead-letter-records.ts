@@ -3,10 +3,7 @@ import { batchesIn, DLQ_HEADER_PREFIX as HEADER_PREFIX, recordsOf } from '@kavka
 import type { LogRecord, RecordHeader, RecordToWrite, TopicPartition, Uuid } from '@kavka/protocol'
 import type { UndeliverableRange } from '../core/share-partition-core.ts'
 
-const REASONS = {
-  rejected: 'rejected by the consumer',
-  'delivered-too-often': 'delivered too often without an acknowledgment',
-} as const
+const REASONS = { rejected: 'rejected by the consumer', 'delivered-too-often': 'reached the delivery limit' } as const
 const EMPTY = Buffer.alloc(0)
 /** Upper estimate of a record's framing and its origin headers. */
 const OVERHEAD_BYTES = 512
