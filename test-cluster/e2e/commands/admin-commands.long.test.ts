@@ -89,6 +89,7 @@ test(
     await run(`produce secured a ${asAda('second')}`)
     expect(await json(`topic describe secured`)).toMatchObject([{ partitions: [{ end: 1 }] }])
     expect(await json('acl delete ada --operation create --dry-run')).toHaveLength(1)
+    expect(await run('acl delete ada --operation create --dry-run')).toMatch(/^Delete 1 ACL:[^]*\nPRINCIPAL/)
     expect(await json('acl list --topic secured')).toHaveLength(3)
     expect(await errorOf(`consume secured --group billing ${asAda('second')}`)).toMatch(
       /^kavka: billing: .*\nUser:ada lacks a permission on group billing/,

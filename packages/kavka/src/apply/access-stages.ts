@@ -8,7 +8,7 @@ import {
   createAclsChange,
   deleteAclsChange,
   deleteUsersChange,
-  listed,
+  enumerated,
   principalOfCredentials,
   setUsersChange,
 } from '@kavka/operations'
@@ -141,7 +141,7 @@ async function changedPasswords(
     return []
   })
   const note = (names: string[], text: string): string[] =>
-    names.length === 0 ? [] : [`The password of user ${listed(names.toSorted())} ${text}`]
+    names.length === 0 ? [] : [`The password of user ${enumerated(names.toSorted())} ${text}`]
   const unknown = [
     ...note(skipped, 'is skipped, because its variable or file is missing.'),
     ...note(unchecked, 'stays as it is: checking it needs a listener with SCRAM. To set it, add --set-passwords.'),

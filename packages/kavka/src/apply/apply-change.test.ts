@@ -1,10 +1,11 @@
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { KafkaClient } from '@kavka/client'
-import { applyChange, deleteTopicsChange, planChange } from '@kavka/operations'
+import { commitOffsets, KafkaClient } from '@kavka/client'
+import { applyChange, deleteTopicsChange, planChange, seekGroupChange } from '@kavka/operations'
 import { applyAfterStart } from '../node/apply-option.ts'
 import { readNodeSettings } from '../node/node-settings.ts'
+import { planText } from '../output/plan-text.ts'
 import { endpointsOf } from '../registry/registry-access.ts'
 import { RegistryClient } from '../registry/registry-client.ts'
 import { startCluster } from '../testing.ts'
@@ -174,6 +175,27 @@ describe("a cluster that starts with the manual's file", () => {
     expect(await session.plan(file)).toMatchObject(UNCHANGED)
   })
 
+  test('a plan names unread records, a group of another type and an excessive min ISR', async () => {
+    using session = connect(cluster)
+    const textOf = async (file: string) => planText(await session.plan(file))
+    expect(await textOf(topicFile('read', 'retention.ms: 30d, min.insync.replicas: 5'))).toMatch(
+      /retention.ms=30d[^]*factor 3, so min.insync.replicas=5 acts as 3/,
+    )
+    await session.apply('topics: {read: {partitions: 1}}')
+    expect(await textOf(topicFile('read', 'min.insync.replicas: 4'))).toContain('=4 acts as 3')
+    expect(await textOf(topicFile('read', 'min.insync.replicas: 3'))).not.toContain('acts as')
+    expect(await textOf('topics: {read: {replicas: 2, config: {min.insync.replicas: 3}}}')).toContain('=3 acts as 2')
+    for (const value of 'abc') await cluster.produce('read', { value })
+    await commitOffsets(session.client, 'rd', [{ topic: 'read', partition: 0, offset: 1 }])
+    expect(await textOf(topicFile('read', 'retention.bytes: 0'))).toContain(
+      '! Group rd has not read up to 2 of the 3 erased records',
+    )
+    expect(await textOf('queues: {rd: }')).toContain('Queue rd is a classic group')
+    await expect(planChange(session.client, seekGroupChange, { group: 'typo', to: 'start' })).rejects.toThrow(
+      'Group typo does not exist.',
+    )
+  })
+
   test('ACLs without an authorizer need an option', async () => {
     using session = connect(cluster)
     expect((await session.plan('users: {a: {produces: b}}')).refusals).toMatchObject([{ allowedBy: 'allowUnsecured' }])
@@ -260,6 +282,14 @@ describe('a secured cluster without a trash', () => {
     expect(await startServerWith(cluster, current, ROOT)).toBe('')
     expect(await startServerWith(cluster, `users: {till: ${stale}}`, ROOT)).toContain(reason)
     expect(await session.plan(current)).toMatchObject(UNCHANGED)
+  })
+
+  test('a plan names a user that gets ACLs but has no credentials', async () => {
+    using session = connect(cluster, ROOT)
+    process.env['APPLY_PASSWORD'] = 'known-secret'
+    await session.apply('users: {known: {password: {env: APPLY_PASSWORD}}}')
+    const text = planText(await session.plan('users: {known: {produces: a}, typo: {produces: a}}'))
+    expect(text.match(/User \w+ gets ACLs, but has no SCRAM/g)).toEqual(['User typo gets ACLs, but has no SCRAM'])
   })
 
   test('a deletion needs an option', async () => {

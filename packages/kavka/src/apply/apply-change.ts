@@ -1,7 +1,7 @@
 /** Makes a cluster match a declaration, by composing the changes of `@kavka/operations`. */
 import { BrokerError, ClientError, describeQuotas, listUsers } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { listed } from '@kavka/operations'
+import { enumerated } from '@kavka/operations'
 import type { Change, Refusal } from '@kavka/operations'
 import type { RegistryClient } from '../registry/registry-client.ts'
 import { errorMessageOf } from '../session/failures.ts'
@@ -13,6 +13,7 @@ import type { ClusterState, OnDenied } from './cluster-state.ts'
 import { compare } from './compare.ts'
 import { DLQ_ENABLE } from './declaration.ts'
 import type { Declaration } from './declaration.ts'
+import { credentialsRemark, groupTypeRemark } from './mismatches.ts'
 import { removalRefusals } from './removals.ts'
 import { schemaStages } from './schema-stages.ts'
 import { remark } from './stage.ts'
@@ -47,6 +48,8 @@ export const applyFilesChange: Change<ApplyInput, readonly Stage[], readonly Ste
       alterationStages(client, found, input.allowErase === true),
       // New ACLs can deny the caller the changes above.
       accessStages(client, declaration, state, found, input),
+      credentialsRemark(client, declaration, state.acls === null ? [] : found.newAcls),
+      groupTypeRemark(client, declaration),
     ])
     const removals = input.onlyAdds === true ? removalRefusals(found, state, stages.flat()) : []
     return [remark({ refusals: [...found.refusals, ...removals] }), ...stages.flat()]
@@ -56,7 +59,7 @@ export const applyFilesChange: Change<ApplyInput, readonly Stage[], readonly Ste
     const plans = stages.map(({ plan }) => plan)
     const locate = locator(declaration)
     return {
-      summary: `Apply ${listed(declaration.paths)}`,
+      summary: `Apply ${enumerated(declaration.paths)}`,
       targets: plans.flatMap(({ targets }) => targets),
       // Several subjects can import the same new schema.
       effects: [...new Map(plans.flatMap(({ effects }) => effects).map((one) => [one.text, one])).values()],

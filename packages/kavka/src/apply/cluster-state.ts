@@ -38,7 +38,7 @@ const OVERRIDE_SOURCES: Readonly<Record<number, number>> = {
   [ConfigResourceType.TOPIC]: 1,
   [ConfigResourceType.GROUP]: 8,
 }
-const OPTIONAL = { timeoutMs: 5_000 } as const
+export const OPTIONAL = { timeoutMs: 5_000 } as const
 
 export function isReservedTopic(name: string, { schemasTopic }: ClusterRules): boolean {
   return isInternalTopic(name) || name === REST_PROXY_STATE_TOPIC || name === schemasTopic

@@ -1,8 +1,7 @@
 /** Writes the state of a cluster in the format of `kavka apply`. Pure. Applying the result changes nothing. */
 import { Document, isScalar, visit } from 'yaml'
 import type { Acl, Quota } from '@kavka/client'
-import { expandUnit, UNIT_MS } from '@kavka/kernel'
-import { aclPrincipalOf } from '@kavka/operations'
+import { aclPrincipalOf, withUnit } from '@kavka/operations'
 import { isTopicName } from '@kavka/protocol'
 import { isThrottle, MIN_ISR } from './cluster-state.ts'
 import type { ClusterState, Overrides, TopicState } from './cluster-state.ts'
@@ -13,10 +12,6 @@ import { SEVERAL_VALUES } from './file/shape.ts'
 
 type Mapping = Readonly<Record<string, unknown>>
 
-const UNITS = [
-  ...(['d', 'h', 'm', 's'] as const).map((unit) => [unit, UNIT_MS[unit]] as const),
-  ...['TiB', 'GiB', 'MiB', 'KiB'].map((unit, index) => [unit, 1024 ** (4 - index)] as const),
-]
 const ENTITY_KEYS: Readonly<Record<string, string>> = { user: 'user', 'client-id': 'clientId', ip: 'ip' }
 const FLOW_WIDTH_MAX = 80
 
@@ -122,19 +117,12 @@ function aclsContent(acls: readonly Acl[]): Mapping {
   return { ...short, acls: long }
 }
 
-/** Uses a unit only if the loader reads it back as the same value. */
 function withUnits(values: readonly (readonly [string, string | number])[]): Mapping {
   return sorted(
     values.map(([key, given]) => {
       const [text, number] = [String(given), Number(given)]
-      const spellings = UNITS.filter(([, size]) => number > 0 && number % size === 0).map(
-        ([unit, size]) => `${number / size}${unit}`,
-      )
-      const withUnit = spellings.find((spelling) => {
-        const expanded = expandUnit(key, spelling)
-        return expanded.ok && expanded.value === text
-      })
-      if (withUnit !== undefined) return [key, withUnit]
+      const short = withUnit(key, text)
+      if (short !== text) return [key, short]
       if (text === 'true' || text === 'false') return [key, text === 'true']
       return [key, String(number) === text && Number.isFinite(number) ? number : text]
     }),

@@ -1,5 +1,5 @@
 /** A restarting server may have an old file, so its run must not undo the changes that were made since. */
-import { counted, listed } from '@kavka/operations'
+import { counted, enumerated } from '@kavka/operations'
 import type { Refusal } from '@kavka/operations'
 import type { ClusterState } from './cluster-state.ts'
 import type { Differences } from './compare.ts'
@@ -14,7 +14,8 @@ export function removalRefusal(effect: string): Refusal {
 
 /** `access-stages.ts` refuses the changed passwords. */
 export function removalRefusals(found: Differences, state: ClusterState, stages: readonly Stage[]): readonly Refusal[] {
-  const about = (text: string, names: readonly string[]) => (names.length === 0 ? [] : [`${text} ${listed(names)}.`])
+  const about = (text: string, names: readonly string[]) =>
+    names.length === 0 ? [] : [`${text} ${enumerated(names)}.`]
   const reduced = found.replicas
     .filter(({ name, count }) => state.topics.get(name)!.replicaCounts.some((current) => current > count))
     .map(({ name }) => name)

@@ -8,7 +8,7 @@ import {
   counted,
   createTopicsChange,
   deleteTopicsChange,
-  listed,
+  enumerated,
   placementPlan,
   placementStatus,
   sendPlacementCommand,
@@ -34,6 +34,7 @@ export async function alterationStages(
   { replicas, partitions, settings, deletedTopics }: Differences,
   allowErase: boolean,
 ): Promise<Stage[]> {
+  const replicationFactors = new Map(replicas.map(({ name, count }) => [name, count]))
   const byFactor = Map.groupBy(replicas, ({ count }) => count)
   return Promise.all([
     ...Array.from(byFactor, ([factor, topics]) =>
@@ -46,7 +47,13 @@ export async function alterationStages(
     ...(partitions.length === 0 ? [] : [stageOf(client, addPartitionsChange, { topics: partitions })]),
     ...(settings.length === 0
       ? []
-      : [stageOf(client, alterConfigsChange, { resources: settings, refusesErasingResets: !allowErase })]),
+      : [
+          stageOf(client, alterConfigsChange, {
+            resources: settings,
+            refusesErasingResets: !allowErase,
+            replicationFactors,
+          }),
+        ]),
     ...(deletedTopics.length === 0 ? [] : [deletionStage(client, deletedTopics, allowErase)]),
   ])
 }
@@ -58,7 +65,7 @@ async function deletionStage(client: KafkaClient, topics: readonly string[], all
   const erasures = effects.filter(({ kind }) => kind === 'erases')
   if (allowErase || (!isUnknown && erasures.length === 0)) return stage
   const text = isUnknown
-    ? `Deleting topic ${listed(topics)} may erase its records for good, because the state of the trash is unknown.`
+    ? `Deleting topic ${enumerated(topics)} may erase its records for good, because the state of the trash is unknown.`
     : `${counted(erasures.length, 'deletion')} would bypass the trash. ${erasures[0]!.text}`
   const refusal: Refusal = { code: 'POLICY_VIOLATION', text, allowedBy: 'allowErase' }
   return { ...stage, plan: { ...stage.plan, refusals: [...stage.plan.refusals, refusal] } }
@@ -66,7 +73,7 @@ async function deletionStage(client: KafkaClient, topics: readonly string[], all
 
 async function replicaStage(client: KafkaClient, replicationFactor: number, topics: string[]): Promise<Stage> {
   const intent = placementIntent({ type: 'replication-factor', topics, replicationFactor })
-  const subject = `the replication factor of topic ${listed(topics)} to ${replicationFactor}`
+  const subject = `the replication factor of topic ${enumerated(topics)} to ${replicationFactor}`
   const refusalOf = (reason: string): Refusal => ({
     code: 'INVALID_REPLICATION_FACTOR',
     text: `Cannot change ${subject}: ${reason.replace(/\.$/, '')}.`,

@@ -1,5 +1,5 @@
 /** Deletes a subject or one of its versions. */
-import { listed, numbered } from '@kavka/operations'
+import { enumerated, numbered } from '@kavka/operations'
 import type { Change, Effect, Refusal } from '@kavka/operations'
 import { inBatches, path, type RegistryClient, RegistryFailure } from './registry-client.ts'
 
@@ -96,7 +96,7 @@ function* refusalsOf({ subject, permanent }: SchemaDeletion, evidence: SchemaDel
 function* effectsOf({ subject, permanent }: SchemaDeletion, evidence: SchemaDeletionEvidence): Iterable<Effect> {
   const { versions, live, ids } = evidence
   const [what, count] = [`${numbered('version', versions)} of ${subject}`, versions.length]
-  const records = `Records with schema ID ${listed(ids.map(String))}`
+  const records = `Records with schema ID ${enumerated(ids.map(String))}`
   yield permanent
     ? {
         kind: 'erases',

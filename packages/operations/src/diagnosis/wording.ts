@@ -1,6 +1,7 @@
 /** Phrases that the verdicts share. */
 
 const NAMES_MAX = 5
+const PLAN_NAMES_MAX = 20
 
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`
@@ -18,6 +19,12 @@ export function subject(noun: string, ids: readonly number[], singular = 'is', p
 
 export function listed(names: readonly string[]): string {
   return `${names.slice(0, NAMES_MAX).join(', ')}${names.length > NAMES_MAX ? ', …' : ''}`
+}
+
+/** For a plan, whose reader decides by the names. */
+export function enumerated(names: readonly string[]): string {
+  const more = names.length - PLAN_NAMES_MAX
+  return `${names.slice(0, PLAN_NAMES_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}`
 }
 
 export function rateText(perSecond: number): string {

@@ -54,7 +54,7 @@ export function addAclCommands(program: Command): void {
           )
         const { text } = await runChange(client, options, deleteAclsChange, { acls }, () => ({ json: null, text: '' }))
         // The JSON is the list of ACLs in a dry run too, so that a script can check what it would delete.
-        return { json: acls, text: textOf(acls) + text }
+        return { json: acls, text: text + textOf(acls) }
       })
     })
 }

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import { readPropertiesFile } from '@kavka/client'
-import { counted, listed } from '@kavka/operations'
+import { counted, enumerated } from '@kavka/operations'
 import type { Change, Effect, ShownPlan } from '@kavka/operations'
 import { contextPrefix } from '@kavka/schemas'
 import { endpointsOf } from '../../registry/registry-access.ts'
@@ -126,7 +126,7 @@ function effectsOf({ additions, deletions, configs, modes }: ImportSteps): reado
   const effect = (kind: Effect['kind'], verb: string, noun: string, names: readonly string[]): Effect[] =>
     names.length === 0
       ? []
-      : [{ kind, text: `${verb} ${counted(names.length, noun)}: ${listed(names)}.`, count: names.length }]
+      : [{ kind, text: `${verb} ${counted(names.length, noun)}: ${enumerated(names)}.`, count: names.length }]
   const [added, deleted] = [additions.map(versionKey), deletions.map(versionKey)]
   const isLive = new Set(deleted).difference(new Set(added))
   return [

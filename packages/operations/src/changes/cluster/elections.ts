@@ -1,7 +1,7 @@
 /** Elects the preferred leader of every partition. */
 import { electLeaders } from '@kavka/client'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
-import { counted, listed } from '../../diagnosis/wording.ts'
+import { counted, enumerated } from '../../diagnosis/wording.ts'
 import type { Change } from '../change.ts'
 import type { Effect } from '../plan.ts'
 import { visiblePartitions } from './optional-evidence.ts'
@@ -19,7 +19,9 @@ export const preferredElectionChange: Change<object, readonly NamedPartition[], 
       isr.includes(replicas[0]!) ? 'ready' : 'lagging',
     )
     const effectOf = (kind: Effect['kind'], some: readonly NamedPartition[], text: string): Effect[] =>
-      some.length === 0 ? [] : [{ kind, text: `${text}: ${listed(some.map(topicPartitionName))}.`, count: some.length }]
+      some.length === 0
+        ? []
+        : [{ kind, text: `${text}: ${enumerated(some.map(topicPartitionName))}.`, count: some.length }]
     return {
       summary: 'Elect preferred leaders',
       targets: [],

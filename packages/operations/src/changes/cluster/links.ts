@@ -2,7 +2,7 @@
 import { formatBytes } from '@kavka/kernel'
 import type { AlterLinkRequest, LinkCheck, LinkResults, LinkStatus } from '@kavka/protocol'
 import { alterLink, describeLinks } from '../../admin/links.ts'
-import { counted, listed } from '../../diagnosis/wording.ts'
+import { counted, enumerated } from '../../diagnosis/wording.ts'
 import type { Change } from '../change.ts'
 import type { Effect, Refusal } from '../plan.ts'
 import { nullIfFailed } from './optional-evidence.ts'
@@ -82,7 +82,7 @@ function linkedTopics({ topics }: LinkStatus): string[] {
 
 function creationOf({ sourceClusterId, topics, groups, acls, quotas, findings }: LinkCheck): Effect[] {
   const names = topics.filter(({ obstacle }) => obstacle === null).map(({ name }) => name)
-  const text = `Copies ${counted(names.length, 'topic')} of cluster ${sourceClusterId}${names.length > 0 ? `: ${listed(names)}` : ''}. Linked topics are read-only.`
+  const text = `Copies ${counted(names.length, 'topic')} of cluster ${sourceClusterId}${names.length > 0 ? `: ${enumerated(names)}` : ''}. Linked topics are read-only.`
   return [
     { kind: 'creates', text, count: names.length },
     ...Object.entries({ group: groups, ACL: acls, quota: quotas }).flatMap(([noun, count]): Effect[] =>

@@ -5,7 +5,7 @@ import { topicPartitionName } from '@kavka/protocol'
 import type { PlacementStatusReport } from '@kavka/protocol'
 import { withAllProcesses } from '../../admin/host-brokers.ts'
 import { placementStatus, sendPlacementCommand } from '../../admin/placement-requests.ts'
-import { counted, listed, numbered } from '../../diagnosis/wording.ts'
+import { counted, enumerated, numbered } from '../../diagnosis/wording.ts'
 import type { Change } from '../change.ts'
 import type { Effect, Refusal } from '../plan.ts'
 import { nullIfFailed, visiblePartitions } from './optional-evidence.ts'
@@ -130,7 +130,7 @@ function* risksOf(
       isr.filter((id) => !stopped.has(id)).length < Math.min(Number(minIsrs.get(topic) ?? 1), replicas.length),
   )
   if (atRisk.length === 0) return
-  const text = `Stopping ${numbered('broker', entering)} would leave ${counted(atRisk.length, 'partition')} offline or under min ISR: ${listed(atRisk.map(topicPartitionName))}.`
+  const text = `Stopping ${numbered('broker', entering)} would leave ${counted(atRisk.length, 'partition')} offline or under min ISR: ${enumerated(atRisk.map(topicPartitionName))}.`
   yield { code: 'POLICY_VIOLATION', text, allowedBy: 'force' }
 }
 

@@ -15,11 +15,13 @@ import {
 } from '../topics/topic-batches.ts'
 import type { BatchOptions, NamedOutcome, Validation } from '../topics/topic-batches.ts'
 import { readerEffects } from '../topics/topic-readers.ts'
+import { minIsrEffects } from '../topics/min-isr.ts'
+import { unreadEffects } from '../topics/unread-records.ts'
 import { describeResources, isBroker, NO_IMPACT, readImpact } from './config-evidence.ts'
 import type { ConfigImpact, DescribedResource } from './config-evidence.ts'
 import { erasingResetRefusals } from './erasing-resets.ts'
 import { expandedSettings } from '../topics/expanded-settings.ts'
-import { lossEffects } from './retention-loss.ts'
+import { erasuresOf, lossEffects } from './retention-loss.ts'
 import { resourceText, SOURCE, sourceOf, valueAfter } from './setting-changes.ts'
 import type { ResourceSettings } from './setting-changes.ts'
 import { riskOf } from './setting-risks.ts'
@@ -34,6 +36,8 @@ export interface ConfigAlteration extends BatchOptions {
   readonly force?: boolean | undefined
   /** For resets that the user did not name, such as those of the settings that a file lacks. */
   readonly refusesErasingResets?: boolean
+  /** By topic, for the factors that the caller changes first. */
+  readonly replicationFactors?: ReadonlyMap<string, number>
 }
 
 export interface ConfigEvidence {
@@ -61,7 +65,7 @@ export const alterConfigsChange: Change<
     return { resources, impact, validation }
   },
 
-  plan({ force, refusesErasingResets }, { resources, impact, validation }) {
+  plan({ force, refusesErasingResets, replicationFactors }, { resources, impact, validation }) {
     const { losses, readers } = impact
     const unknownKeys = resources
       .filter((resource) => isBroker(resource) && force !== true)
@@ -73,8 +77,9 @@ export const alterConfigsChange: Change<
       )
     const unread = resources.filter(({ settings }) => settings === null)
     const effects = [
-      ...resources.flatMap((resource) => effectsOf(resource, impact)),
+      ...resources.flatMap((resource) => effectsOf(resource, impact, replicationFactors?.get(resource.name))),
       ...lossEffects(losses),
+      ...unreadEffects(readers, erasuresOf(losses), true),
       ...losses.flatMap(({ topic }) => readerEffects(readers, topic)).slice(0, READERS_NAMED_MAX),
     ]
     const isRejected = validation.rejected.length === resources.length
@@ -147,7 +152,8 @@ function typeAndName(resource: ConfigResource): Pick<Target, 'type' | 'name'> {
   return { type: sourceOf(resource) === SOURCE.topic ? 'topic' : 'group', name: resource.name }
 }
 
-function effectsOf(resource: DescribedResource, impact: ConfigImpact): readonly Effect[] {
+function effectsOf(resource: DescribedResource, impact: ConfigImpact, newFactor?: number): readonly Effect[] {
+  const factor = resource.replicationFactor === null ? null : (newFactor ?? resource.replicationFactor)
   const [subject, source] = [resourceText(resource), sourceOf(resource)]
   return Object.entries(withoutSecrets(resource).configs).flatMap(([key, value]): readonly Effect[] => {
     const setting = resource.settings?.find(({ name }) => name === key)
@@ -162,7 +168,11 @@ function effectsOf(resource: DescribedResource, impact: ConfigImpact): readonly 
         : ['Sets', shown(key, value)]
     const text = `${verb} ${key} of ${subject}${before === null ? '' : ` from ${shown(key, before)}`} to ${to}.`
     const risk = riskOf(resource, key, [before, after], impact)
-    return [{ kind: 'changes', text }, ...(risk === null ? [] : [risk])]
+    return [
+      { kind: 'changes', text },
+      ...(risk === null ? [] : [risk]),
+      ...minIsrEffects(resource.name, { [key]: value }, factor),
+    ]
   })
 }
 

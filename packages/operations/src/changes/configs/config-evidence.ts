@@ -8,8 +8,9 @@ import { trashRetentionMsOf } from '../topics/delete-topics.ts'
 import { READ_TIMEOUT } from '../topics/existing-topics.ts'
 import { limitOf, nullIfFailed } from '../topics/topic-batches.ts'
 import type { BatchOptions } from '../topics/topic-batches.ts'
-import { NO_READERS, topicReaders } from '../topics/topic-readers.ts'
+import { NO_READERS } from '../topics/topic-readers.ts'
 import type { TopicReaders } from '../topics/topic-readers.ts'
+import { readersWithOffsets } from '../topics/unread-records.ts'
 import { readLosses, RETENTION_KEYS, TIERING_KEY, tighteningOf } from './retention-loss.ts'
 import type { RetentionLoss, Tightening } from './retention-loss.ts'
 import { describeSettings, SOURCE, sourceOf } from './setting-changes.ts'
@@ -20,6 +21,8 @@ import type { RiskEvidence } from './setting-risks.ts'
 export interface DescribedResource extends ResourceSettings {
   /** Empty unless the resource is a topic that the principal may describe. */
   readonly topicId: string
+  /** Null unless the resource is such a topic. */
+  readonly replicationFactor: number | null
   /** Null if they could not be read. */
   readonly settings: readonly Setting[] | null
 }
@@ -64,11 +67,17 @@ export async function describeResources(
     const [own] = await describeSettings(client, [{ ...resource, name: String(broker), keys: null }], broker)
     settings.set(resource, own!)
   }
-  return resources.map((resource) => ({
-    ...resource,
-    topicId: (isTopic(resource) ? client.cluster.topic(resource.name)?.topicId : null) ?? '',
-    settings: settings.get(resource) ?? null,
-  }))
+  return resources.map((resource) => {
+    const topic = isTopic(resource) ? client.cluster.topic(resource.name) : null
+    const counts = topic?.partitions.map(({ replicas }) => replicas.length) ?? []
+    return {
+      ...resource,
+      topicId: topic?.topicId ?? '',
+      // A reassignment adds replicas before it removes any.
+      replicationFactor: counts.length === 0 ? null : counts.reduce((one, other) => Math.min(one, other)),
+      settings: settings.get(resource) ?? null,
+    }
+  })
 }
 
 /** Throws if the resource is a stopped broker, because a request to it would wait until it times out. */
@@ -91,7 +100,7 @@ export async function readImpact(client: KafkaClient, resources: readonly Descri
   const isChanged = (key: string) => brokers.some(({ configs }) => key in configs)
   const [losses, readers, trashRetentionMs, restorePointAgesMs] = await Promise.all([
     readLosses(client, all),
-    all.length > 0 ? topicReaders(client, names) : NO_READERS,
+    all.length > 0 ? readersWithOffsets(client, names) : NO_READERS,
     isChanged(TRASH_RETENTION) ? trashRetentionMsOf(client) : null,
     isChanged(BACKUP_RETENTION) ? restorePointAges(client).catch(nullIfFailed) : null,
   ])

@@ -2,12 +2,13 @@
 import { describeLogDirs } from '@kavka/client'
 import type { KafkaClient, TopicView } from '@kavka/client'
 import { formatBytes, formatDuration } from '@kavka/kernel'
-import { counted, listed } from '../../diagnosis/wording.ts'
+import { counted, enumerated } from '../../diagnosis/wording.ts'
 import type { Effect } from '../plan.ts'
 import { READ_TIMEOUT } from '../topics/existing-topics.ts'
 import { countRecords, isComplete, recordsText, totalRecords } from '../topics/record-counts.ts'
 import type { PartitionCount } from '../topics/record-counts.ts'
 import { nullIfFailed } from '../topics/topic-batches.ts'
+import type { Erasure } from '../topics/unread-records.ts'
 import { valueAfter } from './setting-changes.ts'
 import type { Setting } from './setting-changes.ts'
 
@@ -128,19 +129,23 @@ function retentionEffect(limits: string, losses: readonly RetentionLoss[]): Effe
   const counts = losses.flatMap((loss) => loss.counts)
   if (losses.some((loss) => loss.counts.length === 0) || !isComplete(counts))
     return { kind: 'erases', text: `${start}. Their number is unknown.` }
-  const count = losses
-    .flatMap(({ counts: partitions, retentionBytes }) =>
-      partitions.map(({ records, older, sizeBytes }) => {
-        const keptShare = retentionBytes === null ? 1 : sizeBytes === null ? 0 : retentionBytes / Math.max(1, sizeBytes)
-        return Math.max(older, Math.ceil(records! * (1 - keptShare)))
-      }),
-    )
-    .reduce((sum, one) => sum + one, 0)
+  const count = erasuresOf(losses).reduce((sum, { erased }) => sum + erased, 0)
   const amount = `${count === 0 ? 'none' : `up to ${count}`} of ${counted(totalRecords(counts), 'record')}`
   return { kind: 'erases', text: `${start}: ${amount} now. The trash does not keep them.`, count }
 }
 
+/** Upper bounds. Omits the partitions that could not be counted. */
+export function erasuresOf(losses: readonly RetentionLoss[]): readonly Erasure[] {
+  return losses.flatMap(({ counts, retentionBytes }) =>
+    counts.flatMap(({ topic, partition, records, older, sizeBytes, log }) => {
+      if (records === null || log === undefined) return []
+      const keptShare = retentionBytes === null ? 1 : sizeBytes === null ? 0 : retentionBytes / Math.max(1, sizeBytes)
+      return [{ topic, partition, ...log, erased: Math.max(older, Math.ceil(records * (1 - keptShare))) }]
+    }),
+  )
+}
+
 function namesText(losses: readonly Tightening[]): string {
   const names = losses.map(({ topic }) => topic)
-  return names.length === 1 ? `topic ${names[0]}` : `${names.length} topics (${listed(names)})`
+  return names.length === 1 ? `topic ${names[0]}` : `${names.length} topics (${enumerated(names)})`
 }

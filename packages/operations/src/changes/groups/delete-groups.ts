@@ -2,12 +2,14 @@
 import { BrokerError, ClientError, deleteGroup, listOffsets, OffsetTime } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { offsetsBetween, redriveGroupOf } from '@kavka/protocol'
-import { counted, listed } from '../../diagnosis/wording.ts'
+import { counted, enumerated } from '../../diagnosis/wording.ts'
 import type { Change } from '../change.ts'
 import type { Effect, Refusal } from '../plan.ts'
 import { READ_TIMEOUT } from '../topics/existing-topics.ts'
-import { absentRefusal, groupState, groupTarget, membersRefusal, storedOffsets } from './group-state.ts'
-import type { GroupState, StoredOffset } from './group-state.ts'
+import { storedOffsets } from '../topics/stored-offsets.ts'
+import { absentRefusal, groupState, groupTarget, membersRefusal } from './group-state.ts'
+import type { StoredOffset } from '../topics/stored-offsets.ts'
+import type { GroupState } from './group-state.ts'
 
 export interface GroupToDelete {
   readonly name: string
@@ -31,7 +33,7 @@ export const deleteGroupsChange: Change<
     const isRefused = refusals.length === groups.length
     const names = groups.map(({ name }) => name)
     return {
-      summary: `Delete group${names.length === 1 ? '' : 's'} ${listed(names)}`,
+      summary: `Delete group${names.length === 1 ? '' : 's'} ${enumerated(names)}`,
       targets: groups.map(({ name, state, offsets }) =>
         state?.memberCount ? groupTarget(name, 'active', []) : groupTarget(name, state?.type ?? 'unknown', offsets),
       ),
@@ -93,7 +95,7 @@ function* effectsOf(group: GroupToDelete): Iterable<Effect> {
   if (refusal !== null) return yield { kind: 'affects', text: `Not deleted: ${refusal.text}` }
   if (offsets.length === 0) return yield { kind: 'deletes', text: `Deletes group ${name}.` }
   const topics = [...new Set(offsets.map(({ topic }) => topic))]
-  const text = `Deletes group ${name} and its offsets in ${counted(offsets.length, 'partition')} of ${listed(topics)} (lag ${lag ?? 'unknown'}).`
+  const text = `Deletes group ${name} and its offsets in ${counted(offsets.length, 'partition')} of ${enumerated(topics)} (lag ${lag ?? 'unknown'}).`
   yield { kind: 'deletes', text, count: offsets.length }
   const queue = topics.find((topic) => redriveGroupOf(topic) === name)
   const setting = `${state?.type === 'share' ? 'share.' : ''}auto.offset.reset`

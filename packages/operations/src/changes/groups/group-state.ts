@@ -5,18 +5,16 @@ import {
   ClientError,
   describeConsumerGroup,
   describeShareGroup,
-  describeShareGroupOffsets,
   describeStreamsGroup,
-  fetchCommitted,
   requestClassicGroup,
   throwUnlessNone,
   UnsupportedVersionError,
 } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
-import type { TopicPartition } from '@kavka/protocol'
 import { counted } from '../../diagnosis/wording.ts'
 import type { Refusal, Target } from '../plan.ts'
+import type { StoredOffset } from '../topics/stored-offsets.ts'
 
 export interface StreamsApplication {
   readonly memberHosts: readonly string[]
@@ -31,12 +29,6 @@ export interface GroupState {
   /** Null if the principal may not describe the members' topics. The coordinator still protects an active group. */
   readonly memberCount: number | null
   readonly application: StreamsApplication | null
-}
-
-/** A committed offset, or the start offset of a share group. */
-export interface StoredOffset extends TopicPartition {
-  readonly offset: number
-  readonly metadata: string
 }
 
 const OTHER_TYPE: readonly number[] = [ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.UNSUPPORTED_VERSION]
@@ -100,27 +92,6 @@ export async function stoppedApplication(client: KafkaClient, id: string): Promi
   }
   if (inputTopics.length > 0) return application
   throw new ClientError(`the coordinator did not describe the topics of ${id}; check that its input topics exist`)
-}
-
-/** Sorted by partition. `requireStable` waits for the open transaction of a crashed member. */
-export async function storedOffsets(
-  client: KafkaClient,
-  id: string,
-  type: GroupState['type'],
-  requireStable = true,
-): Promise<readonly StoredOffset[]> {
-  const offsets =
-    type === 'share'
-      ? (await describeShareGroupOffsets(client, id, { isComplete: true })).flatMap(
-          ({ topic, partition, startOffset }) =>
-            startOffset === null ? [] : [{ topic, partition, offset: startOffset, metadata: '' }],
-        )
-      : await fetchCommitted(client, id, null, { requireStable })
-  return offsets.toSorted(byPartition)
-}
-
-export function byPartition(a: TopicPartition, b: TopicPartition): number {
-  return a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1
 }
 
 /** A group has no ID. It counts as changed once it has consumed. */

@@ -12,12 +12,13 @@ import {
 import type { ResolvedPosition } from '@kavka/client'
 import { ErrorCode, offsetsBetween, topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
-import { counted, listed } from '../../diagnosis/wording.ts'
+import { counted, enumerated } from '../../diagnosis/wording.ts'
 import type { Change } from '../change.ts'
 import type { Effect, Refusal, Target } from '../plan.ts'
 import { parsedPosition } from '../topics/delete-records.ts'
 import { chosenPartitions, existingTopics, READ_TIMEOUT, topicTarget } from '../topics/existing-topics.ts'
-import { groupTarget, stoppedApplication, storedOffsets } from './group-state.ts'
+import { storedOffsets } from '../topics/stored-offsets.ts'
+import { groupTarget, stoppedApplication } from './group-state.ts'
 
 type PartitionOffset = TopicPartition & { readonly offset: number }
 
@@ -138,7 +139,7 @@ function* refusalsOf({ application, to, allowSkip }: ApplicationReset, evidence:
 
 function* effectsOf(evidence: ResetEvidence): Iterable<Effect> {
   const { internalTopics, ranges } = evidence
-  const topics = internalTopics.length === 0 ? '' : `, and its state in ${listed(internalTopics)}`
+  const topics = internalTopics.length === 0 ? '' : `, and its state in ${enumerated(internalTopics)}`
   yield { kind: 'deletes', text: `Deletes the application's group${topics}.`, count: internalTopics.length }
   const input = ranges.reduce((sum, one) => sum + offsetsBetween(offsetOf(one), one.end, one.gaps), 0)
   const skipped = skippedOf(evidence)
@@ -157,7 +158,7 @@ function* effectsOf(evidence: ResetEvidence): Iterable<Effect> {
   if (shortened.length > 0)
     yield {
       kind: 'affects',
-      text: `Reading of ${listed(shortened)} starts after offset 0, so the new results lack earlier records.`,
+      text: `Reading of ${enumerated(shortened)} starts after offset 0, so the new results lack earlier records.`,
     }
 }
 

@@ -78,3 +78,7 @@ test('an active group does not stop the deletion of the others, and a redrive gr
     ],
   })
 })
+
+test('a refused replay names --rewind-only, and ends with the effect that --allow-skip accepts', () => {
+  expect(planOf(STUCK).refusals[0]!.text).toMatch(/--rewind-only.* would skip 120 unread records\.$/)
+})

@@ -11,12 +11,13 @@ import {
 import type { KafkaClient, Position, ResolvedPosition } from '@kavka/client'
 import { ErrorCode, offsetsBetween, topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
-import { counted, listed } from '../../diagnosis/wording.ts'
+import { counted, enumerated } from '../../diagnosis/wording.ts'
 import type { Change } from '../change.ts'
 import type { Effect, Refusal, Target } from '../plan.ts'
 import { parsedPosition } from '../topics/delete-records.ts'
 import { chosenPartitions, existingTopics, READ_TIMEOUT, topicTarget } from '../topics/existing-topics.ts'
-import { absentRefusal, byPartition, groupState, groupTarget, membersRefusal, storedOffsets } from './group-state.ts'
+import { byPartition, storedOffsets } from '../topics/stored-offsets.ts'
+import { absentRefusal, groupState, groupTarget, membersRefusal } from './group-state.ts'
 import type { GroupState } from './group-state.ts'
 import { nextRecordOffset } from './next-record.ts'
 
@@ -75,6 +76,10 @@ export const seekGroupChange: Change<Seek, SeekEvidence, Steps, readonly OffsetM
     const state = await groupState(client, group)
     if (state.type === 'absent' && input.mustExist === true)
       throw new BrokerError(ErrorCode.GROUP_ID_NOT_FOUND, absentRefusal(group).text)
+    if (state.type === 'absent' && topics.length === 0) {
+      const text = `${absentRefusal(group).text} To create it, name the topics to reset`
+      throw new BrokerError(ErrorCode.GROUP_ID_NOT_FOUND, text)
+    }
     const stored = await storedOffsets(client, group, state.type)
     if (topics.length === 0 && stored.length === 0)
       throw new BrokerError(
@@ -197,7 +202,7 @@ function* refusalsOf(input: Seek, evidence: SeekEvidence, moves: readonly Move[]
   }
   const skipped = totalOf(moves, 'skipped')
   if (skipped.count > 0 && isReplay(evidence.kind) && input.allowSkip !== true) {
-    const text = `Group ${group} has not reached ${to} in ${skipped.where}, so the replay would skip ${counted(skipped.count, 'unread record')}. A rewind-only reset keeps the offsets of such partitions.`
+    const text = `Group ${group} has not reached ${to} in ${skipped.where}. A rewind-only reset (--rewind-only) keeps the offsets of such partitions. Otherwise, the replay would skip ${counted(skipped.count, 'unread record')}.`
     yield { code: 'INVALID_REQUEST', text, allowedBy: 'allowSkip' }
   }
 }
@@ -236,5 +241,5 @@ function rewindText(group: string): string {
 
 function totalOf(moves: readonly Move[], field: 'skipped' | 'repeated'): { count: number; where: string } {
   const some = moves.filter((move) => move[field] > 0)
-  return { count: some.reduce((sum, move) => sum + move[field], 0), where: listed(some.map(topicPartitionName)) }
+  return { count: some.reduce((sum, move) => sum + move[field], 0), where: enumerated(some.map(topicPartitionName)) }
 }

@@ -1,9 +1,11 @@
 /** Plans a redrive: counts the dead-letter records of each group, and fixes the offsets at which it ends. */
 import type { Consumer } from '@kavka/client'
-import { counted, listed } from '../../diagnosis/wording.ts'
+import { counted, enumerated } from '../../diagnosis/wording.ts'
 import type { Change } from '../change.ts'
 import type { Effect, Plan, Refusal, Target } from '../plan.ts'
 import { existingTopics, topicTarget } from '../topics/existing-topics.ts'
+import { NO_READERS, topicReaders } from '../topics/topic-readers.ts'
+import type { TopicReaders } from '../topics/topic-readers.ts'
 import { groupOf, isLateRecord, originOf } from './dead-letter.ts'
 import { isRedriven } from './progress.ts'
 import { recordsIn, redriveRanges } from './redrive-ranges.ts'
@@ -28,6 +30,8 @@ export interface RedriveEvidence {
   readonly targets: readonly Target[]
   readonly until: RangeEnds
   readonly tallies: readonly Tally[]
+  /** The groups that read the destination topics. */
+  readonly readers: TopicReaders
   /** The groups whose redriven records are still in the topic, as far as the progress names them. */
   readonly redrivenGroups: readonly string[]
 }
@@ -41,10 +45,13 @@ export const redriveChange: Change<Connected, RedriveEvidence, Steps, Redriven> 
     const views = await existingTopics(client, [topic, to ?? topic])
     const ranges = await redriveRanges(client, topic, { until, requireStable: false })
     const isCounted = isShown || (group === undefined && allGroups !== true)
+    const tallies = isCounted ? await talliesOf(clients.deadLetters, ranges, again === true) : []
+    const destinations = tallies.map(({ source }) => to ?? source)
     return {
       targets: views.map(topicTarget),
       until: ranges.map(({ end }) => end),
-      tallies: isCounted ? await talliesOf(clients.deadLetters, ranges, again === true) : [],
+      tallies,
+      readers: isShown && tallies.length > 0 ? await topicReaders(client, destinations) : NO_READERS,
       redrivenGroups: [...new Set(ranges.flatMap(({ progress }) => [...progress.groups.keys()]))],
     }
   },
@@ -54,13 +61,13 @@ export const redriveChange: Change<Connected, RedriveEvidence, Steps, Redriven> 
 
 function planRedrive(input: RedriveInput, evidence: RedriveEvidence): Plan<RedriveInput, Steps> {
   const { topic, to, group, num, again = false, skipRejected = false } = input
-  const { targets, until, tallies } = evidence
+  const { targets, until, readers } = evidence
   const refusals = refusalsOf(input, evidence)
   return {
     summary: `Redrive the dead-letter records of ${group === undefined ? '' : `group ${group} in `}topic ${topic}`,
     targets,
-    effects: refusals.length > 0 ? [] : [...effectsOf(input, tallies)],
-    unknown: [],
+    effects: refusals.length > 0 ? [] : [...effectsOf(input, evidence)],
+    unknown: readers.unknown,
     refusals,
     steps: { topic, to, group, num, again, skipRejected, until },
     pinned: { until },
@@ -77,17 +84,22 @@ function refusalsOf(
   const names = groups.map(
     (one) => `${one ?? 'no group'} (${totalOf(tallies.filter((tally) => tally.group === one))} to send)`,
   )
-  const text = `Topic ${topic} holds the dead-letter records of several groups: ${listed(names.toSorted())}. Name one group, or the redrive would send the records of all.`
+  const text = `Topic ${topic} holds the dead-letter records of several groups: ${enumerated(names.toSorted())}. Name one group, or the redrive would send the records of all.`
   return [{ code: 'INVALID_REQUEST', text, allowedBy: 'allGroups' }]
 }
 
-function* effectsOf({ to, group, num = Infinity }: RedriveInput, tallies: readonly Tally[]): Iterable<Effect> {
+function* effectsOf(
+  { to, group, num = Infinity }: RedriveInput,
+  { tallies, readers }: RedriveEvidence,
+): Iterable<Effect> {
   const sent = tallies.filter((one) => group === undefined || one.group === group)
   const isLimited = totalOf(sent) > num
   for (const { group: owner, source, count, redriven } of sent) {
     const records = `${counted(Math.min(count, num), 'record')}${owner === null ? '' : ` of group ${owner}`}`
     const repeated = redriven === 0 ? '' : ` Already redriven: ${redriven} of ${count}.`
-    const text = `Sends ${isLimited ? 'up to ' : ''}${records} to topic ${to ?? source}, where every group receives them.${repeated}`
+    const groups = readers.readers.filter(({ topic }) => topic === (to ?? source)).map((one) => one.group)
+    const receivers = groups.length === 0 ? '' : `: ${enumerated(groups)}`
+    const text = `Sends ${isLimited ? 'up to ' : ''}${records} to topic ${to ?? source}, where every group receives them${receivers}.${repeated}`
     yield { kind: 'repeats', text, count: Math.min(count, num) }
   }
   if (isLimited) yield { kind: 'affects', text: `Stops after ${num} of ${counted(totalOf(sent), 'record')}.` }
@@ -95,7 +107,7 @@ function* effectsOf({ to, group, num = Infinity }: RedriveInput, tallies: readon
   if (others.length === 0) return
   const names = [...new Set(others.map((one) => one.group ?? 'no group'))].toSorted()
   const count = totalOf(others)
-  yield { kind: 'affects', text: `Leaves ${counted(count, 'record')} of other groups: ${listed(names)}.`, count }
+  yield { kind: 'affects', text: `Leaves ${counted(count, 'record')} of other groups: ${enumerated(names)}.`, count }
 }
 
 function totalOf(tallies: readonly Tally[]): number {

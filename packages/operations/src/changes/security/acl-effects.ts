@@ -1,6 +1,6 @@
 /** States who gains and who loses access when ACLs are created or deleted. */
 import type { Acl, AclOperation } from '@kavka/client'
-import { counted, listed } from '../../diagnosis/wording.ts'
+import { counted, enumerated } from '../../diagnosis/wording.ts'
 import type { Effect } from '../plan.ts'
 import type { AclEvidence } from './acl-evidence.ts'
 import { AclIndex, resourceKey } from './acl-index.ts'
@@ -118,6 +118,6 @@ function operationsOf({ resourceType }: AclResource): readonly AclOperation[] {
 }
 
 function resourcesText(resources: readonly AclResource[]): string {
-  const names = listed(resources.map(aclResourceText))
+  const names = enumerated(resources.map(aclResourceText))
   return resources.length === 1 ? names : `${counted(resources.length, 'resource')} (${names})`
 }

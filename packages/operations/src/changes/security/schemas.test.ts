@@ -9,6 +9,7 @@ function planOf(more: Partial<CheckedSchema>, [from, to]: readonly string[] = []
 
 test.each([
   [planOf({ version: 1 }), /^$/],
+  [planOf({ latestVersion: null }, ['BACKWARD', 'FULL']), /^Sets .* s to FULL\. Registers .* the first version of/],
   [planOf({ warnings: ['Narrowed.'] }), /after version 2 of subject s\. Warning: Narrowed/],
   [planOf({ version: 1 }, ['BACKWARD', 'FULL']), /from BACKWARD to FULL\.$/],
   [planOf({ version: 1 }, ['FULL', 'BACKWARD']), /to BACKWARD\. Existing consumers may be unable/],

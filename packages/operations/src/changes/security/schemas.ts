@@ -47,12 +47,15 @@ export function planRegistration(
     const text = `Invalid compatibility level '${compatibility.to}': expected ${COMPATIBILITY_LEVELS.join(', ')}.`
     refusals.push({ code: 'INVALID_CONFIG', text })
   }
-  const levelEffects = compatibility === null ? [] : [compatibilityEffect(subject, compatibility)]
+  const isNew = ({ latestVersion }: CheckedSchema): boolean => latestVersion === null && unknown.length === 0
+  const isNewSubject = schemas.some((one) => one.subject === subject && isNew(one))
+  const levelEffects = compatibility === null ? [] : [compatibilityEffect(subject, compatibility, isNewSubject)]
   return {
     summary:
       schemas.length === 0 ? `Set the compatibility of subject ${subject}` : `Register a schema in subject ${subject}`,
     targets: schemas.map((one) => ({ type: 'subject', name: one.subject, id: String(one.latestVersion ?? '') })),
-    effects: refusals.length > 0 ? [] : [...levelEffects, ...schemas.flatMap(registrationEffects)],
+    effects:
+      refusals.length > 0 ? [] : [...levelEffects, ...schemas.flatMap((one) => registrationEffects(one, isNew(one)))],
     unknown,
     refusals,
     steps: {
@@ -65,7 +68,9 @@ export function planRegistration(
 function compatibilityEffect(
   subject: string,
   { from, to }: NonNullable<RegistrationEvidence['compatibility']>,
+  isNew: boolean,
 ): Effect {
+  if (isNew) return { kind: 'creates', text: `Sets the compatibility of subject ${subject} to ${to}.` }
   const drops = (direction: string): boolean =>
     [direction, 'FULL'].some((one) => from.startsWith(one)) && ![direction, 'FULL'].some((one) => to.startsWith(one))
   const risks = [
@@ -79,12 +84,16 @@ function compatibilityEffect(
   }
 }
 
-function registrationEffects({ subject, file, latestVersion, version, warnings }: CheckedSchema): readonly Effect[] {
+function registrationEffects(
+  { subject, file, latestVersion, version, warnings }: CheckedSchema,
+  isNew: boolean,
+): readonly Effect[] {
   if (version !== null) return []
   const place =
     latestVersion === null ? `in subject ${subject}` : `after version ${latestVersion} of subject ${subject}`
+  const role = isNew ? `the first version of subject ${subject}` : `a new version ${place}`
   return [
-    { kind: 'creates', text: `Registers ${file ?? 'the schema'} as a new version ${place}.` },
+    { kind: 'creates', text: `Registers ${file ?? 'the schema'} as ${role}.` },
     ...warnings.map((warning): Effect => ({ kind: 'affects', text: `Warning: ${warning}` })),
   ]
 }

@@ -32,6 +32,7 @@ test.each([
 test('a password change covers all mechanisms, and its plan has no password', () => {
   const plan = planOf({ mode: 'upsert', mechanisms: ['SCRAM-SHA-256'] }, BOTH)
   expect(plan.effects[0]!.text).toContain('for SCRAM-SHA-256 and SCRAM-SHA-512')
+  expect(plan.effects[0]!.kind).toBe('revokes')
   expect(JSON.stringify(plan)).not.toContain('hunter2')
 })
 

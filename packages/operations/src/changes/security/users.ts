@@ -187,7 +187,7 @@ function* passwordEffects({ before, mechanisms }: PasswordStep, principal: strin
   const [{ user }, names] = [before, mechanisms.join(' and ')]
   if (before.credentials.length === 0) return yield { kind: 'creates', text: `Creates user ${user} for ${names}.` }
   const text = `Sets the password of user ${user} for ${names}. Clients can no longer authenticate with the old password.`
-  yield { kind: 'changes', text }
+  yield { kind: 'revokes', text }
   if (principal === `User:${user}`)
     yield { kind: 'affects', text: `You are authenticated as ${user}, so you need the new password too.` }
 }

@@ -43,3 +43,23 @@ test.each([
 ])('refuses %s', (_, plan, code) => {
   expect(plan).toMatchObject({ effects: [], refusals: [{ code }] })
 })
+
+test.each([
+  ['classic', [150, 10], ['Group rd has not read 150 of the 205 erased records of topic orders.']],
+  ['classic', [0, 0], ['Group rd has not read 205 of the 205 erased records of topic orders.']],
+  ['consumer', [900], ['Group rd has not read 5 of the 205 erased records of topic orders.']],
+  ['share', [650, 5], ['Group rd has not read up to 50 of the 205 erased records of topic orders.']],
+  ['classic', [700, 5], []],
+])('counts the erased records that a %s group at %j has not read', (type, committed, texts) => {
+  const offsets = committed.map((offset, partition) => ({ topic: 'orders', partition, offset }))
+  const { effects } = planOf([700, 5], { readers: [{ topic: 'orders', group: 'rd', type, lag: 1, offsets }] })
+  expect(effects.filter(({ kind }) => kind === 'skips').map(({ text }) => text)).toEqual(texts)
+})
+
+test.each([
+  [6, /g4 \(lag 0\), g5 \(lag 0\)\.$/],
+  [23, /g19 \(lag 0\) and 3 more\.$/],
+])('lists %d groups', (length, text) => {
+  const readers = Array.from({ length }, (_, index) => ({ topic: 'orders', group: `g${index}`, type: '', lag: 0 }))
+  expect(planOf([700, 0], { readers }).effects.at(-1)!.text).toMatch(text)
+})

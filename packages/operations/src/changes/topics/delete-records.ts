@@ -16,8 +16,9 @@ import { counted } from '../../diagnosis/wording.ts'
 import type { Change } from '../change.ts'
 import type { Effect, Refusal, Target } from '../plan.ts'
 import { chosenPartitions, existingTopics, READ_TIMEOUT, topicTarget } from './existing-topics.ts'
-import { NO_READERS, readerEffects, topicReaders } from './topic-readers.ts'
+import { NO_READERS, readerEffects } from './topic-readers.ts'
 import type { TopicReaders } from './topic-readers.ts'
+import { readersWithOffsets, unreadEffects } from './unread-records.ts'
 
 /** The clock of the host that computed a time may be ahead. */
 const CLOCK_SKEW_MS = 60_000
@@ -65,7 +66,7 @@ export const deleteRecordsChange: Change<
       resolvePosition(partitions, position, (time) =>
         listedOffsetsAt(client, partitions, time, { ...READ_TIMEOUT, withGaps: true }),
       ),
-      isShown ? topicReaders(client, [topic]) : NO_READERS,
+      isShown ? readersWithOffsets(client, [topic]) : NO_READERS,
       // The broker enforces both limits, so a principal that cannot read them loses only a clear message.
       describeLinks(client).catch(noneIfFailed),
       describeConfigs(client, { type: ConfigResourceType.TOPIC, name: topic }).catch(noneIfFailed),
@@ -130,12 +131,17 @@ function* refusalsOf({ topic, isInternal }: RecordDeletion, evidence: RecordDele
 
 function effectsOf(topic: string, evidence: RecordDeletionEvidence): readonly Effect[] {
   const { ranges } = evidence
-  const counts = ranges.map(({ start, wanted, gaps }) => offsetsBetween(start, wanted, gaps)).filter(Boolean)
+  const erasures = ranges.map((one) => ({ ...one, topic, erased: offsetsBetween(one.start, one.wanted, one.gaps) }))
+  const counts = erasures.map(({ erased }) => erased).filter(Boolean)
   if (counts.length === 0) return []
   const count = counts.reduce((sum, one) => sum + one)
   const total = ranges.reduce((sum, { start, end, gaps }) => sum + offsetsBetween(start, end, gaps), 0)
   const text = `Erases ${count} of ${counted(total, 'record')} in ${counted(counts.length, 'partition')}. The trash does not keep them.`
-  return [{ kind: 'erases', text, count }, ...readerEffects(evidence, topic)]
+  return [
+    { kind: 'erases', text, count },
+    ...unreadEffects(evidence, erasures, false),
+    ...readerEffects(evidence, topic),
+  ]
 }
 
 export function parsedPosition(text: string, nowMs: number): Position {

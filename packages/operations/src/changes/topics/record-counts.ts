@@ -2,7 +2,8 @@
 import { listOffsets, OffsetTime } from '@kavka/client'
 import type { KafkaClient, TopicView } from '@kavka/client'
 import { offsetsBetween } from '@kavka/protocol'
-import { counted, listed } from '../../diagnosis/wording.ts'
+import type { OffsetGap } from '@kavka/protocol'
+import { counted, enumerated } from '../../diagnosis/wording.ts'
 import { chosenPartitions, READ_TIMEOUT } from './existing-topics.ts'
 
 export interface PartitionCount {
@@ -12,6 +13,8 @@ export interface PartitionCount {
   readonly records: number | null
   /** The records before the topic's cutoff time. */
   readonly older: number
+  /** Absent if `records` is null. */
+  readonly log?: { readonly start: number; readonly gaps: readonly OffsetGap[] | undefined }
 }
 
 export async function countRecords(
@@ -35,7 +38,8 @@ export async function countRecords(
     const [start, end, cutoff] = [starts, ends, cutoffs ?? starts].map((results) => results[index]!.value)
     if (!start || !end || !cutoff) return { ...partition, records: null, older: 0 }
     const before = (offset: number) => offsetsBetween(start.offset, offset, end.gaps)
-    return { ...partition, records: before(end.offset), older: before(cutoff.offset < 0 ? end.offset : cutoff.offset) }
+    const older = before(cutoff.offset < 0 ? end.offset : cutoff.offset)
+    return { ...partition, records: before(end.offset), older, log: { start: start.offset, gaps: end.gaps } }
   })
 }
 
@@ -58,5 +62,5 @@ export function recordsText(counts: readonly PartitionCount[]): string {
 export function uncountedTexts(counts: readonly PartitionCount[]): readonly string[] {
   const names = counts.filter(({ records }) => records === null).map(({ topic, partition }) => `${topic}-${partition}`)
   if (names.length === 0) return []
-  return [`The records of ${counted(names.length, 'partition')} could not be counted: ${listed(names)}.`]
+  return [`The records of ${counted(names.length, 'partition')} could not be counted: ${enumerated(names)}.`]
 }

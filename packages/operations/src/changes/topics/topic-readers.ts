@@ -1,8 +1,9 @@
 /** The groups that a change of topics affects. */
 import { ClientError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
+import type { TopicPartition } from '@kavka/protocol'
 import { brokerReport } from '../../admin/broker-report.ts'
-import { counted, listed, numbered } from '../../diagnosis/wording.ts'
+import { counted, enumerated, numbered } from '../../diagnosis/wording.ts'
 import type { Effect } from '../plan.ts'
 
 export interface TopicReader {
@@ -10,6 +11,8 @@ export interface TopicReader {
   readonly group: string
   readonly type: string
   readonly lag: number | null
+  /** The group's offsets in all its topics. Absent if they were not read. */
+  readonly offsets?: readonly (TopicPartition & { readonly offset: number })[] | undefined
 }
 
 export interface TopicReaders {
@@ -34,10 +37,11 @@ export async function topicReaders(client: KafkaClient, topics: readonly string[
   const wanted = new Set(topics)
   const readers = reports
     .flatMap((report) => report ?? [])
+    // Active groups come first, because a long list is cut.
+    .toSorted((one, other) => Math.sign(other.memberCount) - Math.sign(one.memberCount) || (one.id < other.id ? -1 : 1))
     .flatMap(({ id: group, type, topics: read }) =>
       read.filter(({ topic }) => wanted.has(topic)).map(({ topic, lag }) => ({ topic, group, type, lag })),
     )
-    .toSorted((one, other) => (one.group < other.group ? -1 : 1))
   const silent = brokers.filter((_, index) => reports[index] === null).map(({ nodeId }) => nodeId)
   const unknown = `More groups may be affected: ${numbered('broker', silent)} did not report any.`
   return { readers, unknown: silent.length === 0 ? [] : [unknown] }
@@ -52,6 +56,6 @@ export function readerEffects({ readers }: TopicReaders, topic: string): readonl
       return `${group} (${kind}lag ${lag ?? 'unknown'})`
     })
   if (names.length === 0) return []
-  const text = `Topic ${topic} is read by ${counted(names.length, 'group')}: ${listed(names)}.`
+  const text = `Topic ${topic} is read by ${counted(names.length, 'group')}: ${enumerated(names)}.`
   return [{ kind: 'affects', text, count: names.length }]
 }

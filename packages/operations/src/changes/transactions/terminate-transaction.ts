@@ -3,7 +3,7 @@ import { BrokerError, findTransaction, terminateTransaction } from '@kavka/clien
 import type { DescribedTransaction } from '@kavka/client'
 import { formatDuration } from '@kavka/kernel'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
-import { listed } from '../../diagnosis/wording.ts'
+import { enumerated } from '../../diagnosis/wording.ts'
 import type { Change } from '../change.ts'
 import type { Effect } from '../plan.ts'
 
@@ -36,7 +36,7 @@ export const terminateTransactionChange: Change<Termination, DescribedTransactio
       (input.producerId ?? String(producerId)) !== String(producerId) ||
       (input.producerEpoch ?? producerEpoch) !== producerEpoch ||
       (input.startedAtMs ?? startedAtMs) !== startedAtMs
-    const where = listed(partitions.map(topicPartitionName).toSorted())
+    const where = enumerated(partitions.map(topicPartitionName).toSorted())
     const effects: Effect[] = [
       startedAtMs === null
         ? { kind: 'affects', text: `No transaction can be aborted: the state is ${state}.` }
