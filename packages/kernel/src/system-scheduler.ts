@@ -7,7 +7,7 @@ export const systemScheduler: Scheduler = {
   wallMs: () => Date.now(),
   monotonicMs: () => performance.now(),
   after: (delayMs, callback): TimerHandle => {
-    const timer = setTimeout(callback, Math.min(delayMs, TIMEOUT_MS_MAX))
+    const timer = setTimeout(callback, timeoutOf(delayMs))
     return { cancel: () => clearTimeout(timer) }
   },
   soon: (callback) => {
@@ -20,7 +20,12 @@ export const backgroundScheduler: Scheduler = {
   ...systemScheduler,
   base: systemScheduler,
   after: (delayMs, callback): TimerHandle => {
-    const timer = setTimeout(callback, Math.min(delayMs, TIMEOUT_MS_MAX)).unref()
+    const timer = setTimeout(callback, timeoutOf(delayMs)).unref()
     return { cancel: () => clearTimeout(timer) }
   },
+}
+
+/** Node.js prints a warning for a negative delay, which a deadline in the past gives. */
+function timeoutOf(delayMs: number): number {
+  return Math.min(Math.max(0, delayMs), TIMEOUT_MS_MAX)
 }
