@@ -31,7 +31,7 @@ export const storageMutants: readonly Mutant[] = [
     file: 'packages/storage/src/log/recovery/swap-files.ts',
     find: "    gate.truncateFile(files.file(previous.path), position, 'split')\n",
     replace: '',
-    test: 'packages/storage/src/log/retention/full-disk-retention.test.ts',
+    test: 'packages/storage/src/log/retention/full-disk-retention.long.test.ts',
     title: 'at any step of a split loses no record',
   },
   {
@@ -39,7 +39,7 @@ export const storageMutants: readonly Mutant[] = [
     file: 'packages/storage/src/log/retention/log-retention.ts',
     find: 'if (log.mayBeTiered || lacksSnapshot)',
     replace: 'if (log.mayBeTiered)',
-    test: 'packages/storage/src/log/retention/full-disk-retention.test.ts',
+    test: 'packages/storage/src/log/retention/full-disk-retention.long.test.ts',
     title: 'are still known after the deletion of a piece',
   },
   {
@@ -47,7 +47,7 @@ export const storageMutants: readonly Mutant[] = [
     file: 'packages/storage/src/log/retention/segment-split.ts',
     find: 'if (entry.lastOffset >= baseOffset) output.addAborted(entry)',
     replace: 'if (entry.lastOffset < 0) output.addAborted(entry)',
-    test: 'packages/storage/src/log/retention/full-disk-retention.test.ts',
+    test: 'packages/storage/src/log/retention/full-disk-retention.long.test.ts',
     title: 'frees space in the active segment of a full disk',
   },
   {
@@ -55,7 +55,7 @@ export const storageMutants: readonly Mutant[] = [
     file: 'packages/storage/src/log/retention/exact-retention.ts',
     find: ' log.highWatermark,',
     replace: '',
-    test: 'packages/storage/src/log/retention/full-disk-retention.test.ts',
+    test: 'packages/storage/src/log/retention/full-disk-retention.long.test.ts',
     title: 'a segment that ends with uncommitted records',
   },
   {
@@ -63,7 +63,7 @@ export const storageMutants: readonly Mutant[] = [
     file: 'packages/storage/src/manager/log-directory-store.ts',
     find: '    rollBackInterruptedRenames(fs, path)\n',
     replace: '',
-    test: 'packages/storage/src/manager/moves/log-moves.test.ts',
+    test: 'packages/storage/src/manager/moves/log-moves.long.test.ts',
     title: 'no acknowledged record is lost if the process dies during a move',
   },
   {
