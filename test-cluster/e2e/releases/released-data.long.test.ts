@@ -286,7 +286,8 @@ function testsSinceFormat2(): void {
     expect(sortedLines(rowsOf('kafka-acls', '--list'))).toEqual(acls)
     expect(sortedLines(rowsOf('kafka-configs', '--describe --entity-type users'))).toEqual(users)
     expect(sortedLines(rowsOf('kafka-configs', '--describe --entity-type groups --entity-name workers'))).toEqual(
-      groupConfig,
+      // The default is not stored, and the recorded releases had another one.
+      groupConfig.map((line) => line.replace(/(DEFAULT_CONFIG:share.auto.offset.reset=)latest/, '$1earliest')),
     )
   }, 60_000)
 
