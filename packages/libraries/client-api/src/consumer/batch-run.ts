@@ -41,6 +41,8 @@ export class BatchRun {
   readonly #deps: BatchDeps
   readonly #seeks: number
   #isFinished = false
+  /** The highest offset of this partition that the handler has committed in a transaction. */
+  #transacted = -1
   /** The first `stalledMs` call since the last progress. This avoids reading the clock for each record. */
   #stalledSinceMs: number | null = null
   #isCommitting = false
@@ -74,6 +76,14 @@ export class BatchRun {
     return this.#isCommitting ? 0 : nowMs - (this.#stalledSinceMs ??= nowMs)
   }
 
+  /** The handler has committed these offsets of a group in a transaction. */
+  noteTransaction(groupId: string, offsets: readonly OffsetToCommit[]): void {
+    if (groupId !== this.#deps.core.config.groupId) return
+    const { topic, partition } = this.#one.partition
+    for (const one of offsets)
+      if (one.topic === topic && one.partition === partition) this.#transacted = Math.max(this.#transacted, one.offset)
+  }
+
   #noteProgress(): void {
     if (!this.isExpired) this.#stalledSinceMs = null
   }
@@ -104,6 +114,10 @@ export class BatchRun {
       if (this.#taken.records.length === 0) this.#resolve(this.#taken.nextOffset)
       else if (settings.eachMessage !== null) await this.#eachMessage(settings.eachMessage)
       else await this.#eachBatch(settings.eachBatch!)
+    } catch (error) {
+      // A retry of records whose transaction has committed would repeat their output.
+      if (this.#transacted > this.resolved) this.#resolve(this.#transacted)
+      throw error
     } finally {
       this.#isFinished = true
       this.#returnUnhandled()

@@ -1,5 +1,6 @@
 /** Tells whether a call comes from a running handler. Such a call must not wait for that handler. */
 import { AsyncLocalStorage } from 'node:async_hooks'
+import type { OffsetToCommit } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import type { Emitter } from '../base/emitter.ts'
 import { protocolError } from '../errors/translate-error.ts'
@@ -8,7 +9,10 @@ export interface HandlerScope {
   /** Identifies the consumer. */
   readonly emitter: Emitter
   isFinished: boolean
-  readonly batch: { readonly isExpired: boolean }
+  readonly batch: {
+    readonly isExpired: boolean
+    noteTransaction(groupId: string, offsets: readonly OffsetToCommit[]): void
+  }
   /** Commits the records that are handled already. Never rejects. */
   readonly commitHandled: () => Promise<void>
 }

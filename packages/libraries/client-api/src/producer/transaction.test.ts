@@ -1,5 +1,7 @@
 import { ErrorCode } from '@kavka/protocol'
+import { GroupBroker } from '../testing/group-broker.ts'
 import { ProduceBroker } from '../testing/produce-broker.ts'
+import { until } from '../testing/until.ts'
 import type { Producer } from '../types/producer.ts'
 
 const RECORD = { topic: 't', messages: [{ value: 'v' }] }
@@ -36,6 +38,29 @@ test('a commit waits for pending sends and offsets, which carry the membership o
   expect(commits).toMatchObject([{ ...member, topics: [{ partitions: [{ committedOffset: 42 }] }] }])
   expect([broker.values, ends, isActive()]).toEqual([['v'], ['commit'], false])
   await expect(send(RECORD)).rejects.toThrow('once ended')
+})
+
+test.each([
+  ['is not retried after the commit of its offset', 'commit', 'g', ['0', '1']],
+  ['is retried after an abort', 'abort', 'g', ['0', '0', '1']],
+  ['is retried after a commit for another group', 'commit', 'other', ['0', '0', '1']],
+] as const)('a record whose handler fails %s', async (_, end, consumerGroupId, expected) => {
+  answer({ TxnOffsetCommit: () => ({}) })
+  await using groupBroker = await GroupBroker.start(2)
+  const consumer = await groupBroker.consumer()
+  const seen: string[] = []
+  await consumer.run({
+    autoCommit: false,
+    eachMessage: async ({ topic, partition, message }) => {
+      if (seen.push(message.offset) > 1) return
+      const transaction = await producer.transaction()
+      await transaction.sendOffsets({ consumerGroupId, topics: [{ topic, partitions: [{ partition, offset: '1' }] }] })
+      await transaction[end]()
+      throw new Error('The database is down')
+    },
+  })
+  await until(() => seen.includes('1'))
+  expect(seen).toEqual(expected)
 })
 
 test('the offsets of a consumer that is not a member are rejected', async () => {

@@ -4,7 +4,7 @@ import type { GroupMetadata, OffsetToCommit, Producer as CoreProducer } from '@k
 import { ErrorCode } from '@kavka/protocol'
 import { abortable } from '../base/abortable.ts'
 import { invalid, offsetOf } from '../base/arguments.ts'
-import { throwIfHandlerExpired } from '../consumer/handler-scope.ts'
+import { handlerScopes, throwIfHandlerExpired } from '../consumer/handler-scope.ts'
 import { protocolError, translateError } from '../errors/translate-error.ts'
 import type { Offsets, Transaction, TransactionOffsets } from '../types/producer.ts'
 import { describeValue, integerOf } from './messages.ts'
@@ -27,6 +27,8 @@ export function beginTransaction(core: CoreProducer, deps: TransactionDeps): Tra
   let state: State = 'open'
   /** Resolves when the offset commits, and the commit or abort, have succeeded or failed. */
   let settled: Promise<unknown> = Promise.resolve()
+  /** Tell the consumers' handlers which offsets the commit includes. */
+  const onCommit: (() => void)[] = []
 
   function check(...allowed: readonly State[]): void {
     if (allowed.includes(state)) return
@@ -49,6 +51,7 @@ export function beginTransaction(core: CoreProducer, deps: TransactionDeps): Tra
       throw error
     }
     state = 'ended'
+    if (isCommitted) for (const notify of onCommit) notify()
     deps.onEnd(true)
   }
 
@@ -70,7 +73,11 @@ export function beginTransaction(core: CoreProducer, deps: TransactionDeps): Tra
       deps.rules.optionNames.check('sendOffsets', options)
       throwIfHandlerExpired()
       options.signal?.throwIfAborted()
-      await abortable(track(core.sendOffsetsToTransaction(offsetsOf(options), groupOf(options))), options.signal)
+      const [offsets, group, scope] = [offsetsOf(options), groupOf(options), handlerScopes.getStore()]
+      const sent = core.sendOffsetsToTransaction(offsets, group).then(() => {
+        onCommit.push(() => scope?.batch.noteTransaction(group.groupId, offsets))
+      })
+      await abortable(track(sent), options.signal)
     },
     commit: ender(true),
     abort: ender(false),
