@@ -57,7 +57,9 @@ test.each(['fetch', 'coordinator'] as const)(
   'after a timeout in the %s lane, another broker supplies the metadata',
   async (lane) => {
     frozen.handlers = { Metadata: () => metadata(frozen, healthy) }
-    client = new KafkaClient({ 'bootstrap.servers': frozen.address }, { scheduler })
+    // Only the request's timeout fires. The client tries the frozen broker too if the other one is slow to connect.
+    const after: Scheduler['after'] = (delayMs, callback) => scheduler.after(delayMs <= 1 ? 1 : Infinity, callback)
+    client = new KafkaClient({ 'bootstrap.servers': frozen.address }, { scheduler: { ...scheduler, after } })
     await client.refresh()
     await client.connectTo(frozen.port)
     const connection = await client.connectTo(frozen.port, { lane })
