@@ -2,7 +2,7 @@ import { VirtualScheduler } from '@kavka/testkit'
 import { TrafficSurvey } from './traffic-survey.ts'
 import type { TrafficSurveyDependencies } from './traffic-survey.ts'
 
-test('the meters count from the first read until nobody has read for 10 s', async () => {
+test('the meters count from the first read until 10 s after the last one', async () => {
   const scheduler = new VirtualScheduler()
   const replica = { topicPartition: { topic: 'orders', partition: 0 }, log: { sizeBytes: 1_000 } }
   const deps: TrafficSurveyDependencies = {

@@ -1,4 +1,4 @@
-/** Measures the traffic of each client and partition, but only while somebody reads the result. */
+/** Measures the traffic of each client and partition, but only while a request reads the result. */
 import type { RequestMeters, TopicMeters } from '@kavka/broker'
 import { clipped, inSlices } from '@kavka/kernel'
 import type { Scheduler } from '@kavka/kernel'

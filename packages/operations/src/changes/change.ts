@@ -5,7 +5,7 @@ import type { Plan, ShownPlan } from './plan.ts'
 
 /** `Client` is whatever the change reads and writes, such as a schema registry. */
 export interface Change<Input, Evidence, Steps, Result, Client = KafkaClient> {
-  /** Writes nothing. Without `isShown`, it may omit evidence that serves only the effects, which nobody will read. */
+  /** Writes nothing. Without `isShown`, it may omit evidence that serves only the effects. */
   read(client: Client, input: Input, isShown: boolean): Promise<Evidence>
   /** Pure. */
   plan(input: Input, evidence: Evidence): Plan<Input, Steps>
