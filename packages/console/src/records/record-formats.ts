@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer'
 import type { ConsumerRecord } from '@kavka/client'
 import { HttpError } from '@kavka/http'
-import { integerOf, isBinaryText } from '../contracts/binary.ts'
+import { integerOf, isBinaryText } from '@kavka/records'
 import type { BrowsedRecord, NewPayload, Payload } from '../contracts/records.ts'
 import type { RecordDecoder } from '../schemas/record-decoder.ts'
 

@@ -3,12 +3,10 @@ import type { KafkaClient } from '@kavka/client'
 import { HttpError } from '@kavka/http'
 import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
+import { parseFilter, predicateOf } from '@kavka/records'
+import type { RecordPredicate, ScanPlan } from '@kavka/records'
 import { partitionsOf, resolve } from '../admin/partitions.ts'
 import type { RecordQuery } from '../contracts/records.ts'
-import { parseFilter } from './filter-syntax.ts'
-import { predicateOf } from './filter.ts'
-import type { RecordPredicate } from './filter.ts'
-import type { ScanPlan } from './record-scan.ts'
 
 const CURSOR = /^[\da-z]{1,6}\.[\da-z]{1,10}(_[\da-z]{1,6}\.[\da-z]{1,10})*$/
 

@@ -1,11 +1,11 @@
 /** Follows the end of a topic. */
 import { listOffsets, OffsetTime } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
+import { RecordScan } from '@kavka/records'
 import { existingTopic } from '../admin/partitions.ts'
 import type { RecordEvent, RecordQuery } from '../contracts/records.ts'
 import type { RecordDecoder } from '../schemas/record-decoder.ts'
 import { browsed, PREVIEW_BYTES } from './record-formats.ts'
-import { RecordScan } from './record-scan.ts'
 import { planScan } from './scan-plan.ts'
 
 const POLL_INTERVAL_MS = 250

@@ -1,21 +1,25 @@
 /** Merges the partitions of a topic by timestamp and filters them, in time slices that leave the event loop free. */
 import type { ConsumerRecord, KafkaClient } from '@kavka/client'
 import { BinaryHeap, TimeSlicer } from '@kavka/kernel'
-import type { Isolation } from '../admin/partitions.ts'
-import type { ScanProgress } from '../contracts/records.ts'
-import type { RecordDecoder } from '../schemas/record-decoder.ts'
-import type { RecordPredicate } from './filter.ts'
+import type { RecordPredicate } from '../filter/filter.ts'
 import { RangeReader, sizeOf } from './range-reader.ts'
-import type { OffsetRange } from './range-reader.ts'
+import type { OffsetRange, ReadOptions } from './range-reader.ts'
 
 export interface ScanPlan {
   readonly ranges: readonly OffsetRange[]
   readonly isBackward: boolean
-  readonly isolation: Isolation
+  readonly isolation: ReadOptions['isolation']
   readonly matches: RecordPredicate
   readonly limit: number
   /** With a decoder, `matches` sees the decoded keys and values. */
-  readonly decoder?: RecordDecoder | undefined
+  readonly decoder?: { decode(record: ConsumerRecord): ConsumerRecord | Promise<ConsumerRecord> } | undefined
+}
+
+export interface ScanProgress {
+  readonly scannedRecords: number
+  readonly scannedBytes: number
+  readonly matched: number
+  readonly fraction: number
 }
 
 const REPORT_INTERVAL_MS = 200

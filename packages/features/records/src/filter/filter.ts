@@ -1,7 +1,7 @@
 /** Evaluates a parsed filter. Each term makes one pass over a record, and JSON is parsed only when a term needs it. */
 import { isUtf8 } from 'node:buffer'
 import type { ConsumerRecord } from '@kavka/client'
-import { integerOf, isBinaryText } from '../contracts/binary.ts'
+import { integerOf, isBinaryText } from '../binary.ts'
 import { comparatorOf } from './filter-order.ts'
 import type { Comparison, Field, Filter, Operator } from './filter-syntax.ts'
 

@@ -2,8 +2,6 @@
 import { leaderSource, readRecords } from '@kavka/client'
 import type { ConsumerRecord, FetchedRecords, KafkaClient, PartitionSource } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
-import { READ_TIMEOUT } from '../admin/partitions.ts'
-import type { Isolation } from '../admin/partitions.ts'
 
 export interface OffsetRange extends TopicPartition {
   readonly start: number
@@ -13,7 +11,7 @@ export interface OffsetRange extends TopicPartition {
 
 export interface ReadOptions {
   readonly isBackward: boolean
-  readonly isolation: Isolation
+  readonly isolation: 'read_uncommitted' | 'read_committed'
   readonly fetchBytes: number
   /** A batch can be much larger than `fetchBytes`. Records beyond this size are dropped and fetched again. */
   readonly bufferBytes: number
@@ -21,6 +19,8 @@ export interface ReadOptions {
   readonly pace: () => Promise<void>
 }
 
+/** Long enough for a leader election, and short enough to report an offline partition to a waiting user. */
+const READ_TIMEOUT = { timeoutMs: 5_000 } as const
 const FIRST_WINDOW = 64
 const RECORD_OVERHEAD_BYTES = 64
 const BATCH_BYTES_USUAL_MAX = 1_048_576

@@ -1,0 +1,4 @@
+/** Selects, decodes, filters, prints and encodes records for the commands, the console and the REST Proxy. */
+export * from './binary.ts'
+export * from './filter/index.ts'
+export * from './scan/index.ts'
