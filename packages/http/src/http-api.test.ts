@@ -13,6 +13,7 @@ import type { HttpApiOptions } from './http-api.ts'
 import { BODY_TIMEOUT_MS } from './routes/request-input.ts'
 import { downloadRoute, eventRoute, route } from './routes/route.ts'
 import { ApiMetrics } from './serving/api-metrics.ts'
+import { ReadBudget } from './serving/read-budget.ts'
 
 const ended: string[] = []
 let produced = 0
@@ -120,6 +121,7 @@ async function serve(options: Partial<HttpApiOptions> = {}): Promise<void> {
       shares: new FairShares(scheduler),
       logger: silentLogger,
       apiMetrics: new ApiMetrics(createMetrics()),
+      readBudget: new ReadBudget(Infinity, { scheduler, metrics: createMetrics() }),
       userOfCertificate: null,
       connector: { bootstrap: 'unused:1', connect: () => Promise.reject(new Error('unused')) },
       users: {

@@ -2,6 +2,7 @@
 import type { ClientProperties, Consumer, KafkaClient, Producer } from '@kavka/client'
 import type { Principal } from '@kavka/network'
 import type * as z from 'zod'
+import type { ReadMemory } from '../serving/read-budget.ts'
 
 export const API_ROOT = '/api/v1'
 
@@ -28,6 +29,8 @@ export interface RouteContext<Params = unknown, Query = unknown, Body = unknown>
   readonly pathPrefix: string
   /** Aborts when the response is complete, the client disconnects, or the client's credentials are no longer valid. */
   readonly signal: AbortSignal
+  /** The request's part of the node's read budget, until `signal` aborts. Pass it to a `RecordScan`. */
+  readonly memory: ReadMemory
 }
 
 export interface RouteDeclaration<Params = unknown, Query = unknown, Body = unknown> {
@@ -41,6 +44,8 @@ export interface RouteDeclaration<Params = unknown, Query = unknown, Body = unkn
   readonly body?: z.ZodType<Body>
   /** Read-only mode rejects routes that write. By default, every method except GET counts as a write. */
   readonly writes?: boolean
+  /** The route starts only when `memory` has room for a scan, so that even a stream can respond with status 429. */
+  readonly scansRecords?: boolean
 }
 
 export interface JsonRoute<Params, Query, Body, Response> extends RouteDeclaration<Params, Query, Body> {

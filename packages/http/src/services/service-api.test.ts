@@ -1,6 +1,7 @@
 import { createMetrics, failure, silentLogger, success, systemScheduler } from '@kavka/kernel'
 import { FairShares } from '@kavka/network'
 import { ApiMetrics } from '../serving/api-metrics.ts'
+import { ReadBudget } from '../serving/read-budget.ts'
 import type { ServiceContext } from './http-service.ts'
 import { ServiceApi } from './service-api.ts'
 import type { ServiceApiOptions } from './service-api.ts'
@@ -35,6 +36,7 @@ async function send(line: string, headers: Record<string, string> = {}, options:
       shares: new FairShares(systemScheduler),
       logger: silentLogger,
       apiMetrics: new ApiMetrics(createMetrics()),
+      readBudget: new ReadBudget(Infinity, { scheduler: systemScheduler, metrics: createMetrics() }),
       userOfCertificate: null,
       connector: { bootstrap: 'unused:1', connect: () => Promise.reject(new Error('unused')) },
       users: {

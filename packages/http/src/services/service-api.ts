@@ -16,6 +16,7 @@ import type { Method } from '../routes/route.ts'
 import { Admission } from '../serving/admission.ts'
 import type { AdmissionDeps } from '../serving/admission.ts'
 import { HttpShares } from '../serving/http-shares.ts'
+import type { ReadBudget } from '../serving/read-budget.ts'
 import type { HttpService, ServiceContext, ServiceRoute } from './http-service.ts'
 
 export interface ServiceApiOptions extends SiteOptions {
@@ -38,8 +39,11 @@ export interface ServiceApiOptions extends SiteOptions {
 export interface ServiceApiDeps extends AuthenticationDeps, PrincipalClientsDeps, AdmissionDeps {
   readonly scheduler: AdmissionDeps['scheduler']
   readonly shares: FairShares
+  readonly readBudget: ReadBudget
 }
 
+/** The most that a `RecordScan` reserves. */
+const SCAN_BYTES = 17 * 1024 * 1024
 const SECURITY_HEADERS = { 'cross-origin-resource-policy': 'same-origin', 'x-content-type-options': 'nosniff' }
 const FOR_APPLICATIONS = {
   // One application often sends all its requests as one user.
@@ -148,11 +152,14 @@ export class ServiceApi {
     const isStream = typeof route.isStream === 'function' ? route.isStream(request) : route.isStream === true
     const signal = this.#admission.admit(request, caller, isStream)
     const limit = { bytesMax: requestBytesMax, name: `${settingsPrefix}.max.request.bytes` }
+    const memory = this.#deps.readBudget.open(() => request.closeIfStalled?.())
+    request.signal.addEventListener('abort', () => memory.close())
     try {
       const admitted = await this.#shares.admit(request)
       signal.throwIfAborted()
       const readBody = (): Promise<Buffer> => readBytes(admitted, limit, this.#deps.scheduler)
-      return await route.handle({
+      if (route.scansRecords === true) await memory.reserve(SCAN_BYTES, signal)
+      const answer = await route.handle({
         ...this.#clients.accessFor({ principal: caller.principal, host: request.address }, signal),
         params,
         query,
@@ -160,10 +167,13 @@ export class ServiceApi {
         principal: caller.principal,
         clientHost: request.address,
         signal,
+        memory,
         readBody,
         readJson: async () => parseJson(await readBody()),
         errorOf: (error) => this.#admission.errorOf(signal.aborted ? signal.reason : error, request),
       })
+      if (typeof answer.body === 'string') memory.resize(answer.body.length)
+      return answer
     } catch (error) {
       throw signal.aborted ? signal.reason : error
     }

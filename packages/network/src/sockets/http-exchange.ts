@@ -1,6 +1,7 @@
 /** Adapts one request and response of Node's HTTP server to the `Net` port. */
 import { once } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
 import { backgroundScheduler } from '@kavka/kernel'
 import { answerFor } from './compressed-response.ts'
@@ -14,6 +15,10 @@ export interface ExchangeDeps {
 
 /** The time within which a request's headers, and then its body, must arrive, unless the body is streamed. */
 export const REQUEST_TIMEOUT_MS = 30_000
+const STALLED_MS = 30_000
+
+/** The listener of each connection's latest request. */
+const resetWatches = new WeakMap<Socket, { listener: (() => void) | null }>()
 
 export async function serveExchange(
   request: IncomingMessage,
@@ -26,6 +31,12 @@ export async function serveExchange(
   const cancelDeadline = watchBody(request)
   let isAnswered = false
   response.once('finish', () => (isAnswered = !socket.destroyed))
+  const resetWatch = resetWatchOf(socket)
+  resetWatch.listener = null
+  let blockedMs = Infinity
+  const setBlocked = (isBlocked: boolean): void => {
+    blockedMs = isBlocked ? backgroundScheduler.monotonicMs() : Infinity
+  }
   const answered = await answer({
     method,
     url,
@@ -43,6 +54,10 @@ export async function serveExchange(
       return request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>
     },
     isAnswered: () => isAnswered,
+    onReset: (listener) => (resetWatch.listener = listener),
+    closeIfStalled: () => {
+      if (backgroundScheduler.monotonicMs() - blockedMs >= STALLED_MS) socket.destroy()
+    },
     reserve: (traffic) => {
       const release = signal.aborted ? null : reserve(traffic)
       if (release !== null) signal.addEventListener('abort', release)
@@ -55,7 +70,7 @@ export async function serveExchange(
     response.writeHead(status, { ...head, ...answered.headers })
     if (method === 'HEAD') return void response.end()
     response.flushHeaders()
-    return stream(body, response, signal)
+    return stream(body, response, signal, setBlocked)
   }
   const encoded = await answerFor(headers['accept-encoding'], body)
   response.writeHead(status, {
@@ -65,6 +80,14 @@ export async function serveExchange(
     ...answered.headers,
   })
   response.end(method === 'HEAD' ? undefined : encoded.body)
+  setBlocked(true)
+}
+
+function resetWatchOf(socket: Socket): { listener: (() => void) | null } {
+  return resetWatches.getOrInsertComputed(socket, () => {
+    socket.once('close', (hadError) => hadError && resetWatches.get(socket)!.listener?.())
+    return { listener: null }
+  })
 }
 
 /** Node's own `requestTimeout` cannot exempt a request. Returns a function that cancels the deadline. */
@@ -109,13 +132,18 @@ async function stream(
   chunks: AsyncIterable<string | Uint8Array>,
   response: ServerResponse,
   signal: AbortSignal,
+  setBlocked: (isBlocked: boolean) => void,
 ): Promise<void> {
   try {
     for await (const chunk of chunks) {
       if (signal.aborted) return
-      if (!response.write(chunk)) await once(response, 'drain', { signal })
+      if (response.write(chunk)) continue
+      setBlocked(true)
+      await once(response, 'drain', { signal })
+      setBlocked(false)
     }
     response.end()
+    setBlocked(true)
   } catch {
     response.destroy()
   }

@@ -91,6 +91,13 @@ export interface HttpRequest {
   /** Whether the whole response was passed to the operating system. Valid after `signal` has aborted. */
   isAnswered(): boolean
   /**
+   * Calls `listener` if the connection is reset before its next request, which happens when the client closes it with
+   * unread data. Absent on an in-process network, like the next method.
+   */
+  readonly onReset?: (listener: () => void) => void
+  /** Closes the connection if the response has been waiting a long time for the client to read it. */
+  readonly closeIfStalled?: () => void
+  /**
    * Protects the connection from eviction until `signal` aborts. Returns false if this type of traffic has used up its
    * share of the connections.
    */

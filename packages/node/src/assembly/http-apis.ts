@@ -1,6 +1,6 @@
 /** Assembles the web console and the HTTP services. Their code is loaded only on a broker that enables them. */
 import type { DynamicConfig } from '@kavka/broker'
-import type { ApiMetrics, ServiceApi, ServiceApiDeps } from '@kavka/http'
+import type { ApiMetrics, ReadBudget, ServiceApi, ServiceApiDeps } from '@kavka/http'
 import { isLoopbackHost, servesHttps, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import { HTTP_ENDPOINT, NODE_ITSELF, UserAuthenticator } from '@kavka/network'
@@ -29,6 +29,7 @@ export interface HttpApis {
 
 interface Dependencies extends HttpApisDependencies {
   readonly apiMetrics: ApiMetrics
+  readonly readBudget: ReadBudget
 }
 
 interface MountedService {
@@ -80,8 +81,9 @@ export async function createHttpApis(
 ): Promise<Result<HttpApis, string>> {
   const services: MountedService[] = []
   if (nodeDeps !== null && servesHttpApi(settings)) {
-    const { ApiMetrics } = await import('@kavka/http')
-    const deps = { ...nodeDeps, apiMetrics: new ApiMetrics(nodeDeps.metrics) }
+    const { ApiMetrics, ReadBudget } = await import('@kavka/http')
+    const readBudget = new ReadBudget(nodeDeps.process.lastingHeapBytesMax, nodeDeps)
+    const deps = { ...nodeDeps, readBudget, apiMetrics: new ApiMetrics(nodeDeps.metrics) }
     const mounted = servesConsole(settings) ? await mountConsole(settings, deps) : success(undefined)
     if (!mounted.ok) return mounted
     for (const declaration of enabledServices(settings.config)) {

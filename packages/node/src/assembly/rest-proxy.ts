@@ -56,6 +56,7 @@ function proxyNodeOf(settings: NodeSettings, deps: ServiceDependencies): ProxyNo
     nodeClientDeps,
     logger: deps.loggers.get('kavka.RestProxy'),
     connector: deps.brokerConnector,
+    readBudget: deps.readBudget,
     registry: deps.schemaRegistry.current,
     liveBrokers: () => liveBrokersOf(deps),
     schemaRulesOf: (topic) =>

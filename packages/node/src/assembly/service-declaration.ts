@@ -1,5 +1,5 @@
 /** What the node needs to know to serve an HTTP service, and what it offers to the service. */
-import type { BrokerConnector, HttpService, Peers, Route } from '@kavka/http'
+import type { BrokerConnector, HttpService, Peers, ReadBudget, Route } from '@kavka/http'
 import type { ClientDeps } from '@kavka/client'
 import type { AuditTrail } from '@kavka/controller'
 import type { Metrics } from '@kavka/kernel'
@@ -14,7 +14,7 @@ import type { NodeSettings } from './node-settings.ts'
 import type { SchemaRegistrySlot } from './registry-slot.ts'
 
 export interface HttpApisDependencies
-  extends ConsoleNodeDependencies, Omit<BrokerConnectorDeps, 'scheduler' | 'net'>, Pick<World, 'net'> {
+  extends ConsoleNodeDependencies, Omit<BrokerConnectorDeps, 'scheduler' | 'net'>, Pick<World, 'net' | 'process'> {
   readonly peerServices: PeerServices
   readonly http: AdminHttp
   readonly schemaRegistry: SchemaRegistrySlot
@@ -31,6 +31,7 @@ export interface ServiceDependencies extends HttpApisDependencies {
   /** Every request acts as User:ANONYMOUS. */
   readonly isAnonymous: boolean
   readonly brokerConnector: BrokerConnector
+  readonly readBudget: ReadBudget
   /** The same service on other brokers. */
   readonly peers: Peers
   /**

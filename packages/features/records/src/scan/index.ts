@@ -1,2 +1,2 @@
 export type { OffsetRange } from './range-reader.ts'
-export { RecordScan, type ScanPlan } from './record-scan.ts'
+export { RecordScan, type ScanMemory, type ScanPlan } from './record-scan.ts'

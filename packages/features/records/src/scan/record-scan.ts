@@ -5,12 +5,21 @@ import type { RecordPredicate } from '../filter/filter.ts'
 import { RangeReader, sizeOf } from './range-reader.ts'
 import type { OffsetRange, ReadOptions } from './range-reader.ts'
 
+/** The scan's part of a node's read budget: the `memory` of an HTTP request. */
+export interface ScanMemory {
+  readonly recordBytesMax: number
+  reserve(bytes: number, signal: AbortSignal): Promise<void>
+  resize(bytes: number): void
+}
+
 export interface ScanPlan {
   readonly ranges: readonly OffsetRange[]
   readonly isBackward: boolean
   readonly isolation: ReadOptions['isolation']
   readonly matches: RecordPredicate
   readonly limit: number
+  /** Every scan that runs in a node needs it. Scans that share it must run one at a time. */
+  readonly memory?: ScanMemory | undefined
   /** With a decoder, `matches` sees the decoded keys and values. */
   readonly decoder?: { decode(record: ConsumerRecord): ConsumerRecord | Promise<ConsumerRecord> } | undefined
 }

@@ -1,6 +1,6 @@
 /** What the REST Proxy needs from its node. */
 import type { ClientDeps } from '@kavka/client'
-import type { BrokerConnector, HttpClient, Peers, PrincipalClients, ServiceContext } from '@kavka/http'
+import type { BrokerConnector, HttpClient, Peers, PrincipalClients, ReadBudget, ServiceContext } from '@kavka/http'
 import type { Logger, Metrics, Scheduler, SchemaRules } from '@kavka/kernel'
 import type { SchemaRegistry } from '@kavka/schema-registry'
 import type { ProxyMetrics } from './proxy-metrics.ts'
@@ -25,6 +25,7 @@ export interface ProxyNode {
   readonly metrics: Metrics
   readonly connector: BrokerConnector
   readonly peers: Peers
+  readonly readBudget: ReadBudget
   /** For the clients that read and write the state of consumer instances. */
   readonly nodeClientDeps: ClientDeps
   /** Null if the schema registry is disabled. */
