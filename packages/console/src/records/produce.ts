@@ -3,10 +3,11 @@ import { BrokerError } from '@kavka/client'
 import type { RouteContext } from '@kavka/http'
 import { ErrorCode } from '@kavka/protocol'
 import { partitionsOf, rejectInternalTopic, WRITE_TIMEOUT } from '../admin/partitions.ts'
+import { withoutSchemaHeader } from '@kavka/records'
 import type { ConsoleNode } from '../console-node.ts'
 import type { NewRecord, ProducedRecord } from '../contracts/records.ts'
 import { enabledRegistryAccess } from '../schemas/caller-registry.ts'
-import { encodeWithSchema } from '../schemas/record-encoder.ts'
+import { encodeWithSchema } from '../schemas/record-codecs.ts'
 import { bytesOf } from './record-formats.ts'
 
 const PRODUCER_PROPERTIES = {
@@ -34,8 +35,7 @@ export async function produce(
     const payload = body[part] ?? null
     if (payload === null || typeof payload === 'string' || payload.encoding !== 'schema') return bytesOf(payload)
     const access = await enabledRegistryAccess(node, context)
-    // Readers prefer the header, so one that was copied from another record would override the prefix.
-    headers = headers.filter(({ key }) => key !== access.formats.SCHEMA_ID_HEADERS[part])
+    headers = [...withoutSchemaHeader(headers, part)]
     return encodeWithSchema(access, part, payload)
   }
   const [key, value] = [await encode('key'), await encode('value')]

@@ -3,10 +3,10 @@ import { isUtf8 } from 'node:buffer'
 import type { ConsumerRecord } from '@kavka/client'
 import { HttpError } from '@kavka/http'
 import { integerOf, isBinaryText } from '@kavka/records'
+import type { Decoding, RecordDecoder } from '@kavka/records'
 import type { BrowsedRecord, NewPayload, Payload } from '../contracts/records.ts'
-import type { RecordDecoder } from '../schemas/record-decoder.ts'
 
-type Shown = Pick<ConsumerRecord, 'key' | 'value' | 'headers' | 'partition' | 'offset' | 'timestamp'>
+type Shown = Pick<ConsumerRecord, 'topic' | 'key' | 'value' | 'headers' | 'partition' | 'offset' | 'timestamp'>
 
 export const PREVIEW_BYTES = 16_384
 export const CSV_HEADER = 'partition,offset,timestamp,key,key_encoding,value,value_encoding,headers\r\n'
@@ -14,7 +14,7 @@ export const CSV_HEADER = 'partition,offset,timestamp,key,key_encoding,value,val
 export function browsed(record: Shown, bytesMax = Infinity, decoder?: RecordDecoder): BrowsedRecord {
   const partOf = (part: 'key' | 'value'): Payload | null => {
     const payload = payloadOf(record[part], bytesMax)
-    return payload && { ...payload, ...decoder?.decodingOf(record, part) }
+    return payload && { ...payload, ...decodingOf(decoder?.decodePart(record, part) ?? null, bytesMax) }
   }
   return {
     partition: record.partition,
@@ -24,6 +24,18 @@ export function browsed(record: Shown, bytesMax = Infinity, decoder?: RecordDeco
     value: partOf('value'),
     headers: record.headers.map(({ key, value }) => ({ key, value: payloadOf(value, bytesMax) })),
   }
+}
+
+/** The scan has fetched the schemas of its records, so a pending decoding has no registered schema. */
+function decodingOf(decoding: Decoding | null | Promise<unknown>, bytesMax: number): Partial<Payload> {
+  if (decoding === null || decoding instanceof Promise) return {}
+  if (decoding.json !== null) {
+    const { data: json, truncated } = payloadOf(Buffer.from(decoding.json), bytesMax)!
+    return { decoded: { schemaId: Number(decoding.schemaId), schemaType: decoding.schemaType, json, truncated } }
+  }
+  const { cause, schemaId, reason } = decoding
+  if (cause === 'mismatch') return { decodeError: `The bytes do not match schema ${schemaId}: ${reason}` }
+  return cause === 'unusable' ? { decodeError: reason } : {}
 }
 
 function payloadOf(bytes: Buffer | null, bytesMax: number): Payload | null {

@@ -2,12 +2,13 @@ import type { ConsumerRecord } from '@kavka/client'
 import { downloadRoute, eventRoute, HttpError, route } from '@kavka/http'
 import type { Route, RouteContext } from '@kavka/http'
 import { RecordScan } from '@kavka/records'
+import type { RecordDecoder } from '@kavka/records'
 import { partitionsOf } from '../admin/partitions.ts'
 import type { ConsoleNode } from '../console-node.ts'
 import * as contract from '../contracts/records.ts'
 import { registryAccess } from '../schemas/caller-registry.ts'
 import type { Caller } from '../schemas/caller-registry.ts'
-import { RecordDecoder } from '../schemas/record-decoder.ts'
+import { scanDecoder } from '../schemas/record-codecs.ts'
 import { produce } from './produce.ts'
 import { browsed, CSV_HEADER, csvLine, decodedCsvLine, jsonLine, PREVIEW_BYTES } from './record-formats.ts'
 import { cursorOf, planScan } from './scan-plan.ts'
@@ -39,9 +40,9 @@ function authorize(
     )
 }
 
-async function decoderOf(node: ConsoleNode, caller: Caller, bytesMax: number): Promise<RecordDecoder | undefined> {
+async function decoderOf(node: ConsoleNode, caller: Caller): Promise<RecordDecoder | undefined> {
   const access = await registryAccess(node, caller)
-  return access === null ? undefined : new RecordDecoder(access, bytesMax)
+  return access === null ? undefined : scanDecoder(access)
 }
 
 const scanRoutes = (node: ConsoleNode): readonly Route[] => [
@@ -49,7 +50,7 @@ const scanRoutes = (node: ConsoleNode): readonly Route[] => [
     ...contract.listRecords,
     handle: async ({ params, query, signal, openClient, principal, clientHost }) => {
       const kafka = openClient()
-      const decoder = await decoderOf(node, { principal, clientHost }, PREVIEW_BYTES)
+      const decoder = await decoderOf(node, { principal, clientHost })
       const scan = new RecordScan(kafka, { ...(await planScan(kafka, params.topic, query)), decoder }, signal)
       const records: contract.BrowsedRecord[] = []
       for await (const chunk of scan.chunks())
@@ -61,7 +62,7 @@ const scanRoutes = (node: ConsoleNode): readonly Route[] => [
     ...contract.searchRecords,
     async *stream({ params, query, signal, openClient, principal, clientHost }): AsyncGenerator<contract.RecordEvent> {
       const kafka = openClient()
-      const decoder = await decoderOf(node, { principal, clientHost }, PREVIEW_BYTES)
+      const decoder = await decoderOf(node, { principal, clientHost })
       const scan = new RecordScan(kafka, { ...(await planScan(kafka, params.topic, query)), decoder }, signal)
       for await (const chunk of scan.chunks()) {
         if (chunk.length > 0)
@@ -81,10 +82,7 @@ const scanRoutes = (node: ConsoleNode): readonly Route[] => [
       await new RecordScan(kafka, { ...plan, matches: () => true, limit: 1 }, signal).chunks().next()
       const isDecoded = query.decode === 'true'
       // An export of the original bytes must also select the same records as the search.
-      const decoder =
-        query.filter || isDecoded
-          ? await decoderOf(node, { principal, clientHost }, isDecoded ? Infinity : 0)
-          : undefined
+      const decoder = query.filter || isDecoded ? await decoderOf(node, { principal, clientHost }) : undefined
       const scan = new RecordScan(kafka, { ...plan, decoder }, signal)
       const chunks =
         query.format === 'csv'
@@ -100,7 +98,7 @@ const scanRoutes = (node: ConsoleNode): readonly Route[] => [
       await partitionsOf(kafka, topic, [partition])
       const ranges = [{ topic, partition, start: offset, end: offset + 1 }]
       const plan = { ranges, isBackward: false, isolation: 'read_uncommitted', matches: () => true, limit: 1 } as const
-      const decoder = await decoderOf(node, { principal, clientHost }, Infinity)
+      const decoder = await decoderOf(node, { principal, clientHost })
       for await (const [record] of new RecordScan(kafka, { ...plan, decoder }, signal).chunks())
         if (record) return browsed(record, Infinity, decoder)
       throw new HttpError(
@@ -118,9 +116,7 @@ export const recordRoutes = (node: ConsoleNode): readonly Route[] => [
     ...contract.tailRecords,
     stream: ({ params, query, signal, openClient, principal, clientHost }) => {
       authorize(node, { principal, clientHost }, 'Read', params.topic)
-      return tail(openClient(), params.topic, query, signal, () =>
-        decoderOf(node, { principal, clientHost }, PREVIEW_BYTES),
-      )
+      return tail(openClient(), params.topic, query, signal, () => decoderOf(node, { principal, clientHost }))
     },
   }),
   route({

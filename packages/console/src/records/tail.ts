@@ -2,9 +2,9 @@
 import { listOffsets, OffsetTime } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { RecordScan } from '@kavka/records'
+import type { RecordDecoder } from '@kavka/records'
 import { existingTopic } from '../admin/partitions.ts'
 import type { RecordEvent, RecordQuery } from '../contracts/records.ts'
-import type { RecordDecoder } from '../schemas/record-decoder.ts'
 import { browsed, PREVIEW_BYTES } from './record-formats.ts'
 import { planScan } from './scan-plan.ts'
 

@@ -1,4 +1,5 @@
 /** Selects, decodes, filters, prints and encodes records for the commands, the console and the REST Proxy. */
 export * from './binary.ts'
+export * from './codecs/index.ts'
 export * from './filter/index.ts'
 export * from './scan/index.ts'

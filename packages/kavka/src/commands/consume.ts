@@ -1,6 +1,7 @@
 import { Option } from 'commander'
 import type { Command } from 'commander'
 import { Consumer } from '@kavka/client'
+import type { DecodedRecord } from '@kavka/records'
 import type { ConsumerRecord } from '@kavka/client'
 import { isOutputPiped, print } from '../output/print.ts'
 import { formatterOf } from '../output/record-format.ts'
@@ -117,8 +118,14 @@ async function rendererOf(options: ConsumeOptions): Promise<(records: readonly C
     options.json === true ? 'json' : (options.format ?? null),
     options.null ?? (process.stdout.isTTY ? '<null>' : ''),
   )
-  const decoder = options.decode && (await (await import('../registry/record-codecs.ts')).RecordDecoder.open(options))
-  return async (records) => Buffer.concat(((await decoder?.decode(records)) ?? records).map(format))
+  const decoder = options.decode && (await (await import('../registry/record-codecs.ts')).recordDecoder(options))
+  return async (records) => Buffer.concat(((await decoder?.decodeAll(records))?.map(withJson) ?? records).map(format))
+}
+
+function withJson(record: DecodedRecord): ConsumerRecord {
+  const partOf = (part: string, decoding: DecodedRecord['decodedKey']): object =>
+    decoding?.json == null ? {} : { [part]: Buffer.from(decoding.json), [`${part}SchemaId`]: decoding.schemaId }
+  return { ...record, ...partOf('key', record.decodedKey), ...partOf('value', record.decodedValue) }
 }
 
 /** Auto-commit is off: `readRecords` commits only printed records, so the others are consumed again. */

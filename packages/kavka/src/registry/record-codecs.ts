@@ -1,19 +1,8 @@
 /** Encodes the records of `kavka produce` and decodes those of `kavka consume`, in Confluent's wire format. */
-import { isUtf8 } from 'node:buffer'
-import type { ConsumerRecord, ProducerRecord } from '@kavka/client'
+import type { ProducerRecord } from '@kavka/client'
 import { failure, type Result, success, visibleText } from '@kavka/kernel'
-import {
-  type CodecOptions,
-  payloadOf,
-  protobufMessages,
-  readFramed,
-  type RecordPart,
-  type Schema,
-  SCHEMA_ID_HEADERS,
-  type SchemaIdentifier,
-  writeFramed,
-} from '@kavka/schemas'
-import type { DecodedRecord } from '../output/record-format.ts'
+import { RecordDecoder, RecordEncoder, type SchemaSource, withoutSchemaHeader } from '@kavka/records'
+import { type CodecOptions, protobufMessages, type RecordPart, type Schema } from '@kavka/schemas'
 import type { RegistryOptions } from '../session/registry-options.ts'
 import { UsageError } from '../usage-error.ts'
 import { RegisteredSchemas } from './registered-schemas.ts'
@@ -34,26 +23,39 @@ export interface EncodeOptions extends DecodeOptions {
 type Encode = (record: ProducerRecord) => Result<ProducerRecord, string>
 
 const PARTS = ['key', 'value'] as const
-/** Binary keys without a schema can look like many different IDs. */
-const CACHED_SCHEMAS_MAX = 10_000
 
-/** A null key or value stays null, so tombstones keep their meaning. */
-export async function recordEncoder(topic: string, options: EncodeOptions): Promise<Encode> {
+/** The encoder of each part that has a schema. */
+export async function partEncoders(
+  topic: string,
+  options: EncodeOptions,
+): Promise<Record<RecordPart, RecordEncoder | null>> {
   const schemas = new RegisteredSchemas(new RegistryClient(await registryEndpoints(options)))
-  const encoders: Encode[] = []
-  for (const part of PARTS) {
+  const encoderOf = async (part: RecordPart): Promise<RecordEncoder | null> => {
     const selector = options[`${part}Schema`]
-    if (selector === undefined) continue
+    if (selector === undefined) return null
     const { id, subject, ...body } = await selected(schemas.registry, selector, `${topic}-${part}`)
     const schema = await schemas.parse(body, subject)
     const messageIndexes = messageIndexesOf(schema, options[`${part}Message`])
-    encoders.push(partEncoder(part, id, schema, { ...codecOptionsOf(options), messageIndexes }))
+    return new RecordEncoder(id, schema, { ...codecOptionsOf(options), messageIndexes })
   }
-  return (record) =>
-    encoders.reduce<ReturnType<Encode>>(
-      (result, encode) => (result.ok ? encode(result.value) : result),
-      success(record),
-    )
+  return { key: await encoderOf('key'), value: await encoderOf('value') }
+}
+
+/** A null key or value stays null, so tombstones keep their meaning. */
+export async function recordEncoder(topic: string, options: EncodeOptions): Promise<Encode> {
+  const encoders = await partEncoders(topic, options)
+  return (record) => {
+    const encoded = { ...record }
+    for (const part of PARTS) {
+      const [encoder, json] = [encoders[part], record[part] ?? null]
+      if (encoder === null || json === null) continue
+      const bytes = encoder.encode(json)
+      if (!bytes.ok) return failure(`the ${part} does not match schema ${encoder.id}: ${bytes.error}`)
+      encoded[part] = bytes.value
+      if (encoded.headers !== undefined) encoded.headers = withoutSchemaHeader(encoded.headers, part)
+    }
+    return success(encoded)
+  }
 }
 
 async function selected(
@@ -86,89 +88,36 @@ function codecOptionsOf({ logicalTypes }: DecodeOptions): CodecOptions {
   return { logicalTypes: logicalTypes === true ? 'readable' : 'underlying' }
 }
 
-function partEncoder(part: RecordPart, id: number, schema: Schema, codec: CodecOptions): Encode {
-  return (record) => {
-    const json = record[part] ?? null
-    if (json === null) return success(record)
-    const bytes = Buffer.from(json)
-    const payload = isUtf8(bytes)
-      ? schema.encode(bytes.toString(), codec)
-      : failure('it is not UTF-8 text; save the input as UTF-8')
-    if (!payload.ok) return failure(`the ${part} does not match schema ${id}: ${payload.error}`)
-    // Readers prefer the header, so one that was copied from another record would override the prefix.
-    const headers = (record.headers ?? []).filter(({ key }) => key !== SCHEMA_ID_HEADERS[part])
-    return success({ ...record, headers, [part]: writeFramed(id, schema.type, payload.value, codec.messageIndexes) })
-  }
+/**
+ * Reports the first key or value of each topic and schema that stays undecoded. A failure of the registry ends the
+ * command instead, so that a group does not commit records that were printed undecoded.
+ */
+export async function recordDecoder(options: DecodeOptions): Promise<RecordDecoder> {
+  const reported = new Set<string>()
+  return new RecordDecoder(schemaSource(new RegistryClient(await registryEndpoints(options))), {
+    ...codecOptionsOf(options),
+    onUndecoded({ topic, partition, offset }, part, { cause, schemaId, reason }) {
+      const kind = `${topic} ${part} ${cause === 'mismatch' ? schemaId : null}`
+      if (reported.has(kind)) return
+      reported.add(kind)
+      const where = `${topic}-${partition} at offset ${offset}`
+      const why = cause === 'mismatch' ? `it does not match schema ${schemaId}: ${reason}` : reason
+      process.stderr.write(
+        visibleText(`kavka: cannot decode the ${part} in ${where}: ${why}; such ${part}s are printed undecoded\n`),
+      )
+    },
+  })
 }
 
-/**
- * Keys and values without a known schema stay as they are. A failure of the registry ends the command instead, so that
- * a group does not commit records that were printed undecoded.
- */
-export class RecordDecoder {
-  readonly #schemas: RegisteredSchemas
-  readonly #codec: CodecOptions
-  readonly #byIdentifier = new Map<string, Schema | null>()
-  readonly #reported = new Set<string>()
-
-  static async open(options: DecodeOptions): Promise<RecordDecoder> {
-    return new RecordDecoder(new RegistryClient(await registryEndpoints(options)), codecOptionsOf(options))
-  }
-
-  constructor(registry: RegistryClient, codec: CodecOptions = {}) {
-    this.#codec = codec
-    this.#schemas = new RegisteredSchemas(registry)
-  }
-
-  async decode(records: readonly ConsumerRecord[]): Promise<DecodedRecord[]> {
-    const decoded: DecodedRecord[] = []
-    for (const record of records) decoded.push(await this.#part(await this.#part(record, 'key'), 'value'))
-    return decoded
-  }
-
-  async #part(record: DecodedRecord, part: RecordPart): Promise<DecodedRecord> {
-    const bytes = record[part]
-    const framed = bytes === null ? null : readFramed(bytes, part, record.headers)
-    if (!framed?.ok) return record
-    const identifier = framed.value.schema
-    const name = 'id' in identifier ? identifier.id : identifier.guid
-    // The subject selects the context, in which the ID is unique.
-    const subject = `${record.topic}-${part}`
-    const key = `${subject} ${name}`
-    if (!this.#byIdentifier.has(key)) {
-      if (this.#byIdentifier.size >= CACHED_SCHEMAS_MAX) this.#byIdentifier.clear()
-      this.#byIdentifier.set(key, await this.#fetch(identifier, subject))
-    }
-    const schema = this.#byIdentifier.get(key) ?? null
-    if (schema === null) return this.#undecoded(record, part, null, `schema ${name} is not registered`)
-    const payload = payloadOf(framed.value, schema.type)
-    const json = payload.ok ? schema.decode(payload.value.payload, { ...payload.value, ...this.#codec }) : payload
-    if (!json.ok) return this.#undecoded(record, part, name, `it does not match schema ${name}: ${json.error}`)
-    // The payload of a JSON schema can contain line breaks between its tokens.
-    return { ...record, [part]: Buffer.from(json.value.replace(/[\r\n]+/g, '')), [`${part}SchemaId`]: name }
-  }
-
-  async #fetch(identifier: SchemaIdentifier, subject: string): Promise<Schema | null> {
-    if ('id' in identifier && identifier.id <= 0) return null
-    const target = 'id' in identifier ? path`/schemas/ids/${identifier.id}` : path`/schemas/guids/${identifier.guid}`
-    const { registry } = this.#schemas
+function schemaSource(registry: RegistryClient): SchemaSource {
+  const schemas = new RegisteredSchemas(registry)
+  return async (id, subject) => {
+    if (typeof id === 'number' && id <= 0) return null
+    const target = typeof id === 'number' ? path`/schemas/ids/${id}` : path`/schemas/guids/${id}`
     // Confluent's registry finds nothing under the topic's subject if another subject name strategy is in use.
     const body =
       (await registry.find<SchemaBody>('GET', target + path`?subject=${subject}`)) ??
       (await registry.find<SchemaBody>('GET', target))
-    return body === null ? null : this.#schemas.parse(body, subject)
-  }
-
-  /** Reports only the first failure for each topic, part and schema. */
-  #undecoded(record: DecodedRecord, part: RecordPart, schema: string | number | null, reason: string): DecodedRecord {
-    const kind = `${record.topic} ${part} ${schema}`
-    const where = `${record.topic}-${record.partition} at offset ${record.offset}`
-    if (!this.#reported.has(kind)) {
-      process.stderr.write(
-        visibleText(`kavka: cannot decode the ${part} in ${where}: ${reason}; such ${part}s are printed undecoded\n`),
-      )
-    }
-    this.#reported.add(kind)
-    return record
+    return body === null ? null : success({ id, schema: await schemas.parse(body, subject) })
   }
 }

@@ -2,10 +2,12 @@
 import { isUtf8 } from 'node:buffer'
 import type { ConsumerRecord } from '@kavka/client'
 import { integerOf, isBinaryText } from '../binary.ts'
+import type { DecodedRecord } from '../codecs/record-decoder.ts'
 import { comparatorOf } from './filter-order.ts'
 import type { Comparison, Field, Filter, Operator } from './filter-syntax.ts'
 
-type Filtered = Pick<ConsumerRecord, 'key' | 'value' | 'headers' | 'partition' | 'offset' | 'timestamp'>
+type Filtered = Pick<ConsumerRecord, 'key' | 'value' | 'headers' | 'partition' | 'offset' | 'timestamp'> &
+  Partial<Pick<DecodedRecord, 'decodedKey' | 'decodedValue'>>
 type Documents = Map<Buffer, unknown>
 type Test = (record: Filtered, documents: Documents) => boolean
 export type RecordPredicate = (record: Filtered) => boolean
@@ -20,7 +22,13 @@ export function predicateOf(filter: Filter): RecordPredicate {
   const documents: Documents = new Map()
   return (record) => {
     if (documents.size > 0) documents.clear()
-    return test(record, documents)
+    const [key, value] = [record.decodedKey?.json ?? null, record.decodedValue?.json ?? null]
+    if (key === null && value === null) return test(record, documents)
+    const parts = {
+      key: key === null ? record.key : Buffer.from(key),
+      value: value === null ? record.value : Buffer.from(value),
+    }
+    return test({ ...record, ...parts }, documents)
   }
 }
 

@@ -1,6 +1,5 @@
 /** Turns the JSON text of a key, value or header into the bytes of a record. */
 import type { RecordHeader } from '@kavka/protocol'
-import { writeFramed } from '@kavka/schemas'
 import * as z from 'zod'
 import { RestCode, RestError } from '../requests/rest-error.ts'
 import { compact } from './json-text.ts'
@@ -26,9 +25,9 @@ export function encode(json: string | undefined, encoding: Encoding, field: stri
     const text = JSON.parse(json) as string
     return encoding === 'text' ? Buffer.from(wellFormed(text, field)) : fromBase64(text, field)
   }
-  const payload = encoding.schema.encode(json)
+  const payload = encoding.encoder.encode(json)
   if (!payload.ok) throw conversionError(field, `does not match schema ${encoding.id}: ${payload.error}`)
-  return writeFramed(encoding.id, encoding.schema.type, payload.value)
+  return payload.value
 }
 
 export function encodeHeaders(headers: z.infer<typeof headersSchema>, field: string): readonly RecordHeader[] {

@@ -3,16 +3,15 @@ import type { ConsumerRecord } from '@kavka/client'
 import type { HttpClient } from '@kavka/http'
 import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
-import type { CallerRegistry, ParsedSchema, RegistryResult } from '@kavka/schema-registry'
-import { payloadOf, readFramed } from '@kavka/schemas'
-import type { RecordPart, SchemaIdentifier } from '@kavka/schemas'
+import type { RecordDecoder } from '@kavka/records'
+import type { RecordPart } from '@kavka/schemas'
 import type { ProxyDeps } from '../requests/proxy-node.ts'
 import { utf8Of } from '../requests/request-fields.ts'
 import { RestCode, RestError } from '../requests/rest-error.ts'
 import { schemaTypeOf } from './format.ts'
 import type { Format } from './format.ts'
 import { compact, isJson } from './json-text.ts'
-import { registryFor, valueOf } from './schema-access.ts'
+import { decoderFor, registryFor } from './schema-access.ts'
 
 /** A response stops growing at this size, even if `max_bytes` is larger. */
 export const RESPONSE_BYTES_MAX = 4 * 1024 * 1024
@@ -20,12 +19,11 @@ export const RESPONSE_BYTES_MAX = 4 * 1024 * 1024
 /** Use a renderer for one response or batch only: it caches schemas, and with them the permission to read them. */
 export class RecordRenderer {
   readonly #format: Format
-  readonly #registry: CallerRegistry | null
-  readonly #schemas = new Map<number | string, RegistryResult<ParsedSchema>>()
+  readonly #decoder: RecordDecoder | null
 
   constructor(format: Format, client: HttpClient, deps: Pick<ProxyDeps, 'registry'>) {
     this.#format = format
-    this.#registry = schemaTypeOf(format) === null ? null : registryFor(deps, client)
+    this.#decoder = schemaTypeOf(format) === null ? null : decoderFor(registryFor(deps, client))
   }
 
   /**
@@ -76,27 +74,11 @@ export class RecordRenderer {
       const text = utf8Of(bytes)
       return text !== null && isJson(text) ? success(compact(text)) : failure('is not JSON')
     }
-    const framed = readFramed(bytes, part, record.headers)
-    if (!framed.ok) return failure(`has no schema ID (${framed.error})`)
-    const found = await this.#schemaOf(framed.value.schema)
-    if (!found.ok && /^4(04|22)/.test(String(found.error.code)))
-      return failure(`has an unusable schema (${found.error.message})`)
-    const { id, schema } = valueOf(found)
-    const payload = payloadOf(framed.value, schema.type)
-    const json = payload.ok
-      ? schema.decode(payload.value.payload, { unions: 'wrapped', messageIndexes: payload.value.messageIndexes })
-      : payload
-    return json.ok ? success(compact(json.value)) : failure(`does not match schema ${id} (${json.error})`)
-  }
-
-  async #schemaOf(identifier: SchemaIdentifier): Promise<RegistryResult<ParsedSchema>> {
-    const key = 'id' in identifier ? identifier.id : identifier.guid
-    const registry = this.#registry!
-    const found =
-      this.#schemas.get(key) ??
-      (await (typeof key === 'number' ? registry.schemaById(key) : registry.schemaByGuid(key)))
-    this.#schemas.set(key, found)
-    return found
+    const decoding = (await this.#decoder!.decodePart(record, part))!
+    if (decoding.json !== null) return success(decoding.json)
+    const { cause, schemaId, reason } = decoding
+    if (cause === 'mismatch') return failure(`does not match schema ${schemaId} (${reason})`)
+    return failure(`has ${cause === 'unframed' ? 'no schema ID' : 'an unusable schema'} (${reason})`)
   }
 }
 

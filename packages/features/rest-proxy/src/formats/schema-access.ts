@@ -1,5 +1,7 @@
 /** Finds and registers schemas as the request's principal, with the REST Proxy's errors. */
 import type { HttpClient } from '@kavka/http'
+import { failure, success } from '@kavka/kernel'
+import { RecordDecoder, RecordEncoder } from '@kavka/records'
 import type { CallerRegistry, RegistryResult, SchemaInput, SubjectVersion } from '@kavka/schema-registry'
 import { subjectName } from '@kavka/schemas'
 import type { RecordPart, Schema, SubjectNameStrategy } from '@kavka/schemas'
@@ -11,6 +13,7 @@ export interface WriterSchema {
   readonly schema: Schema
   readonly subject: string
   readonly version: number
+  readonly encoder: RecordEncoder
 }
 
 /** Throws a 501 error if the registry is disabled. */
@@ -65,7 +68,20 @@ export async function schemaWithId(
 
 export async function writerSchemaOf(found: RegistryResult<SubjectVersion>): Promise<WriterSchema> {
   const version = valueOf(found)
-  return { id: version.id, subject: version.subject, version: version.version, schema: valueOf(await version.parse()) }
+  const [{ id, subject }, schema] = [version, valueOf(await version.parse())]
+  return { id, subject, version: version.version, schema, encoder: new RecordEncoder(id, schema) }
+}
+
+/** The decoder throws if a schema is denied or the registry is unavailable. */
+export function decoderFor(registry: CallerRegistry): RecordDecoder {
+  return new RecordDecoder(
+    async (name) => {
+      const found = await (typeof name === 'number' ? registry.schemaById(name) : registry.schemaByGuid(name))
+      const isUnusable = !found.ok && /^4(04|22)/.test(String(found.error.code))
+      return isUnusable ? failure(found.error.message) : success(valueOf(found))
+    },
+    { unions: 'wrapped' },
+  )
 }
 
 export function valueOf<Value>(result: RegistryResult<Value>): Value {

@@ -1,0 +1,2 @@
+export * from './record-decoder.ts'
+export * from './record-encoder.ts'

@@ -1,0 +1,36 @@
+/** Encodes JSON text as a key or value in Confluent's wire format. */
+import { isUtf8 } from 'node:buffer'
+import { failure, type Result, success } from '@kavka/kernel'
+import type { CodecOptions, RecordPart, Schema } from '@kavka/schemas'
+import { SCHEMA_ID_HEADERS, writeFramed } from '@kavka/schemas/wire'
+
+export class RecordEncoder {
+  readonly id: number
+  readonly #schema: Schema
+  readonly #options: CodecOptions
+
+  constructor(id: number, schema: Schema, options: CodecOptions = {}) {
+    this.id = id
+    this.#schema = schema
+    this.#options = options
+  }
+
+  /** The error says why the JSON does not match the schema. */
+  encode(json: string | Uint8Array): Result<Buffer, string> {
+    if (typeof json !== 'string') {
+      if (!isUtf8(json)) return failure('it is not UTF-8 text; save the input as UTF-8')
+      return this.encode((Buffer.isBuffer(json) ? json : Buffer.from(json)).toString())
+    }
+    const payload = this.#schema.encode(json, this.#options)
+    if (!payload.ok) return payload
+    return success(writeFramed(this.id, this.#schema.type, payload.value, this.#options.messageIndexes))
+  }
+}
+
+/** Readers prefer the header, so one that was copied from another record would override the prefix of an encoded part. */
+export function withoutSchemaHeader<Header extends { readonly key: string }>(
+  headers: readonly Header[],
+  part: RecordPart,
+): readonly Header[] {
+  return headers.length === 0 ? headers : headers.filter(({ key }) => key !== SCHEMA_ID_HEADERS[part])
+}
