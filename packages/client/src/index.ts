@@ -68,7 +68,7 @@ export type { ConsumerRecord } from './consumer/consumer-record.ts'
 export type { Obstacle } from './consumer/obstacles.ts'
 export { ShareConsumer } from './share-consumer/share-consumer.ts'
 export type { ShareRecord } from './share-consumer/acquired-records.ts'
-export { readAcquired } from './share-consumer/acquired-records.ts'
+export { AcquiredRecords } from './share-consumer/acquired-records.ts'
 export { ShareMembership } from './share-consumer/share-membership.ts'
 export { ShareSession } from './share-consumer/share-session.ts'
 export type { SharePartition } from './share-consumer/share-session.ts'
@@ -110,14 +110,17 @@ export { bootstrapAddresses } from './cluster/bootstrap.ts'
 export { describeCluster, fencedBrokers } from './admin/describe-cluster.ts'
 export { positionIn, resolvePosition } from './admin/positions.ts'
 export type { Position, ResolvedPosition } from './admin/positions.ts'
-export { AbortedTransactions, readFetched } from './consumer/fetched-records.ts'
-export type { FetchedBatch, FetchedRecords } from './consumer/fetched-records.ts'
+export { AbortedTransactions } from './consumer/fetched-records.ts'
+export type { FetchedBatch } from './consumer/fetched-records.ts'
+export { detached, memoryOf, readFetched } from './consumer/record-queue.ts'
+export type { DecodeLimit, FetchedRecords, RecordQueue } from './consumer/record-queue.ts'
 export { ACL_OPERATIONS, ACL_SUPPORTED_OPERATIONS } from './admin/acl-names.ts'
 export {
   abortedTransactionsAt,
   followerSource,
   leaderSource,
   readBatches,
+  readRecordQueue,
   readRecords,
 } from './consumer/partition-reader.ts'
 export type { PartitionSource } from './consumer/partition-reader.ts'

@@ -1,7 +1,9 @@
 /** The consumer's state for one assigned partition. */
+import { batchBaseOffset } from '@kavka/protocol'
 import type { TopicPartition, Uuid } from '@kavka/protocol'
 import type { ConsumerRecord } from './consumer-record.ts'
-import type { FetchedWithEpoch } from './fetched-records.ts'
+import { DECODED_BYTES_MAX } from './record-queue.ts'
+import type { DecodeLimit, RecordQueue } from './record-queue.ts'
 
 /** The start position: the committed offset, the `auto.offset.reset` policy, or a timestamp. */
 export type Start = 'committed' | 'policy' | number
@@ -66,8 +68,10 @@ export class AssignedPartition {
   isPaused = false
   /** The topic is no longer subscribed, and the group has not revoked the partition yet. */
   isUnsubscribed = false
-  #buffered: readonly ConsumerRecord[] = []
-  #at = 0
+  /** The records that were given back. They precede those of the queues, and the next one is last. */
+  #givenBack: ConsumerRecord[] = []
+  /** The fetched responses in offset order. None is empty. */
+  #queues: RecordQueue[] = []
   /** Counts seeks, so that responses to requests from before a seek are discarded. */
   seeks = 0
   /** The value of `seeks` at the last request. */
@@ -84,7 +88,16 @@ export class AssignedPartition {
   }
 
   get bufferedCount(): number {
-    return this.#buffered.length - this.#at
+    return this.#queues.reduce((sum, { count }) => sum + count, this.#givenBack.length)
+  }
+
+  /** The memory of the batches whose records have not all been taken. */
+  get bufferedBytes(): number {
+    return this.#queues.reduce((sum, { retainedBytes }) => sum + retainedBytes, 0)
+  }
+
+  get openBytes(): number {
+    return this.#queues[0]?.openBytes ?? 0
   }
 
   wantsRecords(bufferedMax: number): boolean {
@@ -107,9 +120,19 @@ export class AssignedPartition {
     this.#takenOffset = offset
     this.#uncountedCount = 0
     this.fetchOffset = offset
-    this.#buffered = []
-    this.#at = 0
+    this.#givenBack = []
+    this.#queues = []
     this.seeks++
+  }
+
+  /** Frees the buffered records, which are then fetched again. */
+  dropBuffered(): void {
+    if (this.bufferedCount === 0) return
+    const { topicId, position } = this
+    const epochs = this.#epochs.filter(({ offset }) => offset <= position!)
+    this.seek(position!, this.positionEpoch)
+    this.topicId = topicId
+    this.#epochs = epochs
   }
 
   /** Clears the position so that it is resolved again from `start`. */
@@ -119,15 +142,14 @@ export class AssignedPartition {
     this.start = start
   }
 
-  add({ records, nextOffset, lastEpoch }: FetchedWithEpoch): void {
-    this.#buffered = this.bufferedCount === 0 ? records : [...this.#buffered.slice(this.#at), ...records]
-    this.#at = 0
-    if (nextOffset > this.fetchOffset && lastEpoch !== this.fetchEpoch) {
-      for (const { leaderEpoch, offset } of records) this.#noteEpoch(leaderEpoch, offset + 1)
-      this.#noteEpoch(lastEpoch, nextOffset)
-      this.fetchEpoch = lastEpoch
+  add(queue: RecordQueue): void {
+    if (queue.count > 0) this.#queues.push(queue)
+    for (const { bytes, leaderEpoch, lastOffset } of queue.batches) {
+      if (lastOffset < this.fetchOffset || leaderEpoch === this.fetchEpoch) continue
+      this.#noteEpoch(leaderEpoch, Math.max(this.fetchOffset, batchBaseOffset(bytes, 0)) + 1)
+      this.fetchEpoch = leaderEpoch
     }
-    this.fetchOffset = nextOffset
+    this.fetchOffset = queue.nextOffset
     this.#moveAfter(undefined)
   }
 
@@ -140,27 +162,44 @@ export class AssignedPartition {
     return offset > this.fetchOffset ? -1 : (this.#epochs.findLast((one) => one.offset <= offset)?.epoch ?? -1)
   }
 
-  take(countMax: number): readonly ConsumerRecord[] {
-    const taken = this.#buffered.slice(this.#at, this.#at + countMax)
-    this.#at += taken.length
-    if (taken.length > 0) this.#moveAfter(taken.at(-1))
-    return taken
+  /**
+   * Appends records until `records` has `lengthMax` of them or the limit is used up. The position moves past exactly
+   * these records. Returns the error of an invalid record if that record is the next one.
+   */
+  takeInto(records: ConsumerRecord[], lengthMax: number, limit: DecodeLimit): Error | null {
+    const lengthBefore = records.length
+    while (records.length < lengthMax && this.#givenBack.length > 0) records.push(this.#givenBack.pop()!)
+    let failure: Error | null = null
+    try {
+      while (this.#queues.length > 0) {
+        this.#queues[0]!.takeInto(records, lengthMax, limit)
+        if (this.#queues[0]!.count > 0) break
+        this.#queues.shift()
+      }
+    } catch (error) {
+      failure = error as Error
+    }
+    const last = records.length > lengthBefore ? records.at(-1) : undefined
+    if (this.position !== null) this.#moveAfter(last)
+    if (failure !== null) this.dropBuffered()
+    return last === undefined ? failure : null
   }
 
-  /** Returns null if the position has not moved and no record is buffered. */
+  /** Returns null if the position has not moved and no record is buffered. Throws at an invalid record. */
   takeRange(countMax: number): TakenRecords | null {
     if (this.position === null || this.#takenOffset === this.fetchOffset) return null
     const { seeks } = this
     const startOffset = this.#takenOffset
-    const records = this.take(countMax)
+    const records: ConsumerRecord[] = []
+    const failure = this.takeInto(records, countMax, { bytesLeft: DECODED_BYTES_MAX })
+    if (failure !== null) throw failure
     this.#takenOffset = this.position
     this.#uncountedCount = 0
     const giveBack = (index: number, { wantsMore = false } = {}): void => {
       const { offset, leaderEpoch } = records[index]!
       // After a reset or a truncation, the buffered records no longer follow these.
       if (this.seeks !== seeks) return this.seek(offset, leaderEpoch)
-      this.#buffered = [...records.slice(index), ...this.#buffered.slice(this.#at)]
-      this.#at = 0
+      this.#givenBack = this.#givenBack.concat(records.slice(index).toReversed())
       this.position = offset
       this.positionEpoch = leaderEpoch
       this.#takenOffset = offset

@@ -21,6 +21,8 @@ import type { Obstacle } from './obstacles.ts'
 import { OffsetCommits } from './offset-commits.ts'
 import type { CommitRules } from './offset-commits.ts'
 import { resetTimestamp } from './offset-reset.ts'
+import { DECODED_BYTES_MAX } from './record-queue.ts'
+import type { DecodeLimit } from './record-queue.ts'
 import { Signal } from '../cluster/signal.ts'
 import { PositionFinder } from './starting-positions.ts'
 import type { RebalanceListener, SubscribeOptions } from './subscribe-options.ts'
@@ -45,6 +47,8 @@ export class Consumer {
   #failure: Error | null = null
   readonly #commits: OffsetCommits
   #isWoken = false
+  /** Called after each fetch, which may have increased `bufferedBytes`. */
+  onFetched: () => void = () => {}
 
   /** Does not connect until the first poll. Throws ClientConfigError for invalid properties. */
   constructor(properties: ClientProperties, deps: ClientDeps = {}) {
@@ -61,7 +65,10 @@ export class Consumer {
       commit: (offsets) => this.#commits.commit(offsets, { ignoresGoneTopics: true }),
       ended: (error) => this.#wake(error),
     })
-    this.#fetcher = new Fetcher(this.config, this.client, () => this.#signal.raise())
+    this.#fetcher = new Fetcher(this.config, this.client, () => {
+      this.onFetched()
+      this.#signal.raise()
+    })
   }
 
   /** Assigns partitions without a group. One that stays assigned keeps its position, pause state and records. */
@@ -145,8 +152,19 @@ export class Consumer {
     return this.#partitions.get(partition)?.progress(this.config.isolationLevel === 'read_committed') ?? null
   }
 
-  seek(partition: TopicPartition, offset: number): void {
-    this.#partitions.get(partition)?.seek(offset)
+  /** `leaderEpoch` is that of the record before or at `offset`. It lets the consumer detect a truncation. */
+  seek(partition: TopicPartition, offset: number, leaderEpoch = -1): void {
+    this.#partitions.get(partition)?.seek(offset, leaderEpoch)
+  }
+
+  /** The memory of the batches that were fetched and not yet returned. */
+  get bufferedBytes(): number {
+    return this.#partitions.all.reduce((sum, one) => sum + one.bufferedBytes, 0)
+  }
+
+  /** Frees those batches. The next poll fetches them again. */
+  dropBuffered(): void {
+    for (const one of this.#partitions.all) one.dropBuffered()
   }
 
   /** Seeks to a timestamp or an `OffsetTime`. */
@@ -171,8 +189,11 @@ export class Consumer {
     return this.#partitions.all.filter(({ isPaused }) => isPaused).map(({ partition }) => partition)
   }
 
-  /** Resolves with the next records, or with none on timeout or `wakeup`. */
-  async poll(timeoutMs: number): Promise<readonly ConsumerRecord[]> {
+  /**
+   * Resolves with the next records, or with none on timeout or `wakeup`. The records end at 16 MiB of memory. With its
+   * own `limit`, the consumer also fetches only when its buffers are empty.
+   */
+  async poll(timeoutMs: number, limit?: DecodeLimit): Promise<readonly ConsumerRecord[]> {
     const { scheduler } = this.client
     const deadlineMs = scheduler.monotonicMs() + timeoutMs
     this.#subscription?.pollInterval.pollStarted()
@@ -183,8 +204,8 @@ export class Consumer {
         if (this.config.enableAutoCommit && this.config.groupId !== null) this.#commitInBackground()
         const partitions = this.#partitions.subscribed
         this.#positions.find(partitions)
-        const records = this.#fetcher.take(partitions)
-        this.#fetcher.fetchMore(partitions)
+        const records = this.#fetcher.take(partitions, limit ?? { bytesLeft: DECODED_BYTES_MAX })
+        if (limit === undefined || records.length === 0 || this.bufferedBytes === 0) this.#fetcher.fetchMore(partitions)
         const leftMs = deadlineMs - scheduler.monotonicMs()
         if (records.length > 0 || leftMs <= 0) return records
         await this.#signal.wait(Math.min(leftMs, RECHECK_INTERVAL_MS))
@@ -215,7 +236,7 @@ export class Consumer {
   /** Returns the buffered records of one partition, or null if it is paused or has nothing new. */
   take(partition: TopicPartition, countMax = Infinity): TakenRecords | null {
     const one = this.#partitions.get(partition)
-    return one === undefined || one.isPaused || one.isUnsubscribed ? null : one.takeRange(countMax)
+    return one === undefined || one.isPaused || one.isUnsubscribed ? null : this.#fetcher.takeRange(one, countMax)
   }
 
   /** Whether a rebalance or a position lookup is waiting for `poll` or `maintain`. */

@@ -1,4 +1,4 @@
-/** Decodes a partition of a fetch response, into the records that a consumer receives or into whole batches. */
+/** Splits a partition of a fetch response into whole batches. */
 import {
   batchBaseOffset,
   batchesIn,
@@ -7,27 +7,13 @@ import {
   batchIsTransactional,
   batchLastOffset,
   batchLeaderEpoch,
-  batchMagic,
   batchProducerEpoch,
   batchProducerId,
-  batchTimestampType,
   readControlRecord,
   recordsOf,
 } from '@kavka/protocol'
 import type { BatchStep, ControlRecord, FetchResponsePartitionData, TopicPartition } from '@kavka/protocol'
 import { ClientError } from '../errors.ts'
-import type { ConsumerRecord } from './consumer-record.ts'
-
-export interface FetchedRecords {
-  readonly records: readonly ConsumerRecord[]
-  /** The next fetch offset, after all processed batches. */
-  readonly nextOffset: number
-}
-
-export interface FetchedWithEpoch extends FetchedRecords {
-  /** The leader epoch of the last processed batch, or -1. */
-  readonly lastEpoch: number
-}
 
 export interface FetchedBatch {
   /** The batch as it is stored. It can start before the fetch offset. */
@@ -47,40 +33,7 @@ export interface FetchedBatches {
   readonly nextOffset: number
 }
 
-type PartitionResponse = Pick<FetchResponsePartitionData, 'records' | 'abortedTransactions'>
-
-export function readFetched(
-  partition: TopicPartition,
-  response: PartitionResponse,
-  fetchOffset: number,
-): FetchedRecords {
-  const { records, nextOffset } = readFetchedWithEpoch(partition, response, fetchOffset)
-  return { records, nextOffset }
-}
-
-export function readFetchedWithEpoch(
-  partition: TopicPartition,
-  response: PartitionResponse,
-  fetchOffset: number,
-): FetchedWithEpoch {
-  const buffer = response.records ?? Buffer.alloc(0)
-  const aborted = new AbortedTransactions(response.abortedTransactions ?? [])
-  const records: ConsumerRecord[] = []
-  let nextOffset = fetchOffset
-  let lastEpoch = -1
-  for (const step of batchesIn(buffer)) {
-    if (!isWhole(partition, buffer, step, nextOffset)) break
-    const { at, magic } = step
-    lastEpoch = magic < 2 ? -1 : batchLeaderEpoch(buffer, at)
-    const isSeen = magic < 2 || !aborted.hides(buffer, at)
-    if (isSeen) appendRecords(records, partition, buffer, at, nextOffset)
-    nextOffset = Math.max(
-      nextOffset,
-      magic < 2 ? (records.at(-1)?.offset ?? nextOffset - 1) + 1 : batchLastOffset(buffer, at) + 1,
-    )
-  }
-  return { records, nextOffset, lastEpoch }
-}
+export type PartitionResponse = Pick<FetchResponsePartitionData, 'records' | 'abortedTransactions'>
 
 export function fetchedBatches(
   partition: TopicPartition,
@@ -130,36 +83,7 @@ function markerOf(buffer: Buffer, at: number): ControlRecord | null {
   return read.ok && read.value[0] !== undefined ? readControlRecord(read.value[0]) : null
 }
 
-function appendRecords(
-  records: ConsumerRecord[],
-  partition: TopicPartition,
-  buffer: Buffer,
-  at: number,
-  fromOffset: number,
-): void {
-  const read = recordsOf(buffer, at)
-  if (!read.ok) throw corruptRecordError(partition, fromOffset, read.error.message)
-  const leaderEpoch = batchMagic(buffer, at) < 2 ? -1 : batchLeaderEpoch(buffer, at)
-  const timestampType = batchTimestampType(buffer, at)
-  for (const record of read.value) {
-    // The first batch can start before the fetch offset.
-    if (record.offset < fromOffset) continue
-    const { offset, timestamp, key, value, headers } = record
-    records.push({
-      topic: partition.topic,
-      partition: partition.partition,
-      offset,
-      timestamp,
-      timestampType,
-      leaderEpoch,
-      key,
-      value,
-      headers,
-    })
-  }
-}
-
-function corruptRecordError({ topic, partition }: TopicPartition, offset: number, reason: string): ClientError {
+export function corruptRecordError({ topic, partition }: TopicPartition, offset: number, reason: string): ClientError {
   return new ClientError(`Record for partition ${topic}-${partition} at offset ${offset} is invalid, cause: ${reason}`)
 }
 

@@ -4,13 +4,14 @@ import type { FetchResponse, FetchResponsePartitionData, Uuid } from '@kavka/pro
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { isRetriable } from '../cluster/retriable.ts'
 import { BrokerError } from '../errors.ts'
-import type { AssignedPartition } from './assigned-partition.ts'
+import type { AssignedPartition, TakenRecords } from './assigned-partition.ts'
 import type { ConsumerConfig } from '../config/consumer-keys.ts'
 import type { ConsumerRecord } from './consumer-record.ts'
-import { readFetchedWithEpoch } from './fetched-records.ts'
 import { LongPoll, waitMsWithout } from './long-poll.ts'
 import { throttledError } from './obstacles.ts'
 import { EARLIEST } from './offset-reset.ts'
+import { LARGE_BATCH_BYTES, RecordQueue } from './record-queue.ts'
+import type { DecodeLimit } from './record-queue.ts'
 import type { FetchHooks } from './subscribe-options.ts'
 import { validatePositions } from './validate-positions.ts'
 
@@ -43,19 +44,35 @@ export class Fetcher {
    * Returns buffered records, grouped by partition. After a full result, the next call starts at the following
    * partition, so that none starves. Throws a pending fetch error.
    */
-  take(partitions: readonly AssignedPartition[]): readonly ConsumerRecord[] {
+  take(partitions: readonly AssignedPartition[], limit: DecodeLimit): readonly ConsumerRecord[] {
     this.throwFailure()
     const records: ConsumerRecord[] = []
     for (let step = 0; step < partitions.length; step++) {
       const index = (this.#nextIndex + step) % partitions.length
       const one = partitions[index]!
-      if (!one.isPaused) records.push(...one.take(this.#config.maxPollRecords - records.length))
-      if (records.length < this.#config.maxPollRecords) continue
-      this.#nextIndex = index + 1
+      const failure = one.isPaused ? null : one.takeInto(records, this.#config.maxPollRecords, limit)
+      if (failure !== null) this.#defer(failure)
+      if (records.length < this.#config.maxPollRecords && limit.bytesLeft > 0) continue
+      // A large batch is finished first. Otherwise every partition could hold a decompressed one.
+      this.#nextIndex = one.openBytes > LARGE_BATCH_BYTES ? index : index + 1
       return records
     }
     this.#nextIndex = 0
     return records
+  }
+
+  takeRange(one: AssignedPartition, countMax: number): TakenRecords | null {
+    try {
+      return one.takeRange(countMax)
+    } catch (error) {
+      this.#defer(error as Error)
+      return null
+    }
+  }
+
+  #defer(failure: Error): void {
+    this.#failure ??= failure
+    this.#client.scheduler.soon(this.#arrived)
   }
 
   throwFailure(): void {
@@ -252,7 +269,7 @@ export class Fetcher {
       }
       if (response.highWatermark >= 0) one.highWatermark = response.highWatermark
       if (response.lastStableOffset >= 0) one.lastStableOffset = response.lastStableOffset
-      one.add(readFetchedWithEpoch(one.partition, response, fetchOffset))
+      one.add(new RecordQueue(one.partition, response, fetchOffset))
       if (one.fetchOffset > fetchOffset) one.servedRank = ++this.#served
       return false
     }

@@ -9,8 +9,10 @@ import type { FetchResponse, FetchResponsePartitionData, TopicPartition } from '
 import { offsetsAt, OffsetTime } from '../admin/list-offsets.ts'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { BrokerError } from '../errors.ts'
-import { fetchedBatches, readFetched } from './fetched-records.ts'
-import type { FetchedBatches, FetchedRecords } from './fetched-records.ts'
+import { fetchedBatches } from './fetched-records.ts'
+import type { FetchedBatches } from './fetched-records.ts'
+import { readFetched, RecordQueue } from './record-queue.ts'
+import type { FetchedRecords } from './record-queue.ts'
 
 export interface ReadOptions {
   readonly isolation: 'read_uncommitted' | 'read_committed'
@@ -49,16 +51,22 @@ const PAUSED_MS_MAX = 30_000
 
 /**
  * Returns the next records that a consumer would receive. `nextOffset` equals `offset` only at the end of the log. If
- * `offset` is out of range, `nextOffset` is the log start offset. With a lower `keepFrom`, the result also has the
- * records of the first batch that precede `offset`.
+ * `offset` is out of range, `nextOffset` is the log start offset. The result ends at 16 MiB of decoded records.
  */
-export function readRecords(
+export function readRecords(source: PartitionSource, offset: number, options: ReadOptions): Promise<FetchedRecords> {
+  return read(source, offset, options, (data) => readFetched(source.partition, data, offset))
+}
+
+/** Like `readRecords`, but the caller decodes the records as it needs them. */
+export function readRecordQueue(
   source: PartitionSource,
   offset: number,
   options: ReadOptions,
-  keepFrom = offset,
-): Promise<FetchedRecords> {
-  return read(source, offset, options, (data) => readFetched(source.partition, data, keepFrom))
+): Promise<{ readonly queue: RecordQueue; readonly nextOffset: number }> {
+  return read(source, offset, options, (data) => {
+    const queue = new RecordQueue(source.partition, data, offset)
+    return { queue, nextOffset: queue.nextOffset }
+  })
 }
 
 /** Like `readRecords`, but returns whole batches as they are stored, including markers and aborted transactions. */

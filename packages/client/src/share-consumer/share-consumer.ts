@@ -77,6 +77,7 @@ export class ShareConsumer {
       const records = this.#fetcher.take()
       for (const record of records) this.#open.add(record)
       if (records.length > 0) return records
+      if (this.#failure !== null) continue
       this.#fetcher.fetchMore(recordsMax)
       const leftMs = deadlineMs - scheduler.monotonicMs()
       if (leftMs <= 0) return []

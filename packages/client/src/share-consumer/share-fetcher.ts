@@ -7,9 +7,10 @@ import type { BrokerConnection } from '../connection/broker-connection.ts'
 import { isRetriable } from '../cluster/retriable.ts'
 import { metadataProblemOf } from '../consumer/obstacles.ts'
 import type { Obstacle } from '../consumer/obstacles.ts'
+import { DECODED_BYTES_MAX } from '../consumer/record-queue.ts'
 import { BrokerError, throwUnlessNone } from '../errors.ts'
 import { AcknowledgeType } from './acknowledge-type.ts'
-import { readAcquired } from './acquired-records.ts'
+import { AcquiredRecords } from './acquired-records.ts'
 import type { ShareRecord } from './acquired-records.ts'
 import type { ShareConsumerConfig } from './share-consumer-keys.ts'
 import type { ShareMembership } from './share-membership.ts'
@@ -34,6 +35,11 @@ interface FetcherEvents {
   readonly acknowledged: AcknowledgmentListener
 }
 
+interface Origin {
+  readonly session: ShareSession
+  readonly partition: SharePartition
+}
+
 const TIMEOUT_MARGIN_MS = 5_000
 /** Limits how long `close` waits for an unreachable broker. The broker releases the records on its own. */
 const CLOSING_MS = 5_000
@@ -45,8 +51,10 @@ export class ShareFetcher {
   readonly #events: FetcherEvents
   /** Keyed by node ID. */
   readonly #sessions = new Map<number, ShareSession>()
-  readonly #origins = new WeakMap<ShareRecord, { readonly session: ShareSession; readonly partition: SharePartition }>()
-  #arrived: ShareRecord[] = []
+  readonly #origins = new WeakMap<ShareRecord, Origin>()
+  readonly #acquired: { readonly origin: Origin; readonly acquired: AcquiredRecords }[] = []
+  /** Records whose lock was renewed, and which the next poll returns again. */
+  #renewed: ShareRecord[] = []
   /** Records whose lock renewal is not yet confirmed. */
   readonly #renewing = new Map<string, ShareRecord>()
   /** The acquisition lock timeout, or null before the first fetch response. */
@@ -91,8 +99,24 @@ export class ShareFetcher {
 
   take(): readonly ShareRecord[] {
     if (this.#isStopped) return []
-    const taken = this.#arrived
-    this.#arrived = []
+    const taken = this.#renewed
+    this.#renewed = []
+    const limit = { bytesLeft: DECODED_BYTES_MAX }
+    while (this.#acquired.length > 0 && limit.bytesLeft > 0) {
+      const { origin, acquired } = this.#acquired[0]!
+      try {
+        const { records, gaps } = acquired.take(limit)
+        for (const offset of gaps) origin.session.acknowledge(origin.partition, offset, AcknowledgeType.GAP)
+        for (const record of records) {
+          this.#origins.set(record, origin)
+          taken.push(record)
+        }
+        if (acquired.count === 0) this.#acquired.shift()
+      } catch (error) {
+        this.#acquired.shift()
+        this.#events.failed(error as Error)
+      }
+    }
     return taken
   }
 
@@ -291,10 +315,8 @@ export class ShareFetcher {
       this.#checkAcknowledged(session, topicId, response.partitionIndex, response.acknowledgeErrorCode)
       const partition = wanted.find((one) => one.topicId === topicId && one.partition === response.partitionIndex)
       if (response.errorCode !== ErrorCode.NONE || partition === undefined) continue
-      const { records, gaps } = readAcquired(partition, response)
-      for (const offset of gaps) session.acknowledge(partition, offset, AcknowledgeType.GAP)
-      for (const record of records) this.#origins.set(record, { session, partition })
-      this.#arrived.push(...records)
+      const acquired = new AcquiredRecords(partition, response)
+      if (acquired.count > 0) this.#acquired.push({ origin: { session, partition }, acquired })
     }
     const failures = results.map(({ response }) => response).filter(({ errorCode }) => errorCode !== ErrorCode.NONE)
     const final = failures.find(({ errorCode }) => !errorRow(errorCode).retriable)
@@ -325,7 +347,7 @@ export class ShareFetcher {
     if (code !== ErrorCode.NONE) this.#warnOfRedelivery(topic, partition, errorName(code))
     const offsets = session.completed({ topicId, partition })
     const renewed = this.#takeRenewed({ topicId, partition }, offsets)
-    if (code === ErrorCode.NONE) this.#arrived.push(...renewed)
+    if (code === ErrorCode.NONE) this.#renewed = this.#renewed.concat(renewed)
     if (offsets.length > 0)
       this.#events.acknowledged({ topic, partition }, offsets, code === ErrorCode.NONE ? null : new BrokerError(code))
   }

@@ -1,5 +1,5 @@
 import { buildBatch, buildEndTransactionMarker } from '@kavka/protocol'
-import { readFetched } from './fetched-records.ts'
+import { readFetched, RecordQueue } from './record-queue.ts'
 
 const record = (value: string): { timestamp: number; key: null; value: Buffer } => ({
   timestamp: 5,
@@ -33,4 +33,31 @@ test('reports the partition and offset of a corrupt batch', () => {
   expect(() => readFetched(partition, { records, abortedTransactions: null }, 3)).toThrow(
     'Record for partition t-0 at offset 3 is invalid',
   )
+})
+
+const zstd = (count: number, value: string, baseOffset = 0): Buffer =>
+  buildBatch(Array(count).fill(record(value)), { baseOffset, compression: 'zstd' })
+
+test.each([
+  ['one batch of many small records', () => [zstd(150_000, 'a')], 150_000],
+  ['one batch that decompresses to a large size', () => [zstd(40, 'a'.repeat(900_000))], 40],
+  ['many compressed batches', () => Array.from({ length: 40 }, (_, at) => zstd(1, 'a'.repeat(900_000), at)), 40],
+])('a read of %s ends at a memory limit, and the next read continues there', (_name, batches, count) => {
+  const response = { records: Buffer.concat(batches()), abortedTransactions: null }
+  let offset = 0
+  while (offset < count) {
+    const { records, nextOffset } = readFetched(partition, response, offset)
+    expect(records.length).toBeLessThan(count / 2)
+    expect([records[0]!.offset, nextOffset]).toEqual([offset, offset + records.length])
+    offset = nextOffset
+  }
+})
+
+test('a record whose headers exceed the limit is rejected before it is decoded', () => {
+  const records = buildBatch(
+    [{ ...record('a'), headers: Array.from({ length: 1_000 }, () => ({ key: '', value: null })) }],
+    {},
+  )
+  const queue = new RecordQueue(partition, { records, abortedTransactions: null }, 0)
+  expect(() => queue.takeInto([], 1, { bytesLeft: 1, recordBytesMax: 100_000 })).toThrow('offset 0 of t-0')
 })
