@@ -14,6 +14,8 @@ import { browsed, CSV_HEADER, csvLine, decodedCsvLine, jsonLine, PREVIEW_BYTES }
 import { cursorOf, planScan } from './scan-plan.ts'
 import { tail } from './tail.ts'
 
+/** A page ends at this size, with a cursor, even if it has fewer records than its limit. */
+const PAGE_BYTES = 4 * 1024 * 1024
 const CONTENT_TYPES = { csv: 'text/csv; charset=utf-8', jsonl: 'application/jsonl' } as const
 
 async function* exported(
@@ -48,22 +50,37 @@ async function decoderOf(node: ConsoleNode, caller: Caller): Promise<RecordDecod
 const scanRoutes = (node: ConsoleNode): readonly Route[] => [
   route({
     ...contract.listRecords,
-    handle: async ({ params, query, signal, openClient, principal, clientHost }) => {
+    scansRecords: true,
+    handle: async ({ params, query, signal, memory, openClient, principal, clientHost }) => {
       const kafka = openClient()
       const decoder = await decoderOf(node, { principal, clientHost })
-      const scan = new RecordScan(kafka, { ...(await planScan(kafka, params.topic, query)), decoder }, signal)
+      const scan = new RecordScan(kafka, { ...(await planScan(kafka, params.topic, query)), decoder, memory }, signal)
       const records: contract.BrowsedRecord[] = []
-      for await (const chunk of scan.chunks())
-        records.push(...chunk.map((record) => browsed(record, PREVIEW_BYTES, decoder)))
+      let length = 0
+      for await (const chunk of scan.chunks()) {
+        const part = chunk.map((record) => browsed(record, PREVIEW_BYTES, decoder))
+        records.push(...part)
+        length += JSON.stringify(part).length
+        if (length >= PAGE_BYTES) break
+      }
       return { ...scan.progress, records, cursor: cursorOf(scan.positions) }
     },
   }),
   eventRoute({
     ...contract.searchRecords,
-    async *stream({ params, query, signal, openClient, principal, clientHost }): AsyncGenerator<contract.RecordEvent> {
+    scansRecords: true,
+    async *stream({
+      params,
+      query,
+      signal,
+      memory,
+      openClient,
+      principal,
+      clientHost,
+    }): AsyncGenerator<contract.RecordEvent> {
       const kafka = openClient()
       const decoder = await decoderOf(node, { principal, clientHost })
-      const scan = new RecordScan(kafka, { ...(await planScan(kafka, params.topic, query)), decoder }, signal)
+      const scan = new RecordScan(kafka, { ...(await planScan(kafka, params.topic, query)), decoder, memory }, signal)
       for await (const chunk of scan.chunks()) {
         if (chunk.length > 0)
           yield { type: 'records', records: chunk.map((record) => browsed(record, PREVIEW_BYTES, decoder)) }
@@ -75,15 +92,16 @@ const scanRoutes = (node: ConsoleNode): readonly Route[] => [
   downloadRoute({
     ...contract.exportRecords,
     contentTypes: ['text/csv', 'application/jsonl'],
-    download: async ({ params: { topic }, query, signal, openClient, principal, clientHost }) => {
+    scansRecords: true,
+    download: async ({ params: { topic }, query, signal, memory, openClient, principal, clientHost }) => {
       const kafka = openClient()
       const plan = await planScan(kafka, topic, query)
       // The HTTP status is sent before the first record, so a missing Read permission must be detected here.
-      await new RecordScan(kafka, { ...plan, matches: () => true, limit: 1 }, signal).chunks().next()
+      await new RecordScan(kafka, { ...plan, memory, matches: () => true, limit: 1 }, signal).chunks().next()
       const isDecoded = query.decode === 'true'
       // An export of the original bytes must also select the same records as the search.
       const decoder = query.filter || isDecoded ? await decoderOf(node, { principal, clientHost }) : undefined
-      const scan = new RecordScan(kafka, { ...plan, decoder }, signal)
+      const scan = new RecordScan(kafka, { ...plan, decoder, memory }, signal)
       const chunks =
         query.format === 'csv'
           ? exported(scan, CSV_HEADER, isDecoded ? (record) => decodedCsvLine(record, decoder) : csvLine)
@@ -91,15 +109,19 @@ const scanRoutes = (node: ConsoleNode): readonly Route[] => [
       return { contentType: CONTENT_TYPES[query.format], fileName: `${topic}.${query.format}`, chunks }
     },
   }),
+]
+
+export const recordRoutes = (node: ConsoleNode): readonly Route[] => [
+  ...scanRoutes(node),
   route({
     ...contract.getRecord,
-    handle: async ({ params: { topic, partition, offset }, signal, openClient, principal, clientHost }) => {
+    handle: async ({ params: { topic, partition, offset }, signal, memory, openClient, principal, clientHost }) => {
       const kafka = openClient()
       await partitionsOf(kafka, topic, [partition])
       const ranges = [{ topic, partition, start: offset, end: offset + 1 }]
       const plan = { ranges, isBackward: false, isolation: 'read_uncommitted', matches: () => true, limit: 1 } as const
       const decoder = await decoderOf(node, { principal, clientHost })
-      for await (const [record] of new RecordScan(kafka, { ...plan, decoder }, signal).chunks())
+      for await (const [record] of new RecordScan(kafka, { ...plan, decoder, memory }, signal).chunks())
         if (record) return browsed(record, Infinity, decoder)
       throw new HttpError(
         404,
@@ -108,15 +130,13 @@ const scanRoutes = (node: ConsoleNode): readonly Route[] => [
       )
     },
   }),
-]
-
-export const recordRoutes = (node: ConsoleNode): readonly Route[] => [
-  ...scanRoutes(node),
   eventRoute({
     ...contract.tailRecords,
-    stream: ({ params, query, signal, openClient, principal, clientHost }) => {
+    stream: ({ params, query, signal, memory, openClient, principal, clientHost }) => {
       authorize(node, { principal, clientHost }, 'Read', params.topic)
-      return tail(openClient(), params.topic, query, signal, () => decoderOf(node, { principal, clientHost }))
+      return tail(openClient(), params.topic, query, { signal, memory }, () =>
+        decoderOf(node, { principal, clientHost }),
+      )
     },
   }),
   route({

@@ -1,6 +1,7 @@
 /** Follows the end of a topic. */
 import { listOffsets, OffsetTime } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
+import type { RouteContext } from '@kavka/http'
 import { RecordScan } from '@kavka/records'
 import type { RecordDecoder } from '@kavka/records'
 import { existingTopic } from '../admin/partitions.ts'
@@ -18,7 +19,7 @@ export async function* tail(
   kafka: KafkaClient,
   topic: string,
   query: Pick<RecordQuery, 'partitions' | 'filter' | 'isolation'>,
-  signal: AbortSignal,
+  { signal, memory }: Pick<RouteContext, 'signal' | 'memory'>,
   openDecoder: () => Promise<RecordDecoder | undefined>,
 ): AsyncGenerator<RecordEvent> {
   const plan = await planScan(kafka, topic, { ...query, from: 'end', limit: Infinity })
@@ -40,7 +41,7 @@ export async function* tail(
     })
     // A new decoder sees new schemas and revoked permissions.
     const decoder = await openDecoder()
-    const scan = new RecordScan(kafka, { ...plan, ranges, decoder }, signal)
+    const scan = new RecordScan(kafka, { ...plan, ranges, decoder, memory }, signal)
     for await (const chunk of scan.chunks())
       if (chunk.length > 0)
         yield { type: 'records', records: chunk.map((record) => browsed(record, PREVIEW_BYTES, decoder)) }

@@ -1,6 +1,6 @@
 /** Reads a range of one partition in either direction with a bounded buffer. */
-import { leaderSource, readRecords } from '@kavka/client'
-import type { ConsumerRecord, FetchedRecords, KafkaClient, PartitionSource } from '@kavka/client'
+import { detached, leaderSource, memoryOf, readRecordQueue } from '@kavka/client'
+import type { ConsumerRecord, KafkaClient, PartitionSource, RecordQueue } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
 
 export interface OffsetRange extends TopicPartition {
@@ -13,8 +13,9 @@ export interface ReadOptions {
   readonly isBackward: boolean
   readonly isolation: 'read_uncommitted' | 'read_committed'
   readonly fetchBytes: number
-  /** A batch can be much larger than `fetchBytes`. Records beyond this size are dropped and fetched again. */
+  /** A batch can be much larger than this. Its further records are then dropped and fetched again. */
   readonly bufferBytes: number
+  readonly recordBytesMax?: number
   /** The reader awaits this before each fetch. It throws to stop the read. */
   readonly pace: () => Promise<void>
 }
@@ -22,8 +23,8 @@ export interface ReadOptions {
 /** Long enough for a leader election, and short enough to report an offline partition to a waiting user. */
 const READ_TIMEOUT = { timeoutMs: 5_000 } as const
 const FIRST_WINDOW = 64
-const RECORD_OVERHEAD_BYTES = 64
-const BATCH_BYTES_USUAL_MAX = 1_048_576
+/** Records are decoded in small steps, so that they are garbage before the collector has to move them. */
+const STEP_BYTES = 32_768
 
 export function sizeOf({ key, value, headers }: ConsumerRecord): number {
   let bytes = (key?.length ?? 0) + (value?.length ?? 0)
@@ -31,22 +32,20 @@ export function sizeOf({ key, value, headers }: ConsumerRecord): number {
   return bytes
 }
 
-function detached(record: ConsumerRecord): ConsumerRecord {
-  const copy = (bytes: Buffer | null): Buffer | null => bytes && Buffer.from(bytes)
-  const headers = record.headers.map(({ key, value }) => ({ key, value: copy(value) }))
-  return { ...record, key: copy(record.key), value: copy(record.value), headers }
-}
-
 export class RangeReader {
   readonly range: OffsetRange
   readonly #source: PartitionSource
   readonly #options: ReadOptions
-  /** The part of the range that has not been fetched. */
+  /** The part of the range that has not been decoded. */
   #start: number
   #end: number
   /** The next record is last. */
   #buffer: ConsumerRecord[] = []
+  /** The fetched records from `#start` on, in a forward read. */
+  #queue: RecordQueue | null = null
   #window = FIRST_WINDOW
+  /** The timestamp of the next record. It stays valid after `dropIfOversized`. */
+  timestamp = 0
 
   constructor(kafka: KafkaClient, range: OffsetRange, options: ReadOptions) {
     this.range = range
@@ -73,66 +72,93 @@ export class RangeReader {
   }
 
   take(): ConsumerRecord {
-    return this.#buffer.pop()!
+    const record = this.#buffer.pop()!
+    this.timestamp = this.head?.timestamp ?? 0
+    return record
   }
 
   /** After this call, `head` is undefined only if the whole range has been read. */
   async fill(): Promise<void> {
-    while (this.#buffer.length === 0 && this.#start < this.#end) {
-      if (this.#options.isBackward) await this.#readLastWindow()
-      else {
-        const { records, nextOffset } = await this.#fetch(this.#start)
-        this.#buffer = records.toReversed()
-        this.#start = nextOffset
-      }
-      this.#trim()
-    }
+    while (this.#buffer.length === 0 && this.#start < this.#end)
+      await (this.#options.isBackward ? this.#readLastWindow() : this.#readNext())
+    this.timestamp = this.head?.timestamp ?? 0
   }
 
-  #trim(): void {
+  /** A single record can exceed the buffer size. A reader that has to wait drops it, and `fill` fetches it again. */
+  dropIfOversized(): void {
     const { bufferBytes, isBackward } = this.#options
-    let bytes = 0
-    const last = this.#buffer.findLastIndex((record) => (bytes += sizeOf(record) + RECORD_OVERHEAD_BYTES) > bufferBytes)
-    if (last > 0) {
-      const { offset } = this.#buffer[last]!
-      if (isBackward) this.#end = offset
-      else this.#start = offset + 1
-    }
+    if (memoryOf(this.head!) <= bufferBytes) return
+    if (isBackward) this.#end = this.position
+    else this.#start = this.position
+    this.#buffer = []
+    this.#queue = null
+  }
+
+  async #readNext(): Promise<void> {
+    const { bufferBytes } = this.#options
+    const queue = this.#queue ?? (await this.#fetch(this.#start))
+    if (typeof queue === 'number') return void (this.#start = queue)
+    const stepBytes = Math.min(STEP_BYTES, bufferBytes / 4)
+    let records = this.#decode(queue, stepBytes)
+    const heldBytes = memoryOfAll(records)
+    const fits = queue.retainedBytes + heldBytes <= bufferBytes
+    if (!fits) records = records.concat(this.#decode(queue, bufferBytes - heldBytes))
+    this.#start = queue.position
+    // The last record can exceed the buffer size, which only the head may do.
+    if (records.length > 1 && memoryOf(records.at(-1)!) > bufferBytes) this.#start = records.pop()!.offset
+    this.#queue = fits && queue.count > 0 && this.#start < this.#end ? queue : null
     // Records are views into the buffer of their batch, so they would keep the whole batch in memory.
-    if (last > 0 || bufferBytes < BATCH_BYTES_USUAL_MAX)
-      this.#buffer = this.#buffer.slice(Math.max(0, last)).map(detached)
+    const isSmall = fits && (this.#queue !== null || queue.decompressedBytes <= bufferBytes)
+    this.#buffer = (isSmall ? records : records.map(detached)).toReversed()
   }
 
   /**
    * Fetch only reads forward, so this method reads a window of offsets that precedes the end of the range. The window
-   * is sized to contain about as many bytes as one fetch.
+   * is sized to fill most of the buffer.
    */
   async #readLastWindow(): Promise<void> {
-    const { fetchBytes } = this.#options
+    const { bufferBytes } = this.#options
     let start = Math.max(this.#start, this.#end - this.#window)
     let kept: ConsumerRecord[] = []
-    let bytes = 0
+    let [bytes, batchBytes] = [0, 0]
     for (let offset = start; offset < this.#end;) {
-      // The window is extended to the start of its first batch, because that batch has to be decoded anyway.
-      const { records, nextOffset } = await this.#fetch(offset, offset === start ? this.#start : offset)
-      start = Math.min(start, records[0]?.offset ?? start)
-      // The window was too large. Its older part is read again later, which keeps memory bounded.
-      if (bytes > 2 * fetchBytes && records.length > 0) [start, kept, bytes] = [offset, [], 0]
-      kept = kept.concat(records)
-      for (const record of records) bytes += sizeOf(record) + RECORD_OVERHEAD_BYTES
-      offset = nextOffset
+      const queue = await this.#fetch(offset)
+      if (typeof queue === 'number') {
+        offset = queue
+        continue
+      }
+      const records = this.#decode(queue, bufferBytes)
+      batchBytes += queue.retainedBytes + queue.decompressedBytes
+      kept = kept.concat(batchBytes > bufferBytes ? records.map(detached) : records)
+      bytes += memoryOfAll(records)
+      // If the window was too large, its older part is read again later.
+      let dropped = 0
+      for (; bytes > bufferBytes && dropped < kept.length - 1; dropped++) bytes -= memoryOf(kept[dropped]!)
+      if (dropped > 0) [start, kept] = [kept[dropped]!.offset, kept.slice(dropped)]
+      offset = queue.position
     }
-    this.#window = Math.ceil((this.#end - start) * Math.min(8, fetchBytes / Math.max(1, bytes)))
+    this.#window = Math.ceil((this.#end - start) * Math.min(8, (0.75 * bufferBytes) / Math.max(1, bytes)))
     this.#buffer = kept
     this.#end = start
   }
 
-  async #fetch(offset: number, keepFrom = offset): Promise<FetchedRecords> {
-    const { fetchBytes: bytesMax, isolation } = this.#options
-    const { records, nextOffset } = await readRecords(this.#source, offset, { isolation, bytesMax }, keepFrom)
-    return {
-      records: records.filter((record) => record.offset < this.#end),
-      nextOffset: nextOffset > offset ? nextOffset : this.#end,
-    }
+  #decode(queue: RecordQueue, bytesLeft: number): ConsumerRecord[] {
+    const records: ConsumerRecord[] = []
+    const { recordBytesMax = Infinity } = this.#options
+    queue.takeInto(records, this.#end - queue.position, { bytesLeft, recordBytesMax })
+    while (records.length > 0 && records.at(-1)!.offset >= this.#end) records.pop()
+    return records
   }
+
+  /** Returns the offset at which to continue if the fetch has no records. */
+  async #fetch(offset: number): Promise<RecordQueue | number> {
+    const { fetchBytes: bytesMax, isolation } = this.#options
+    const { queue, nextOffset } = await readRecordQueue(this.#source, offset, { isolation, bytesMax })
+    if (queue.count > 0) return queue
+    return nextOffset > offset ? nextOffset : this.#end
+  }
+}
+
+function memoryOfAll(records: readonly ConsumerRecord[]): number {
+  return records.reduce((sum, record) => sum + memoryOf(record), 0)
 }
