@@ -1,4 +1,6 @@
 /** The REST Proxy on one in-memory node. `rest-proxy.long.test.ts` covers ACLs, forwarding and failover. */
+import { once } from 'node:events'
+import { connect } from 'node:net'
 import type { Cluster, TopicOptions } from '@kavka/kavka/testing'
 import { startWatchedCluster as startCluster } from './watched-cluster.ts'
 
@@ -208,4 +210,41 @@ test('every URL in a response has the host and the path prefix of the reverse pr
   expect((await call('GET /', undefined, headers)).body).toMatchObject({
     paths: expect.arrayContaining(['/kafka/metrics']) as unknown,
   })
+})
+
+describe('a lost response', () => {
+  test('is delivered again after a reset of its connection', async () => {
+    const { path } = await newInstance()
+    const { hostname, port, host } = new URL(cluster.restProxyUrl)
+    const socket = connect(Number(port), hostname)
+    socket.write(`GET ${path}/records HTTP/1.1\r\nHost: ${host}\r\n\r\n`)
+    await once(socket, 'data')
+    await once(socket.resetAndDestroy(), 'close')
+    await call(`GET ${path}/assignments`)
+    expect(offsetsIn(await call(`GET ${path}/records`))).toEqual([0, 1, 2])
+  })
+
+  test('is delivered again until the client sends its cursor', async () => {
+    const { path } = await newInstance()
+    const poll = async (cursor: string) => {
+      const response = await fetch(`${cluster.restProxyUrl}${path}/records?max_bytes=1&cursor=${cursor}`)
+      return [offsetsIn({ status: 200, body: await response.json() }), response.headers.get('kavka-cursor')!] as const
+    }
+    const [[lost], [first, cursor]] = [await poll('0'), await poll('0')]
+    expect([lost, first, (await poll(cursor))[0], (await poll(cursor))[0]]).toEqual([[0], [0], [1], [1]])
+  })
+})
+
+test('jobs that exceed one page all arrive in one response, with their first delivery', async () => {
+  const topic = await newTopic()
+  const records = Array.from({ length: 5 }, () => ({ value: 'a'.repeat(700_000) }))
+  for (const record of records) await cluster.produce(topic, record)
+  const jobs: { receipt: string }[] = []
+  while (jobs.length < records.length) {
+    const { body } = await call(`POST /share-groups/${topic}/jobs`, { topics: [topic], format: 'text', max_records: 9 })
+    jobs.push(...(body as { jobs: typeof jobs }).jobs)
+  }
+  expect(jobs).toMatchObject(records.map((_, offset) => ({ offset, delivery_count: 1 })))
+  const accept = jobs.map(({ receipt }) => receipt)
+  expect((await call(`POST /share-groups/${topic}/acknowledgements`, { accept })).body).toEqual({ failed: [] })
 })

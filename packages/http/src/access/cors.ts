@@ -7,7 +7,7 @@ type Headers = Readonly<Record<string, string>>
 export function corsHeadersOf(request: Pick<HttpRequest, 'header'>, origins: readonly string[]): Headers | null {
   const origin = request.header('origin')
   if (origin === null) return null
-  const exposed = { 'access-control-expose-headers': 'retry-after' }
+  const exposed = { 'access-control-expose-headers': 'retry-after, kavka-cursor' }
   if (origins.some((listed) => listed.toLowerCase().replace(/\/$/, '') === origin))
     return { ...exposed, 'access-control-allow-origin': origin, 'access-control-allow-credentials': 'true' }
   return origins.includes('*') ? { ...exposed, 'access-control-allow-origin': '*' } : null

@@ -1,4 +1,5 @@
 /** A consumer instance on the node that runs it. It serves one request at a time. */
+import { randomUUID } from 'node:crypto'
 import { BrokerError, ClientError, fetchCommitted, offsetsAt } from '@kavka/client'
 import type { OffsetToCommit } from '@kavka/client'
 import type { HttpClient } from '@kavka/http'
@@ -12,6 +13,7 @@ import { authorize } from '../requests/proxy-node.ts'
 import type { ProxyDeps } from '../requests/proxy-node.ts'
 import { fetchUntilEnds, knownEnds } from '../requests/read-positions.ts'
 import type { PartitionOffset } from '../requests/read-positions.ts'
+import { firstRecordsOf } from '../requests/record-feed.ts'
 import { RestCode, RestError } from '../requests/rest-error.ts'
 import { GroupReader } from './group-reader.ts'
 import type { ReaderOptions } from './group-reader.ts'
@@ -22,7 +24,11 @@ import type { Progress, Source } from './instance-state.ts'
 export interface InstanceReply {
   readonly body?: string
   readonly type?: string
-  /** Present for a response with records. The instance serves no other request until this is called. */
+  readonly cursor?: string
+  /**
+   * Present for a response with records. The instance serves no other request until this is called. A second call
+   * reports that the connection was reset after the response had been sent.
+   */
   readonly settle?: (isDelivered: boolean) => void
 }
 
@@ -40,6 +46,10 @@ const FIRST_POLL_MS = 1_000
 /** The first poll also waits this long for the responses of the other brokers. */
 const FIRST_POLL_LINGER_MS = 50
 const STEP_MS = 100
+/** Some proxies end every connection with a reset, so resets cause only this many redeliveries in a row. */
+const RESETS_MAX = 2
+/** An instance that is idle for this time frees its fetched records. */
+const CACHE_MS = 5_000
 const REBALANCE_CODES: readonly number[] = [
   ErrorCode.REBALANCE_IN_PROGRESS,
   ErrorCode.ILLEGAL_GENERATION,
@@ -57,6 +67,13 @@ export class ConsumerInstance {
   /** A failure between two requests, for the next request. */
   #failure: Error | null = null
   #deliveredMs = -Infinity
+  /** Identifies the last response with records. */
+  #cursor: string = randomUUID()
+  /** The client sends cursors, so a sent response does not count as received. */
+  #usesCursor = false
+  /** The connection of the last response was reset. The next operation moves back to the unconfirmed records. */
+  #isReset = false
+  #resets = 0
   #usedMs: number
 
   constructor(options: ReaderOptions, progress: Progress, deps: InstanceDeps) {
@@ -71,9 +88,10 @@ export class ConsumerInstance {
   }
 
   async run(operation: InstanceOperation, client: HttpClient, signal: AbortSignal): Promise<InstanceReply> {
-    const unlock = await this.#lock(operation.name !== 'poll')
+    const unlock = await this.#lock(operation.name !== 'poll', 'cursor' in operation && operation.cursor !== undefined)
     const finish = (): void => {
       this.#usedMs = this.#nowMs
+      this.#reader.feed.settle()
       unlock()
     }
     try {
@@ -85,9 +103,12 @@ export class ConsumerInstance {
         finish()
         return reply
       }
+      let isSettled = false
       return {
         ...reply,
         settle: (isDelivered) => {
+          if (isSettled) return void (this.#isReset ||= !isDelivered && reply.cursor === this.#cursor)
+          isSettled = true
           settle(isDelivered)
           finish()
         },
@@ -101,6 +122,7 @@ export class ConsumerInstance {
   /** Takes part in a rebalance between requests, so that the group does not wait for the next poll. */
   tick(): void {
     const reader = this.#reader
+    if (this.idleMs > CACHE_MS) reader.feed.drop()
     if (this.#mutex.size > 0 || this.#failure !== null || reader.isReady) return
     if (reader.hasUnconfirmed && this.#nowMs - this.#deliveredMs < CONFIRMATION_WAIT_MS) return
     this.#mutex
@@ -125,7 +147,7 @@ export class ConsumerInstance {
   async handOver(): Promise<Progress> {
     const unlock = await this.#lock(true)
     // The client has received these records, so the next node must not repeat them.
-    this.#reader.confirm()
+    if (!this.#usesCursor) this.#reader.confirm()
     const { progress } = this.#reader
     this.abort()
     unlock()
@@ -140,11 +162,27 @@ export class ConsumerInstance {
     return this.#deps.scheduler.monotonicMs()
   }
 
-  async #lock(isUrgent: boolean): Promise<() => void> {
+  async #lock(isUrgent: boolean, hasCursor = false): Promise<() => void> {
     this.#urgent += Number(isUrgent)
     const unlock = await this.#mutex.lock()
     this.#urgent -= Number(isUrgent)
+    if (this.#isReset && !hasCursor && this.#reader.hasUnconfirmed && this.#resets++ < RESETS_MAX) this.#redeliver()
+    this.#isReset = false
     return unlock
+  }
+
+  #redeliver(): void {
+    this.#reader.redeliver()
+    this.#isFresh = true
+  }
+
+  /** A poll confirms the previous response, unless its cursor shows that the client has not received it. */
+  #confirm({ cursor }: Poll): void {
+    this.#usesCursor = cursor !== undefined
+    if (!this.#reader.hasUnconfirmed) return
+    if (cursor !== undefined && cursor !== this.#cursor) return this.#redeliver()
+    this.#reader.confirm()
+    this.#resets = 0
   }
 
   async #perform(operation: InstanceOperation, client: HttpClient, signal: AbortSignal): Promise<InstanceReply> {
@@ -197,48 +235,57 @@ export class ConsumerInstance {
       throw new RestError(RestCode.ILLEGAL_STATE, 'The consumer instance has no subscription and no assignment')
     if (poll.isProbe === true) return { type, body: '[]' }
     const renderer = new RecordRenderer(format, client, this.#deps)
-    reader.confirm()
+    this.#confirm(poll)
     await Promise.all([reader.autoCommit(), this.#deps.save(reader.progress)])
     const isEnded = (): boolean => signal.aborted || this.#urgent > 0
     await this.#ready(isEnded)
-    await this.#fetch(poll.timeoutMs ?? timeoutMs, poll.bytesMax, isEnded)
+    await this.#fetch(poll.timeoutMs ?? timeoutMs, poll.bytesMax, signal, isEnded)
     // A position that `auto.offset.reset` chose must be stored before the client can depend on it.
     await this.#deps.save(reader.progress)
     // The records may have been fetched before a change of the ACLs, or for another address of the client.
-    for (const topic of new Set(reader.fetched.map((record) => record.topic)))
+    for (const { topic } of firstRecordsOf(reader.feed.records).values())
       authorize(this.#deps, client, 'Read', 'Topic', topic)
-    const texts = await renderer.renderFirst(reader.fetched, poll.bytesMax)
-    if (texts.length === 0 || signal.aborted) return { type, body: '[]' }
-    const revert = reader.deliver(texts.length)
+    const texts = await renderer.renderFirst(reader.feed.records, poll.bytesMax)
+    if (texts.length === 0 || signal.aborted) return { type, body: '[]', cursor: this.#cursor }
+    const count = texts.length
+    reader.deliver(count)
+    this.#cursor = randomUUID()
     const settle = (isDelivered: boolean): void => {
       this.#deliveredMs = this.#nowMs
-      if (isDelivered) this.#deps.counts.delivered.consumer += texts.length
-      else revert()
+      if (isDelivered) this.#deps.counts.delivered.consumer += count
+      else this.#redeliver()
     }
-    return { type, body: `[${texts.join(',')}]`, settle }
+    return { type, body: `[${texts.join(',')}]`, cursor: this.#cursor, settle }
   }
 
-  async #fetch(timeoutMs: number, bytesMax: number, isEnded: () => boolean): Promise<void> {
+  async #fetch(timeoutMs: number, bytesMax: number, signal: AbortSignal, isEnded: () => boolean): Promise<void> {
     const reader = this.#reader
     const { clients, scheduler } = this.#deps
     const isThrottled = (): boolean => clients.throttleMs(this.#options.client, 'fetch') > 0
-    const isOver = (): boolean => reader.fetched.length > 0 || isEnded()
+    const isOver = (): boolean => reader.feed.records.length > 0 || isEnded()
     const startedMs = this.#nowMs
     const deadlineMs = startedMs + Math.max(timeoutMs, this.#isFresh ? FIRST_POLL_MS : 0)
     while (!isOver()) {
       const stepMs = Math.max(0, Math.min(deadlineMs - this.#nowMs, STEP_MS))
-      await (isThrottled() ? Promise.all([reader.maintain(), sleep(scheduler, stepMs)]) : reader.fetch(stepMs))
+      await (isThrottled()
+        ? Promise.all([reader.maintain(), sleep(scheduler, stepMs)])
+        : reader.fetch(stepMs, bytesMax, signal))
       if (this.#nowMs >= deadlineMs) break
     }
     if (!isOver() && !isThrottled()) {
-      const fetch = (stepMs: number): Promise<boolean> => reader.fetch(stepMs).then(() => isOver() || isThrottled())
+      const fetch = (stepMs: number): Promise<boolean> =>
+        reader.fetch(stepMs, bytesMax, signal).then(() => isOver() || isThrottled())
       const ends = await this.#ends().catch(() => [])
       await fetchUntilEnds({ fetch, position: (one) => reader.position(one) }, { ends, startedMs }, scheduler)
     }
-    const bytes = reader.fetched.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
-    if (this.#isFresh && reader.fetched.length > 0 && bytes < bytesMax) {
+    const { records } = reader.feed
+    if (
+      this.#isFresh &&
+      records.length > 0 &&
+      records.reduce((sum, one) => sum + (one.value?.length ?? 0), 0) < bytesMax
+    ) {
       await sleep(scheduler, FIRST_POLL_LINGER_MS)
-      await reader.fetch(0)
+      await reader.fetch(0, bytesMax, signal)
     }
     this.#isFresh &&= !reader.isReady
   }

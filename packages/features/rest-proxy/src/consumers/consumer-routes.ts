@@ -70,7 +70,7 @@ const seekSchema = z
 const commitSchema = z.strictObject({
   offsets: z.array(partitionSchema.extend({ offset: integer(-1), metadata: z.string().nullish() })).nullish(),
 })
-const pollSchema = z.object({ timeout: limit, max_bytes: limit })
+const pollSchema = z.object({ timeout: limit, max_bytes: limit, cursor: z.string().max(100).optional() })
 
 export function consumerRoutes(deps: ProxyDeps, router: InstanceRouter): readonly ServiceRoute[] {
   const route = (
@@ -82,14 +82,15 @@ export function consumerRoutes(deps: ProxyDeps, router: InstanceRouter): readonl
     path: `${INSTANCE}${path}`,
     writes: method !== 'GET' || path === '/records',
     handle: async (context) => {
-      const { body = '', type = V2_TYPE } = await router.send(
-        context,
-        context.params['instance']!,
-        await operationOf(context),
-      )
+      const {
+        body = '',
+        type = V2_TYPE,
+        cursor,
+      } = await router.send(context, context.params['instance']!, await operationOf(context))
       // The length of a poll's response is unknown without polling.
       if (path === '/records' && context.request.method === 'HEAD')
         return { status: 200, type, body: Readable.from([]) }
+      if (cursor !== undefined) return { status: 200, type, body, headers: { 'kavka-cursor': cursor } }
       if (body !== '') return { status: 200, type, body }
       return path === '/offsets' ? jsonAnswer([]) : NO_CONTENT
     },
@@ -119,10 +120,10 @@ export function consumerRoutes(deps: ProxyDeps, router: InstanceRouter): readonl
       return { name: 'commit', offsets: offsets ?? null }
     }),
     route('GET', '/records', (context) => {
-      const { timeout, max_bytes: bytesMax = RESPONSE_BYTES_MAX } = queryOf(context, pollSchema)
+      const { timeout, cursor, max_bytes: bytesMax = RESPONSE_BYTES_MAX } = queryOf(context, pollSchema)
       const timeoutMs = timeout === undefined ? null : Math.min(timeout, WAIT_MS_MAX)
       const formats = formatsIn(context.request.header('accept'))
-      return { name: 'poll', timeoutMs, bytesMax, formats, isProbe: context.request.method === 'HEAD' }
+      return { name: 'poll', timeoutMs, bytesMax, formats, cursor, isProbe: context.request.method === 'HEAD' }
     }),
   ]
 }

@@ -4,11 +4,12 @@
  * stored, so a failure repeats records and never skips them.
  */
 import { Consumer, fetchCommitted } from '@kavka/client'
-import type { ConsumerRecord, KafkaClient, OffsetToCommit } from '@kavka/client'
+import type { KafkaClient, OffsetToCommit } from '@kavka/client'
 import type { HttpClient } from '@kavka/http'
+import { topicPartitionName as keyOf } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
-import { FETCH_PROPERTIES } from '../requests/fetch-properties.ts'
 import type { ProxyDeps } from '../requests/proxy-node.ts'
+import { FETCH_PROPERTIES, firstRecordsOf, RecordFeed } from '../requests/record-feed.ts'
 import type { InstanceSettings, Progress, Source } from './instance-state.ts'
 import { topicMatcher } from './topic-pattern.ts'
 
@@ -19,14 +20,12 @@ export interface ReaderOptions {
   readonly settings: InstanceSettings
 }
 
-const keyOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`
-
 export class GroupReader {
   readonly source: Source | null
   readonly #options: ReaderOptions
   readonly #consumer: Consumer
   /** Fetched but not delivered. */
-  #fetched: readonly ConsumerRecord[] = []
+  readonly feed: RecordFeed
   /** The first delivered offset that is not confirmed, by partition. */
   readonly #unconfirmed = new Map<string, number>()
   /** The delivered positions before the current rebalance or failover. Null while the group is stable. */
@@ -36,7 +35,7 @@ export class GroupReader {
   #generation = -1
   #committedText = ''
 
-  constructor(options: ReaderOptions, progress: Progress, deps: Pick<ProxyDeps, 'clients'>) {
+  constructor(options: ReaderOptions, progress: Progress, deps: Pick<ProxyDeps, 'clients' | 'readBudget'>) {
     const { source, topicIds, ...previous } = progress
     const { client, group, memberName, settings } = options
     this.source = source
@@ -56,6 +55,7 @@ export class GroupReader {
         'partition.assignment.strategy': 'range,roundrobin,cooperative-sticky,sticky',
       }),
     )
+    this.feed = new RecordFeed(this.#consumer, deps.readBudget)
     if (source === null) return
     if ('partitions' in source) {
       this.#consumer.assign(source.partitions)
@@ -88,11 +88,6 @@ export class GroupReader {
     return this.#unconfirmed.size > 0
   }
 
-  /** The records that the next poll returns. */
-  get fetched(): readonly ConsumerRecord[] {
-    return this.#fetched
-  }
-
   get progress(): Progress {
     const { generation, positions } = this.#previous ?? { generation: this.#generation, positions: this.#delivered() }
     return { source: this.source, generation, positions: this.#confirmed(positions), topicIds: [...this.#topicIds] }
@@ -109,24 +104,27 @@ export class GroupReader {
     this.#dropLost()
   }
 
-  /** Adds records to `fetched`. */
-  async fetch(timeoutMs: number): Promise<void> {
-    const records = await this.#consumer.poll(timeoutMs)
+  /** Adds records to the feed. */
+  async fetch(timeoutMs: number, bytesMax: number, signal: AbortSignal): Promise<void> {
+    await this.feed.fetch(timeoutMs, bytesMax, signal)
     this.#dropLost()
-    this.#fetched = [...this.#fetched, ...records]
     this.#rewindRecreatedTopics()
   }
 
-  /** Marks the first fetched records as delivered. Returns a function that reverts this if their response is lost. */
-  deliver(count: number): () => void {
-    const before = this.#fetched
-    this.#fetched = before.slice(count)
-    for (const record of before.slice(0, count))
-      if (!this.#unconfirmed.has(keyOf(record))) this.#unconfirmed.set(keyOf(record), record.offset)
-    return () => {
-      this.#fetched = before
-      this.#unconfirmed.clear()
+  /** Marks the first records of the feed as delivered. */
+  deliver(count: number): void {
+    for (const [key, { offset }] of firstRecordsOf(this.feed.take(count))) this.#unconfirmed.getOrInsert(key, offset)
+  }
+
+  /** Moves back to the first unconfirmed records, whose response was lost. */
+  redeliver(): void {
+    const previous = this.#previous
+    if (previous !== null) this.#previous = { ...previous, positions: this.#confirmed(previous.positions) }
+    for (const partition of this.assignment) {
+      const offset = this.#unconfirmed.get(keyOf(partition))
+      if (offset !== undefined) this.#seek({ ...partition, offset })
     }
+    this.#unconfirmed.clear()
   }
 
   confirm(): void {
@@ -140,7 +138,7 @@ export class GroupReader {
 
   #seek(position: OffsetToCommit): void {
     this.#consumer.seek(position, position.offset)
-    this.#fetched = this.#fetched.filter((record) => keyOf(record) !== keyOf(position))
+    this.feed.forget(position)
     this.#unconfirmed.delete(keyOf(position))
   }
 
@@ -180,6 +178,7 @@ export class GroupReader {
   /** Keeps the membership, so that another node can resume it. */
   abort(): void {
     this.#consumer.abort()
+    this.feed.close()
   }
 
   get #isMember(): boolean {
@@ -187,10 +186,9 @@ export class GroupReader {
   }
 
   #delivered(): readonly OffsetToCommit[] {
-    const next = new Map<string, number>()
-    for (const record of this.#fetched) if (!next.has(keyOf(record))) next.set(keyOf(record), record.offset)
+    const next = firstRecordsOf(this.feed.records)
     return this.assignment.flatMap(({ topic, partition }) => {
-      const offset = next.get(keyOf({ topic, partition })) ?? this.#consumer.position({ topic, partition })
+      const offset = next.get(keyOf({ topic, partition }))?.offset ?? this.#consumer.position({ topic, partition })
       return offset === null ? [] : [{ topic, partition, offset }]
     })
   }
@@ -218,14 +216,14 @@ export class GroupReader {
 
   /** The member loses its partitions without a revocation if the coordinator has expired it. */
   #dropLost(): void {
-    if (this.assignment.length === 0) this.#fetched = []
+    if (this.assignment.length === 0) this.feed.forget()
   }
 
   /** The assignors include eager ones, so a rebalance always revokes all partitions. */
   async #revoked(): Promise<void> {
     await this.autoCommit()
     this.#previous = { generation: this.#generation, positions: this.#delivered() }
-    this.#fetched = []
+    this.feed.forget()
   }
 
   async #assigned(partitions: readonly TopicPartition[]): Promise<void> {
@@ -240,7 +238,7 @@ export class GroupReader {
       isContinuous || kept.length === 0 ? [] : await fetchCommitted(this.kafka, this.#options.group, kept)
     for (const position of [...kept, ...committed]) this.#consumer.seek(position, position.offset)
     for (const key of this.#unconfirmed.keys()) if (!isContinuous || !owned.has(key)) this.#unconfirmed.delete(key)
-    this.#fetched = []
+    this.feed.forget()
     this.#previous = null
     this.#generation = generation
     this.#committedText = ''

@@ -13,6 +13,8 @@ export interface Poll {
   readonly formats: readonly Format[]
   /** Set for HEAD, which gets the status of a poll but neither confirms nor receives records. */
   readonly isProbe?: boolean
+  /** The cursor of the last response that the client has received. */
+  readonly cursor?: string | undefined
 }
 
 export type InstanceOperation =
@@ -41,7 +43,7 @@ export interface InstanceCall {
   readonly skipped: readonly number[]
 }
 
-/** Reports whether the records of a poll reached the HTTP client. */
+/** Reports whether the records of a poll reached the HTTP client. A reset can revoke the first report. */
 export interface DeliveryCall {
   readonly kind: 'delivery'
   readonly ticket: string

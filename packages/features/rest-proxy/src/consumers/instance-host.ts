@@ -25,6 +25,8 @@ interface Hosted {
   readonly freeSlot: () => void
   /** As last stored. */
   state: InstanceState
+  /** The last response with records, which can still be reported as lost. */
+  lastDelivery?: { readonly ticket: string; readonly settle: (isDelivered: boolean) => void }
 }
 
 const TICK_MS = 100
@@ -68,7 +70,9 @@ export class InstanceHost {
     if (operation.name === 'delete') return this.#delete(hosted, true).then(() => ({}))
     try {
       const { settle, ...reply } = await hosted.instance.run(operation, client, signal)
-      return settle === undefined ? reply : { ...reply, ticket: this.#awaitDelivery(settle) }
+      if (settle === undefined) return reply
+      hosted.lastDelivery = { ticket: this.#awaitDelivery(settle), settle }
+      return { ...reply, ticket: hosted.lastDelivery.ticket }
     } catch (error) {
       if (this.#isClosed || this.#hosted.get(key) !== hosted) return MISDIRECTED
       throw error
@@ -76,7 +80,10 @@ export class InstanceHost {
   }
 
   settle({ ticket, isDelivered }: Omit<DeliveryCall, 'kind'>): void {
-    this.#deliveries.get(ticket)?.(isDelivered)
+    const settle =
+      this.#deliveries.get(ticket) ??
+      this.#hosted.values().find(({ lastDelivery }) => lastDelivery?.ticket === ticket)?.lastDelivery?.settle
+    settle?.(isDelivered)
   }
 
   /** Stores the exact positions, so that a restart of this node repeats no records. */

@@ -69,6 +69,8 @@ export class InstanceRouter {
     try {
       return await (isLocal ? this.#host.run(call, signal) : this.#forward(target, call, signal))
     } catch (error) {
+      // A short lack of memory is no reason to move the instance to another node.
+      if (error instanceof RestError && error.errorCode === RestCode.NO_READ_MEMORY) throw error
       if (error instanceof HttpError && error.status === 429) return error
       if (!isLocal && error instanceof ClientError) return { isMisdirected: true }
       throw error
@@ -95,13 +97,14 @@ export class InstanceRouter {
   #reportDelivery(target: number, reply: PeerReply, { request }: ServiceContext): PeerReply {
     const { ticket } = reply
     if (ticket === undefined) return reply
-    const report = (): void => {
-      // An earlier release returns records for HEAD too.
-      const isDelivered = request.isAnswered() && request.method !== 'HEAD'
+    const send = (isDelivered: boolean): void => {
       const call: DeliveryCall = { kind: 'delivery', ticket, isDelivered }
       if (target === this.#deps.options.nodeId) this.#host.settle(call)
       else callPeer(this.#deps, target, call, { timeoutMs: 5_000 }).catch(() => {})
     }
+    // An earlier release returns records for HEAD too.
+    const report = (): void => send(request.isAnswered() && request.method !== 'HEAD')
+    request.onReset?.(() => send(false))
     if (request.signal.aborted) report()
     else request.signal.addEventListener('abort', report)
     return reply

@@ -7,11 +7,11 @@ import { sleep } from '@kavka/kernel'
 import * as z from 'zod'
 import { formatName } from '../formats/format.ts'
 import { RecordRenderer, renderUndecodable } from '../formats/record-renderer.ts'
-import { FETCH_PROPERTIES } from '../requests/fetch-properties.ts'
 import { findPartition, findTopic } from '../requests/find-topic.ts'
 import { authorize, clientOf } from '../requests/proxy-node.ts'
 import type { ProxyDeps } from '../requests/proxy-node.ts'
 import { offsetsAtTimes } from '../requests/read-positions.ts'
+import { FETCH_PROPERTIES, RecordFeed } from '../requests/record-feed.ts'
 import { numberText, queryOf, time } from '../requests/request-fields.ts'
 import { errorBodyOf, isTransient, RestCode, RestError } from '../requests/rest-error.ts'
 import { eventIdOf, offsetsIn } from './event-id.ts'
@@ -74,6 +74,7 @@ class TopicEvents {
   readonly #context: ServiceContext
   readonly #deps: ProxyDeps
   readonly #consumer: Consumer
+  readonly #feed: RecordFeed
   #topicId = ''
   /** The next offset to send, by partition. */
   #offsets: (number | undefined)[] = []
@@ -90,7 +91,11 @@ class TopicEvents {
       'isolation.level': query['isolation.level'],
     }
     this.#consumer = new Consumer(...deps.clients.argumentsFor(clientOf(context), 'fetch', properties))
-    context.signal.addEventListener('abort', () => this.#consumer.abort())
+    this.#feed = new RecordFeed(this.#consumer, deps.readBudget, () => context.request.closeIfStalled?.())
+    context.signal.addEventListener('abort', () => {
+      this.#consumer.abort()
+      this.#feed.close()
+    })
   }
 
   /** The consumer fetches only while the client reads, so a slow client costs no memory beyond the current fetches. */
@@ -105,7 +110,7 @@ class TopicEvents {
     for (let checkedMs = scheduler.monotonicMs(); !this.#context.signal.aborted;) {
       const throttleMs = clients.throttleMs(client, 'fetch')
       if (throttleMs > 0) await sleep(scheduler, Math.min(throttleMs, POLL_MS))
-      else yield* this.#render(await this.#consumer.poll(POLL_MS), renderer)
+      else yield* this.#nextPage(renderer)
       if (scheduler.monotonicMs() - checkedMs < TOPIC_CHECK_MS) continue
       checkedMs = scheduler.monotonicMs()
       renderer = new RecordRenderer(this.#query.format, client, this.#deps)
@@ -114,6 +119,15 @@ class TopicEvents {
         topic = await this.#follow(this.#eventId)
     }
     this.#context.signal.throwIfAborted()
+  }
+
+  /** A stream that has begun keeps waiting for memory. */
+  async *#nextPage(renderer: RecordRenderer): AsyncIterable<string> {
+    await this.#feed.fetch(POLL_MS, CHUNK_LENGTH, this.#context.signal).catch((error: unknown) => {
+      if (!(error instanceof RestError && error.errorCode === RestCode.NO_READ_MEMORY)) throw error
+    })
+    yield* this.#render(this.#feed.take(Infinity), renderer)
+    this.#feed.settle()
   }
 
   get #eventId(): string {

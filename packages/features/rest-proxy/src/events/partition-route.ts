@@ -1,15 +1,14 @@
 /** `GET /topics/T/partitions/P/records`: reads from an offset, without a group or an instance. */
 import { Consumer, offsetsAt, OffsetTime } from '@kavka/client'
-import type { ConsumerRecord } from '@kavka/client'
 import type { ServiceRoute } from '@kavka/http'
 import * as z from 'zod'
 import { formatName, formatsIn, mediaTypeOf } from '../formats/format.ts'
 import { RecordRenderer, RESPONSE_BYTES_MAX } from '../formats/record-renderer.ts'
-import { FETCH_PROPERTIES } from '../requests/fetch-properties.ts'
 import { findPartition, findTopic } from '../requests/find-topic.ts'
 import { authorize, clientOf } from '../requests/proxy-node.ts'
 import type { ProxyDeps } from '../requests/proxy-node.ts'
 import { fetchUntilEnds } from '../requests/read-positions.ts'
+import { FETCH_PROPERTIES, RecordFeed } from '../requests/record-feed.ts'
 import { limit, numberText, queryOf, WAIT_MS_MAX } from '../requests/request-fields.ts'
 import { RestCode, RestError } from '../requests/rest-error.ts'
 
@@ -48,11 +47,16 @@ export function partitionRoute(deps: ProxyDeps): ServiceRoute {
       const isolationLevel = query['isolation.level']
       const properties = { ...FETCH_PROPERTIES, 'auto.offset.reset': 'earliest', 'isolation.level': isolationLevel }
       const consumer = new Consumer(...deps.clients.argumentsFor(client, 'fetch', properties))
-      signal.addEventListener('abort', () => consumer.abort())
+      const feed = new RecordFeed(consumer, deps.readBudget)
+      using reading = new DisposableStack()
+      reading.defer(() => feed.close())
+      reading.defer(() => consumer.abort())
+      signal.addEventListener('abort', () => reading.dispose())
       consumer.assign([partition])
       consumer.seek(partition, query.offset)
-      let records: readonly ConsumerRecord[] = []
-      const fetch = async (timeoutMs: number): Promise<boolean> => (records = await consumer.poll(timeoutMs)).length > 0
+      const bytesMax = query.max_bytes ?? RESPONSE_BYTES_MAX
+      const fetch = (timeoutMs: number): Promise<boolean> =>
+        feed.fetch(timeoutMs, bytesMax, signal).then(() => feed.records.length > 0)
       const startedMs = deps.scheduler.monotonicMs()
       const hasRecords = await fetch(Math.min(Math.max(query.timeout ?? 1_000, WAIT_MS_MIN), WAIT_MS_MAX))
       if (!hasRecords && query.offset < end!) {
@@ -61,7 +65,7 @@ export function partitionRoute(deps: ProxyDeps): ServiceRoute {
         const read = { fetch, position: () => consumer.position(partition) ?? query.offset }
         await fetchUntilEnds(read, { ends: [{ ...partition, offset: offset! }], startedMs }, deps.scheduler)
       }
-      const texts = await renderer.renderFirst(records, query.max_bytes ?? RESPONSE_BYTES_MAX)
+      const texts = await renderer.renderFirst(feed.records, bytesMax)
       deps.counts.delivered.partition += texts.length
       return { status: 200, type: mediaTypeOf(format), body: `[${texts.join(',')}]` }
     },

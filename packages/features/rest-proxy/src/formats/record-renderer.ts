@@ -16,6 +16,10 @@ import { decoderFor, registryFor } from './schema-access.ts'
 /** A response stops growing at this size, even if `max_bytes` is larger. */
 export const RESPONSE_BYTES_MAX = 4 * 1024 * 1024
 
+const JSON_STARTS = new Set(Buffer.from('{["-0123456789tfn \t\r\n\uFEFF'))
+
+type Rendered = Result<string, string>
+
 /** Use a renderer for one response or batch only: it caches schemas, and with them the permission to read them. */
 export class RecordRenderer {
   readonly #format: Format
@@ -30,12 +34,16 @@ export class RecordRenderer {
    * `fields` are added to the JSON object. The error says why the record is not in the format. Throws if a schema is
    * denied or the registry is unavailable.
    */
-  async render(record: ConsumerRecord, fields: object = {}): Promise<Result<string, string>> {
-    let key = await this.#part(record, 'key')
+  render(record: ConsumerRecord, fields?: object): Rendered | Promise<Rendered> {
+    const [key, value] = [this.#part(record, 'key'), this.#part(record, 'value')]
+    if (!(key instanceof Promise || value instanceof Promise)) return this.#joined(record, key, value, fields)
+    return Promise.all([key, value]).then((parts) => this.#joined(record, parts[0], parts[1], fields))
+  }
+
+  #joined(record: ConsumerRecord, key: Rendered, value: Rendered, fields?: object): Rendered {
     // Native producers usually write plain strings as keys, whatever the format of the values.
     if (!key.ok && record.key![0] !== 0) key = textOf(record.key!)
     if (!key.ok) return failure(`the key ${key.error}`)
-    const value = await this.#part(record, 'value')
     if (!value.ok) return failure(`the value ${value.error}`)
     return success(objectOf(record, key.value, value.value, fields))
   }
@@ -50,7 +58,8 @@ export class RecordRenderer {
     for (const record of records) {
       bytes += (record.key?.length ?? 0) + (record.value?.length ?? 0)
       if (texts.length > 0 && (bytes > bytesMax || length > RESPONSE_BYTES_MAX)) break
-      const text = await this.render(record)
+      const rendered = this.render(record)
+      const text = rendered instanceof Promise ? await rendered : rendered
       if (!text.ok && texts.length > 0) break
       if (!text.ok) throw this.#undecodable(record, text.error)
       texts.push(text.value)
@@ -66,15 +75,21 @@ export class RecordRenderer {
     )
   }
 
-  async #part(record: ConsumerRecord, part: RecordPart): Promise<Result<string, string>> {
+  #part(record: ConsumerRecord, part: RecordPart): Rendered | Promise<Rendered> {
     const bytes = record[part]
     if (bytes === null || this.#format === 'binary') return success(base64Of(bytes))
     if (this.#format === 'text') return textOf(bytes)
     if (this.#format === 'json') {
+      // A failure of `JSON.parse` is slow, and most keys are plain words.
+      if (!JSON_STARTS.has(bytes[0]!)) return failure('is not JSON')
       const text = utf8Of(bytes)
       return text !== null && isJson(text) ? success(compact(text)) : failure('is not JSON')
     }
-    const decoding = (await this.#decoder!.decodePart(record, part))!
+    const decoding = this.#decoder!.decodePart(record, part)!
+    return decoding instanceof Promise ? decoding.then((one) => this.#decoded(one!)) : this.#decoded(decoding)
+  }
+
+  #decoded(decoding: NonNullable<Awaited<ReturnType<RecordDecoder['decodePart']>>>): Rendered {
     if (decoding.json !== null) return success(decoding.json)
     const { cause, schemaId, reason } = decoding
     if (cause === 'mismatch') return failure(`does not match schema ${schemaId} (${reason})`)
@@ -89,9 +104,14 @@ export function renderUndecodable(record: ConsumerRecord, error: string, fields:
   return JSON.stringify({ topic, ...detailsOf(record), ...fields, error, ...raw })
 }
 
-function objectOf(record: ConsumerRecord, key: string, value: string, fields: object): string {
-  const rest = JSON.stringify({ ...detailsOf(record), ...fields }).slice(1)
-  return `{"topic":${JSON.stringify(record.topic)},"key":${key},"value":${value},${rest}`
+/** A topic name has no characters that JSON escapes. */
+function objectOf(record: ConsumerRecord, key: string, value: string, fields?: object): string {
+  const { topic, partition, offset, timestamp, headers } = record
+  const rest =
+    fields === undefined && headers.length === 0
+      ? `"partition":${partition},"offset":${offset},"timestamp":${timestamp}}`
+      : JSON.stringify({ ...detailsOf(record), ...fields }).slice(1)
+  return `{"topic":"${topic}","key":${key},"value":${value},${rest}`
 }
 
 function detailsOf({ partition, offset, timestamp, headers }: ConsumerRecord): object {

@@ -3,14 +3,14 @@
  * session for each request whose jobs are not acknowledged yet.
  */
 import { KafkaClient, ShareMembership } from '@kavka/client'
-import type { SharePartition } from '@kavka/client'
+import type { DecodeLimit, SharePartition } from '@kavka/client'
 import type { HttpClient } from '@kavka/http'
 import { sleep } from '@kavka/kernel'
 import type { ConsumerSlots } from '../requests/consumer-slots.ts'
 import { findTopic } from '../requests/find-topic.ts'
 import type { ProxyDeps } from '../requests/proxy-node.ts'
 import { JobSession } from './job-session.ts'
-import type { Job } from './job-session.ts'
+import type { AcquiredJobs, Job } from './job-session.ts'
 
 export interface QueueOptions {
   readonly client: HttpClient
@@ -26,6 +26,14 @@ export interface Wanted {
   readonly recordsMax: number
   readonly timeoutMs: number
   readonly signal: AbortSignal
+  /** Limits the jobs that are decoded at once. */
+  readonly limit: DecodeLimit
+}
+
+export interface TakenJobs {
+  readonly jobs: readonly Job[]
+  /** The acquired jobs beyond the limit. */
+  readonly rest: readonly AcquiredJobs[]
 }
 
 interface Pooled {
@@ -76,11 +84,11 @@ export class JobQueue {
     return this.#pool.get(id)?.session ?? null
   }
 
-  async take(wanted: Wanted): Promise<{ readonly session: JobSession; readonly jobs: readonly Job[] }> {
+  async take(wanted: Wanted): Promise<TakenJobs & { readonly session: JobSession }> {
     const pooled = this.#freeSession()
     pooled.isTaking = true
     try {
-      return { session: pooled.session, jobs: await this.#acquire(pooled.session, wanted) }
+      return { session: pooled.session, ...(await this.#acquire(pooled.session, wanted)) }
     } catch (error) {
       // This frees the slot, and releases any jobs that were acquired before the error.
       if (this.#pool.has(pooled.session.id)) this.#closeSession(pooled)
@@ -129,10 +137,12 @@ export class JobQueue {
   }
 
   /** Reads every partition, whatever the assignment, because a worker may reach only this node. */
-  async #acquire(session: JobSession, { recordsMax, timeoutMs, signal }: Wanted): Promise<readonly Job[]> {
+  async #acquire(session: JobSession, { recordsMax, timeoutMs, signal, limit }: Wanted): Promise<TakenJobs> {
     const { scheduler, clients } = this.#deps
     const startMs = scheduler.monotonicMs()
     const jobs: Job[] = []
+    const rest: AcquiredJobs[] = []
+    let count = 0
     const isAssigned = (topicId: string, partition: number): boolean =>
       this.#membership.assignment.some((topic) => topic.topicId === topicId && topic.partitions.includes(partition))
     // The first round does not wait, so that it collects the available jobs of all leaders.
@@ -144,24 +154,28 @@ export class JobQueue {
       const leaders = hasJoined ? known : []
       let isComplete = leaders.length > 0
       for (const [brokerId, partitions] of leaders) {
-        if (jobs.length >= recordsMax || signal.aborted || (jobs.length > 0 && !isFirst)) break
+        if (count >= recordsMax || signal.aborted || (count > 0 && !isFirst)) break
         const leftMs = Math.min(startMs + timeoutMs - scheduler.monotonicMs(), ROTATION_MS / leaders.length)
         const waitMs = !this.#hasStarted ? LOAD_WAIT_MS : isFirst ? 0 : Math.max(0, Math.ceil(leftMs))
         const acquired = await session.acquire(brokerId, partitions, {
-          recordsMax: recordsMax - jobs.length,
+          recordsMax: recordsMax - count,
           waitMs,
           isAssigned,
         })
-        jobs.push(...acquired.jobs)
+        for (const one of acquired.jobs) {
+          for (const job of await session.decode(one, limit)) jobs.push(job)
+          if (one.records.count > 0) rest.push(one)
+        }
+        count = rest.reduce((sum, { records }) => sum + records.count, jobs.length)
         isComplete &&= acquired.isComplete
       }
       const elapsedMs = scheduler.monotonicMs() - startMs
       this.#hasStarted ||= isComplete || (hasJoined && elapsedMs >= START_WAIT_MS)
       const limitMs = this.#hasStarted || isThrottled ? timeoutMs : Math.max(timeoutMs, START_WAIT_MS)
-      if (jobs.length > 0 || elapsedMs >= limitMs) break
+      if (count > 0 || elapsedMs >= limitMs) break
       if (!isComplete) await sleep(scheduler, RETRY_MS)
     }
-    return jobs
+    return { jobs, rest }
   }
 
   async #leaders(kafka: KafkaClient): Promise<readonly (readonly [number, readonly SharePartition[]])[]> {

@@ -1,7 +1,7 @@
 /** The routes below `/share-groups`, with which a stateless worker takes and acknowledges jobs. */
 import { AcknowledgeType, ClientError } from '@kavka/client'
 import type { HttpAnswer, HttpClient, ServiceContext, ServiceRoute } from '@kavka/http'
-import { every } from '@kavka/kernel'
+import { every, sleep } from '@kavka/kernel'
 import type { TimerHandle } from '@kavka/kernel'
 import * as z from 'zod'
 import { formatName } from '../formats/format.ts'
@@ -23,7 +23,7 @@ import { RestCode, RestError } from '../requests/rest-error.ts'
 import { JobQueue } from './job-queue.ts'
 import type { QueueDeps, QueueOptions } from './job-queue.ts'
 import { LOCK_LOST } from './job-session.ts'
-import type { Acknowledgement } from './job-session.ts'
+import type { Acknowledgement, Job } from './job-session.ts'
 import { parseReceipt, receiptText } from './receipt.ts'
 
 /** Forwarded to the node that holds the session. The reply is the result of `JobSession.acknowledge`. */
@@ -36,6 +36,8 @@ export interface AcknowledgeCall {
 }
 
 const JOBS_MAX = 500
+/** Releasing a job would use up a delivery attempt, so a response with more decoded bytes than this is streamed. */
+const PAGE_BYTES = 1024 * 1024
 const EXPIRY_CHECK_MS = 1_000
 const FORWARD_TIMEOUT_MS = 15_000
 const TYPES = {
@@ -111,7 +113,7 @@ export class Jobs {
   }
 
   async #take(context: ServiceContext): Promise<HttpAnswer> {
-    const { request, signal } = context
+    const { request, signal, memory } = context
     const client = clientOf(context)
     const group = checked(groupName, context.params['group'], 'group')
     const body = await bodyOf(context, takeSchema)
@@ -119,25 +121,53 @@ export class Jobs {
     authorize(this.#deps, client, 'Read', 'Group', group)
     for (const topic of topics) authorize(this.#deps, client, 'Read', 'Topic', topic)
     const renderer = new RecordRenderer(body.format, client, this.#deps)
-    const wanted = { recordsMax: body.max_records, timeoutMs: Math.min(body.timeout ?? 1_000, WAIT_MS_MAX), signal }
-    const { session, jobs } = await this.#queueFor({ client, group, topics }).take(wanted)
+    // Acquired jobs cannot wait for memory, so the request waits first. It holds nothing while it waits for jobs.
+    await memory.reserve(2 * PAGE_BYTES, signal)
+    memory.resize(0)
+    const pageLimit = () => ({ bytesLeft: PAGE_BYTES, recordBytesMax: memory.recordBytesMax })
+    const timeoutMs = Math.min(body.timeout ?? 1_000, WAIT_MS_MAX)
+    const wanted = { recordsMax: body.max_records, timeoutMs, signal, limit: pageLimit() }
+    const { session, jobs, rest } = await this.#queueFor({ client, group, topics }).take(wanted)
+    const deliveries = jobs.map(({ delivery }) => delivery)
     let isRendered = false
+    // The locks of jobs that were never decoded expire.
     const settle = (): void => {
-      if (isRendered && request.isAnswered()) this.#deps.counts.delivered.jobs += jobs.length
-      else void session.acknowledge(jobs.map(({ delivery }) => ({ delivery, type: AcknowledgeType.RELEASE })))
+      if (isRendered && request.isAnswered()) this.#deps.counts.delivered.jobs += deliveries.length
+      else void session.acknowledge(deliveries.map((delivery) => ({ delivery, type: AcknowledgeType.RELEASE })))
     }
     if (request.signal.aborted) settle()
     else request.signal.addEventListener('abort', settle)
-    const texts: string[] = []
-    for (const { delivery, record } of jobs) {
-      const receipt = receiptText({ nodeId: this.#deps.options.nodeId, sessionId: session.id, delivery })
-      const fields = { delivery_count: record.deliveryCount, receipt }
-      const text = await renderer.render(record, fields)
-      texts.push(text.ok ? text.value : renderUndecodable(record, text.error, fields))
+    const render = async (page: readonly Job[]): Promise<string> => {
+      const texts: string[] = []
+      for (const { delivery, record } of page) {
+        const receipt = receiptText({ nodeId: this.#deps.options.nodeId, sessionId: session.id, delivery })
+        const fields = { delivery_count: record.deliveryCount, receipt }
+        const text = await renderer.render(record, fields)
+        texts.push(text.ok ? text.value : renderUndecodable(record, text.error, fields))
+      }
+      const text = texts.join(',')
+      memory.resize(rest.reduce((sum, { records }) => sum + records.retainedBytes, 2 * (PAGE_BYTES + text.length)))
+      return text
     }
-    isRendered = true
-    const lockTimeoutMs = jobs.length === 0 ? null : session.lockTimeoutMs
-    return { status: 200, type: JSON_TYPE, body: `{"jobs":[${texts.join(',')}],"lock_timeout_ms":${lockTimeoutMs}}` }
+    const start = `{"jobs":[${await render(jobs)}`
+    const end = `],"lock_timeout_ms":${jobs.length === 0 ? null : session.lockTimeoutMs}}`
+    isRendered = rest.length === 0
+    if (isRendered) return { status: 200, type: JSON_TYPE, body: start + end }
+    const { scheduler } = this.#deps
+    async function* chunks(): AsyncIterable<string> {
+      yield start
+      for (const acquired of rest) {
+        while (acquired.records.count > 0) {
+          await sleep(scheduler, 0)
+          const page = await session.decode(acquired, pageLimit())
+          for (const { delivery } of page) deliveries.push(delivery)
+          if (page.length > 0) yield `,${await render(page)}`
+        }
+      }
+      isRendered = true
+      yield end
+    }
+    return { status: 200, type: JSON_TYPE, body: chunks() }
   }
 
   async #acknowledge(context: ServiceContext): Promise<HttpAnswer> {

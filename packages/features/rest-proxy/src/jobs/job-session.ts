@@ -3,14 +3,29 @@
  * that no worker has asked for would stay locked and use up a delivery attempt.
  */
 import { randomUUID } from 'node:crypto'
-import { AcknowledgeType, BrokerError, isRetriable, readAcquired, ShareSession, throwUnlessNone } from '@kavka/client'
-import type { KafkaClient, SharePartition, ShareRecord } from '@kavka/client'
+import {
+  AcknowledgeType,
+  AcquiredRecords,
+  BrokerError,
+  isRetriable,
+  ShareSession,
+  throwUnlessNone,
+} from '@kavka/client'
+import type { DecodeLimit, KafkaClient, SharePartition, ShareRecord } from '@kavka/client'
 import { ErrorCode, errorRow } from '@kavka/protocol'
 import { Mutex } from '../requests/mutex.ts'
 
 export interface Job {
   readonly delivery: number
   readonly record: ShareRecord
+}
+
+/** The jobs of one partition. They stay compressed until `JobSession.decode`. */
+export interface AcquiredJobs {
+  readonly brokerId: number
+  readonly partition: SharePartition
+  readonly records: AcquiredRecords
+  readonly expiresMs: number
 }
 
 export interface Acknowledgement {
@@ -64,7 +79,7 @@ export class JobSession {
     brokerId: number,
     partitions: readonly SharePartition[],
     { recordsMax, waitMs, isAssigned }: Acquisition,
-  ): Promise<{ readonly jobs: readonly Job[]; readonly isComplete: boolean }> {
+  ): Promise<{ readonly jobs: readonly AcquiredJobs[]; readonly isComplete: boolean }> {
     return this.#mutex.run(async () => {
       const session = this.#sessions.getOrInsertComputed(brokerId, () => new ShareSession())
       try {
@@ -83,7 +98,7 @@ export class JobSession {
         throwUnlessNone(response.errorCode, response.errorMessage)
         session.advance()
         this.lockTimeoutMs = response.acquisitionLockTimeoutMs
-        const jobs: Job[] = []
+        const jobs: AcquiredJobs[] = []
         let isComplete = true
         for (const { topicId, partitions: results } of response.responses) {
           for (const result of results) {
@@ -97,12 +112,11 @@ export class JobSession {
               throwUnlessNone(result.errorCode, result.errorMessage)
             isComplete &&= result.errorCode === ErrorCode.NONE
             if (partition === undefined || result.errorCode !== ErrorCode.NONE) continue
-            const { records, gaps } = readAcquired(partition, result)
-            for (const offset of gaps) session.acknowledge(partition, offset, AcknowledgeType.GAP)
-            jobs.push(...records.map((record) => this.#lock(brokerId, partition, record)))
+            const records = new AcquiredRecords(partition, result)
+            if (records.count > 0)
+              jobs.push({ brokerId, partition, records, expiresMs: this.#nowMs + this.lockTimeoutMs })
           }
         }
-        if (session.hasAcknowledged) await this.#sendAcknowledgements(brokerId, session)
         return { jobs, isComplete }
       } catch (error) {
         this.#lose(brokerId)
@@ -112,13 +126,36 @@ export class JobSession {
     })
   }
 
+  /** Returns the next jobs, which can be acknowledged from then on. */
+  async decode(
+    { brokerId, partition, records: acquired, expiresMs }: AcquiredJobs,
+    limit: DecodeLimit,
+  ): Promise<readonly Job[]> {
+    const { records, gaps } = acquired.take(limit)
+    const jobs = records.map((record) => {
+      const delivery = ++this.#deliveries
+      this.#locks.set(delivery, { brokerId, partition, offset: record.offset, expiresMs })
+      return { delivery, record }
+    })
+    if (gaps.length === 0) return jobs
+    await this.#mutex.run(async () => {
+      const session = this.#sessions.get(brokerId)
+      if (session === undefined) return
+      for (const offset of gaps) session.acknowledge(partition, offset, AcknowledgeType.GAP)
+      await this.#sendAcknowledgements(brokerId, session).catch(() => this.#lose(brokerId))
+    })
+    return jobs
+  }
+
   /** Resolves with null for each acknowledgement that the broker has stored, and otherwise with the reason. */
   acknowledge(acknowledgements: readonly Acknowledgement[]): Promise<readonly (string | null)[]> {
     return this.#mutex.run(async () => {
       const errors = new Map<number, string | null>()
       const held = acknowledgements.flatMap((one) => {
         const lock = this.#locks.get(one.delivery)
-        return lock === undefined || lock.expiresMs <= this.#nowMs ? [] : [{ ...one, lock }]
+        return lock === undefined || lock.expiresMs <= this.#nowMs || !this.#sessions.has(lock.brokerId)
+          ? []
+          : [{ ...one, lock }]
       })
       for (const [brokerId, ofBroker] of Map.groupBy(held, ({ lock }) => lock.brokerId)) {
         const session = this.#sessions.get(brokerId)!
@@ -145,13 +182,6 @@ export class JobSession {
 
   get #nowMs(): number {
     return this.kafka.scheduler.monotonicMs()
-  }
-
-  #lock(brokerId: number, partition: SharePartition, record: ShareRecord): Job {
-    const delivery = ++this.#deliveries
-    const expiresMs = this.#nowMs + this.lockTimeoutMs
-    this.#locks.set(delivery, { brokerId, partition, offset: record.offset, expiresMs })
-    return { delivery, record }
   }
 
   /** Resolves with a function that returns the error of a partition. */

@@ -10,6 +10,7 @@ import { errorBodyOf, RestError } from './rest-error.ts'
 export interface PeerReply {
   readonly body?: string
   readonly type?: string
+  readonly cursor?: string
   /** The caller must report with this ticket whether the body reached the HTTP client. */
   readonly ticket?: string
   /** The consumer instance runs on another node, or this node is stopping. */
