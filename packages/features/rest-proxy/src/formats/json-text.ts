@@ -5,6 +5,9 @@
 const [QUOTE, BACKSLASH, COMMA, COLON, OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT, SPACE] =
   Buffer.from('"\\,:[]{} ')
 
+/** Matches every text with white space between its tokens, and a few others. It is faster than a scan. */
+const MAY_HAVE_SPACE = /[\t\n\r]|[,:{}[\]] | [,:{}[\]]|^ | $/
+
 /** The text of each member of an object, by name. */
 export function membersOf(object: string): ReadonlyMap<string, string> {
   const parts = partsOf(object)
@@ -34,6 +37,7 @@ export function partsOf(container: string): readonly string[] {
 
 /** Removes the white space between tokens, so that the result has no line breaks. */
 export function compact(json: string): string {
+  if (!MAY_HAVE_SPACE.test(json)) return json
   let result = ''
   let start = 0
   for (let index = 0; index < json.length; index++) {

@@ -112,7 +112,8 @@ export class RecordFeed {
     if (limit.bytesLeft <= 0) return
     this.#isPolling = true
     const records = await this.#consumer.poll(timeoutMs, limit).finally(() => (this.#isPolling = false))
-    this.#set(this.#records.concat(records))
+    this.#records = this.#records.concat(records)
+    this.#recordBytes += records.reduce((sum, record) => sum + memoryOf(record), 0)
   }
 
   #set(records: readonly ConsumerRecord[]): void {
