@@ -1,2 +1,3 @@
+export { heldBackPartitions, type HeldBack } from './held-back.ts'
 export type { OffsetRange } from './range-reader.ts'
 export { RecordScan, type ScanMemory, type ScanPlan } from './record-scan.ts'
