@@ -11,7 +11,7 @@ interface Decimal {
 
 const NUMBER = /^(-?\d{1,80})(?:\.(\d{1,80}))?(?:e([+-]?\d{1,3}))?$/i
 const DATE = /^\d{4}-\d\d-\d\d$/
-const DATE_TIME = /^(\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d)?)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)?$/
+const DATE_TIME = /^(\d{4}-\d\d-\d\d[T ]\d\d:\d\d(?::\d\d)?)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)?$/
 const DAY_MS = 86_400_000
 
 export function comparatorOf(operand: string, isQuoted: boolean): Comparator {
@@ -27,7 +27,9 @@ export function comparatorOf(operand: string, isQuoted: boolean): Comparator {
         : compare(epochUnitsIn(text), number)
   }
   const time = timeIn(operand)
-  return time === null ? asText : (text) => compare(timeIn(text), time) ?? asText(text)
+  if (time === null) return asText
+  const zone = DATE_TIME.exec(operand)![3]
+  return (text) => compare(timeIn(text, zone), time) ?? asText(text)
 }
 
 function orderOf<Value extends string | number | bigint>(left: Value, right: Value): number {
@@ -45,10 +47,10 @@ function numberIn(text: string): Decimal | null {
   return whole === undefined ? null : { digits: BigInt(whole + fraction), scale: fraction.length - Number(exponent) }
 }
 
-/** Seconds since the epoch. A time without an offset is read as UTC. */
-function timeIn(text: string): Decimal | null {
-  const [, local, fraction = '', zone = 'Z'] = DATE_TIME.exec(text) ?? []
-  const ms = local === undefined ? Number.NaN : Date.parse(local + zone)
+/** Seconds since the epoch. A time without an offset has `defaultZone`. */
+function timeIn(text: string, defaultZone = 'Z'): Decimal | null {
+  const [, local, fraction = '', zone = defaultZone] = DATE_TIME.exec(text) ?? []
+  const ms = local === undefined ? Number.NaN : Date.parse(local.replace(' ', 'T') + zone)
   if (Number.isNaN(ms)) return null
   return { digits: BigInt(ms / 1_000) * 10n ** BigInt(fraction.length) + BigInt(fraction), scale: fraction.length }
 }

@@ -1,6 +1,7 @@
 /** Parses the filter language of record searches; docs/reference/http-api.md describes it. */
-import { failure, parseDate, success } from '@kavka/kernel'
+import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
+import { timeIn } from './filter-time.ts'
 
 export type Operator = '=' | '!=' | '<' | '<=' | '>' | '>=' | 'contains'
 
@@ -33,6 +34,8 @@ interface Token {
 /** Limits both the recursion depth and the number of passes over each record. */
 const TOKENS_MAX = 100
 const TOKEN = /\s*(?:(!=|<=|>=|==|[=<>()])|"((?:[^"\\]|\\.)*)"|((?:[^\s=<>()"!]|!(?!=))+))/suy
+const DATE = /^\d{4}-\d\d-\d\d$/
+const TIME_OF_DAY = /^\d\d?:\d/
 const OPERATORS: readonly Operator[] = ['=', '!=', '<', '<=', '>', '>=', 'contains']
 
 class FilterError extends Error {
@@ -41,9 +44,10 @@ class FilterError extends Error {
   }
 }
 
-export function parseFilter(text: string): Result<Filter, string> {
+/** `timeZone` applies to times without an offset. The default is the zone of the process. */
+export function parseFilter(text: string, timeZone?: string): Result<Filter, string> {
   try {
-    return success(new Parser(tokensOf(text.trimEnd())).parse())
+    return success(new Parser(tokensOf(text.trimEnd()), timeZone).parse())
   } catch (error) {
     if (error instanceof FilterError) return failure(error.message)
     throw error
@@ -68,9 +72,11 @@ function tokensOf(text: string): Token[] {
 
 class Parser {
   readonly #tokens: readonly Token[]
+  readonly #timeZone: string | undefined
   #index = 0
 
-  constructor(tokens: readonly Token[]) {
+  constructor(tokens: readonly Token[], timeZone: string | undefined) {
+    this.#timeZone = timeZone
     this.#tokens = tokens
   }
 
@@ -118,17 +124,35 @@ class Parser {
     const operator = OPERATORS.find((one) => this.#accept(one))
     if (operator === undefined) return { kind: 'text', text: subject.text }
     const field = fieldOf(subject)
-    const { kind, text, column } = this.#literal('a value')
+    const { kind, text, column } = this.#operand()
     const isQuoted = kind === 'quoted'
     if (!isQuoted && text.startsWith("'")) throw new FilterError('use double quotes, not single quotes', column)
     if (!isQuoted && text === 'null') {
       if (operator !== '=' && operator !== '!=') throw new FilterError('null requires = or !=', column)
       return { kind: 'comparison', field, operator, operand: null, isQuoted }
     }
-    if ('path' in field || 'name' in field) return { kind: 'comparison', field, operator, operand: text, isQuoted }
-    const number = field.kind === 'timestamp' && /^\d{4}-/.test(text) ? parseDate(text) : Number(text)
-    if (Number.isNaN(number)) throw new FilterError(`${field.kind} requires a number`, column)
-    return { kind: 'comparison', field, operator, operand: String(number), isQuoted: false }
+    if ('path' in field || 'name' in field) {
+      const iso = isQuoted || operator === 'contains' ? null : timeIn(text, this.#timeZone)?.iso
+      return { kind: 'comparison', field, operator, operand: iso ?? text, isQuoted }
+    }
+    if (!Number.isNaN(Number(text))) return numeric(field, operator, Number(text))
+    if (field.kind !== 'timestamp') throw new FilterError(`${field.kind} requires a number`, column)
+    const time = timeIn(text, this.#timeZone)
+    if (time === null || operator === 'contains')
+      throw new FilterError('compare timestamp with a valid time, such as timestamp >= 2026-12-31 12:00', column)
+    if (operator !== '=' && operator !== '!=') return numeric(field, operator, time.startMs)
+    // Hardly any record has the first millisecond of a minute, so `=` means the whole minute.
+    const part: Filter = { kind: 'and', parts: [numeric(field, '>=', time.startMs), numeric(field, '<', time.endMs)] }
+    return operator === '=' ? part : { kind: 'not', part }
+  }
+
+  /** A date and the time of day after it are one value, as the console shows them. */
+  #operand(): Token {
+    const token = this.#literal('a value')
+    const { kind, text } = this.#next
+    if (token.kind !== 'word' || kind !== 'word' || !DATE.test(token.text) || !TIME_OF_DAY.test(text)) return token
+    this.#index++
+    return { ...token, text: `${token.text} ${text}` }
   }
 
   #literal(expected: string): Token {
@@ -137,6 +161,10 @@ class Parser {
     this.#index++
     return token
   }
+}
+
+function numeric(field: Field, operator: Operator, number: number): Comparison {
+  return { kind: 'comparison', field, operator, operand: String(number), isQuoted: false }
 }
 
 function fieldOf({ text, column }: Token): Field {

@@ -14,7 +14,7 @@ const record = {
 }
 
 function matches(text: string, value: Buffer | null = record.value): boolean | string {
-  const filter = parseFilter(text)
+  const filter = parseFilter(text, 'Asia/Tokyo')
   return filter.ok ? predicateOf(filter.value)({ ...record, value }) : filter.error
 }
 
@@ -37,6 +37,13 @@ test.each([
   ['offset >= 40 or partition = 0 and offset = 0', true],
   ['not (offset = 40 or offset = 41)', false],
   ['timestamp > 2026-01-01T00:00Z', true],
+  ['timestamp = 2026-01-02T09:00', true],
+  ['timestamp >= 2026-01-02 9:00 and timestamp < "2026-01-02 09:00:00.001"', true],
+  ['timestamp > 2026-01-02 08:59 A-1042', true],
+  ['timestamp = 2026-01-02 00:00Z and timestamp = 2026-01-02 01:00+0100', true],
+  ['timestamp = 2026-01-02 and timestamp = 2026-01 and timestamp > 2026-01-02', true],
+  ['timestamp = 2026-01-02 08:59', false],
+  ['timestamp != 2026-01-02', false],
 ])('%s is %s', (text, expected) => {
   expect(matches(text)).toBe(expected)
 })
@@ -49,6 +56,8 @@ test.each([
   ['a "b', 'column 3: the closing quote is missing'],
   ['size > 1', 'column 1: unknown field size'],
   ['offset > x', 'column 10: offset requires a number'],
+  ['timestamp > 2026-02-30', 'column 13: compare timestamp with a valid time'],
+  ['timestamp > 2026-02-03 25:00', 'column 13: compare timestamp with a valid time'],
   ['('.repeat(1_000), 'more than 100'],
 ])('an invalid filter is rejected: %#', (text, message) => {
   expect(matches(text)).toContain(message)
@@ -60,6 +69,9 @@ test.each([
   ['value.amount > 1234567890.123456788', '{"amount":1234567890.123456789}', true],
   ['value.at > 2026-12-31T12:00Z', '{"at":"2026-12-31T12:00:00.000001Z"}', true],
   ['value.at = 2026-12-31T13:00+01:00', '{"at":"2026-12-31T12:00:00.000Z"}', true],
+  ['value.at = 2026-12-31 21:00', '{"at":"2026-12-31T12:00:00.000Z"}', true],
+  ['value.at = 2026-12-31T21:00', '{"at":"2026-12-31 21:00:00"}', true],
+  ['value contains 2026-12-31 21:00', 'at 2026-12-31 21:00:07', true],
   ['value.at >= 2026-12-31', '{"at":"2026-12-31T00:00:00.000Z"}', true],
   ['value.at = 1001 and value.day = 1', '{"at":"1970-01-01T00:00:01.001Z","day":"1970-01-02"}', true],
   ['value = 42 and value > 41 and value = 0x0000002a', '\0\0\0*', true],
