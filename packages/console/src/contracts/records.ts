@@ -26,7 +26,13 @@ const record = z.object({
   key: payload.nullable(),
   value: payload.nullable(),
   headers: z.array(z.object({ key: z.string(), value: payload.nullable() })),
+  transaction: z
+    .enum(['aborted', 'pending'])
+    .optional()
+    .describe('Only with read_uncommitted. A pending record is in or behind an open transaction'),
 })
+
+const heldBackPartition = z.object({ partition: z.number(), lastStableOffset: z.number(), records: z.number() })
 
 const progress = z.object({
   scannedRecords: z.number(),
@@ -34,11 +40,19 @@ const progress = z.object({
   matched: z.number(),
   /** From 0 to 1. */
   fraction: z.number(),
+  heldBack: z.array(heldBackPartition).describe('The newer records that an open transaction hides'),
 })
 
 const recordEvent = z.discriminatedUnion('type', [
-  z.object({ type: z.literal('records'), records: z.array(record) }),
-  progress.extend({ type: z.literal('progress') }),
+  z.object({
+    type: z.literal('records'),
+    records: z.array(record),
+    isAfterGap: z.boolean().optional().describe('The tail skipped records before these'),
+  }),
+  progress.extend({
+    type: z.literal('progress'),
+    skipped: z.number().optional().describe('The offsets that the tail has skipped in total'),
+  }),
   /** Pass `cursor` to continue the scan. It is null when no records are left. */
   progress.extend({ type: z.literal('done'), cursor: z.string().nullable() }),
 ])
@@ -48,18 +62,28 @@ const partitionList = z
   .regex(/^\d{1,9}(,\d{1,9})*$/, 'Expected partition numbers separated by commas')
   .optional()
 
+const isolation = z.enum(['read_uncommitted', 'read_committed']).default('read_committed')
+
 function scanQuery(limitDefault: number, limitMax: number) {
   return z.object({
     from: position.default('newest').describe('newest (backward), or forward from start, an offset, -N or @TIME'),
+    until: position.optional().describe('Omit the records from this offset or @TIME on'),
     partitions: partitionList,
+    ranges: z
+      .string()
+      .regex(/^\d{1,9}:\d{1,15}-\d{1,15}(,\d{1,9}:\d{1,15}-\d{1,15})*$/, 'Expected PARTITION:FIRST-LAST,...')
+      .optional()
+      .describe('Read only these offsets, one range per partition: 0:10-19,1:5-7'),
     filter: z.string().max(2_000).optional(),
+    timeZone: z.string().max(64).optional().describe('For times without an offset in the filter. Default: UTC'),
     limit: z.coerce.number().int().min(1).max(limitMax).default(limitDefault),
     cursor: z.string().optional(),
-    isolation: z.enum(['read_uncommitted', 'read_committed']).default('read_uncommitted'),
+    isolation,
   })
 }
 
 const recordQuery = scanQuery(50, 1_000)
+const tailQuery = recordQuery.pick({ partitions: true, filter: true, timeZone: true, isolation: true })
 const recordPage = progress.extend({ records: z.array(record), cursor: z.string().nullable() })
 
 /** A string is UTF-8 text. A payload of a browsed record can be sent as it is, unless it is truncated. */
@@ -83,7 +107,10 @@ const newRecord = z.object({
   value: newPart,
   headers: z.array(z.object({ key: z.string(), value: newPayload })).optional(),
 })
-const producedRecord = z.object({ partition: z.number(), offset })
+const recordPosition = z.object({ partition: z.number(), offset })
+const producedRecord = recordPosition.extend({
+  positions: z.array(recordPosition).optional().describe('All positions, if a tombstone went to several partitions'),
+})
 
 const params = topicParams
 export const listRecords = {
@@ -107,7 +134,7 @@ export const tailRecords = {
   path: '/topics/:topic/records/tail',
   summary: 'Follow new records',
   params,
-  query: recordQuery.pick({ partitions: true, filter: true, isolation: true }),
+  query: tailQuery,
   event: recordEvent,
 } as const
 export const exportRecords = {
@@ -125,6 +152,7 @@ export const getRecord = {
   path: '/topics/:topic/partitions/:partition/records/:offset',
   summary: 'Read one record in full',
   params: params.extend({ partition: z.coerce.number().pipe(int32), offset: z.coerce.number().pipe(offset) }),
+  query: z.object({ isolation }),
   response: record,
 } as const
 export const produceRecord = {
@@ -142,6 +170,8 @@ export type BrowsedRecord = z.infer<typeof record>
 export type ScanProgress = z.infer<typeof progress>
 export type RecordEvent = z.infer<typeof recordEvent>
 export type RecordQuery = z.infer<typeof recordQuery>
+export type TailQuery = z.infer<typeof tailQuery>
+export type HeldBackPartition = z.infer<typeof heldBackPartition>
 export type RecordPage = z.infer<typeof recordPage>
 export type NewPayload = z.infer<typeof newPayload>
 export type SchemaPayload = z.infer<typeof schemaPayload>

@@ -4,6 +4,7 @@ import type { Route, RouteContext } from '@kavka/http'
 import { RecordScan } from '@kavka/records'
 import type { RecordDecoder } from '@kavka/records'
 import { partitionsOf } from '../admin/partitions.ts'
+import type { Isolation } from '../admin/partitions.ts'
 import type { ConsoleNode } from '../console-node.ts'
 import * as contract from '../contracts/records.ts'
 import { registryAccess } from '../schemas/caller-registry.ts'
@@ -13,6 +14,7 @@ import { produce } from './produce.ts'
 import { browsed, CSV_HEADER, csvLine, decodedCsvLine, jsonLine, PREVIEW_BYTES } from './record-formats.ts'
 import { cursorOf, planScan } from './scan-plan.ts'
 import { tail } from './tail.ts'
+import { heldBackIn, marked } from './transaction-marks.ts'
 
 /** A page ends at this size, with a cursor, even if it has fewer records than its limit. */
 const PAGE_BYTES = 4 * 1024 * 1024
@@ -47,6 +49,15 @@ async function decoderOf(node: ConsoleNode, caller: Caller): Promise<RecordDecod
   return access === null ? undefined : scanDecoder(access)
 }
 
+/** A single record is read with `read_uncommitted`, so that the error can say why it is hidden. */
+function visible([record]: contract.BrowsedRecord[], isolation: Isolation): contract.BrowsedRecord {
+  const { transaction, partition, offset } = record!
+  if (transaction === undefined || isolation === 'read_uncommitted') return record!
+  const reason = transaction === 'aborted' ? 'belongs to an aborted transaction' : 'is held back by an open transaction'
+  const message = `The record at offset ${offset} of partition ${partition} ${reason}; use isolation=read_uncommitted`
+  throw new HttpError(404, 'RECORD_NOT_COMMITTED', message)
+}
+
 const scanRoutes = (node: ConsoleNode): readonly Route[] => [
   route({
     ...contract.listRecords,
@@ -54,7 +65,9 @@ const scanRoutes = (node: ConsoleNode): readonly Route[] => [
     handle: async ({ params, query, signal, memory, openClient, principal, clientHost }) => {
       const kafka = openClient()
       const decoder = await decoderOf(node, { principal, clientHost })
-      const scan = new RecordScan(kafka, { ...(await planScan(kafka, params.topic, query)), decoder, memory }, signal)
+      const plan = await planScan(kafka, params.topic, query)
+      const heldBack = await heldBackIn(kafka, plan)
+      const scan = new RecordScan(kafka, { ...plan, decoder, memory }, signal)
       const records: contract.BrowsedRecord[] = []
       let length = 0
       for await (const chunk of scan.chunks()) {
@@ -63,7 +76,12 @@ const scanRoutes = (node: ConsoleNode): readonly Route[] => [
         length += JSON.stringify(part).length
         if (length >= PAGE_BYTES) break
       }
-      return { ...scan.progress, records, cursor: cursorOf(scan.positions) }
+      return {
+        ...scan.progress,
+        heldBack,
+        records: await marked(kafka, plan, records),
+        cursor: cursorOf(scan.positions),
+      }
     },
   }),
   eventRoute({
@@ -80,13 +98,15 @@ const scanRoutes = (node: ConsoleNode): readonly Route[] => [
     }): AsyncGenerator<contract.RecordEvent> {
       const kafka = openClient()
       const decoder = await decoderOf(node, { principal, clientHost })
-      const scan = new RecordScan(kafka, { ...(await planScan(kafka, params.topic, query)), decoder, memory }, signal)
+      const plan = await planScan(kafka, params.topic, query)
+      const heldBack = await heldBackIn(kafka, plan)
+      const scan = new RecordScan(kafka, { ...plan, decoder, memory }, signal)
       for await (const chunk of scan.chunks()) {
-        if (chunk.length > 0)
-          yield { type: 'records', records: chunk.map((record) => browsed(record, PREVIEW_BYTES, decoder)) }
-        yield { type: 'progress', ...scan.progress }
+        const records = chunk.map((record) => browsed(record, PREVIEW_BYTES, decoder))
+        if (records.length > 0) yield { type: 'records', records: await marked(kafka, plan, records) }
+        yield { type: 'progress', ...scan.progress, heldBack }
       }
-      yield { type: 'done', ...scan.progress, cursor: cursorOf(scan.positions) }
+      yield { type: 'done', ...scan.progress, heldBack, cursor: cursorOf(scan.positions) }
     },
   }),
   downloadRoute({
@@ -115,14 +135,14 @@ export const recordRoutes = (node: ConsoleNode): readonly Route[] => [
   ...scanRoutes(node),
   route({
     ...contract.getRecord,
-    handle: async ({ params: { topic, partition, offset }, signal, memory, openClient, principal, clientHost }) => {
+    handle: async ({ params: { topic, partition, offset }, query, signal, memory, openClient, principal, clientHost }) => {
       const kafka = openClient()
       await partitionsOf(kafka, topic, [partition])
       const ranges = [{ topic, partition, start: offset, end: offset + 1 }]
       const plan = { ranges, isBackward: false, isolation: 'read_uncommitted', matches: () => true, limit: 1 } as const
       const decoder = await decoderOf(node, { principal, clientHost })
       for await (const [record] of new RecordScan(kafka, { ...plan, decoder, memory }, signal).chunks())
-        if (record) return browsed(record, Infinity, decoder)
+        if (record) return visible(await marked(kafka, plan, [browsed(record, Infinity, decoder)]), query.isolation)
       throw new HttpError(
         404,
         'OFFSET_OUT_OF_RANGE',

@@ -3,7 +3,7 @@ import type { KafkaClient } from '@kavka/client'
 import { HttpError } from '@kavka/http'
 import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
-import { parseFilter, predicateOf } from '@kavka/records'
+import { isTimeZone, parseFilter, predicateOf } from '@kavka/records'
 import type { RecordPredicate, ScanPlan } from '@kavka/records'
 import { partitionsOf, resolve } from '../admin/partitions.ts'
 import type { RecordQuery } from '../contracts/records.ts'
@@ -21,22 +21,38 @@ function positionsIn(cursor: string): ReadonlyMap<number, number> {
   return new Map(pairs.map(([partition, offset]) => [partition!, offset!]))
 }
 
-function predicateIn(text = ''): RecordPredicate {
-  const filter = parseFilter(text)
+/** The end of each range is exclusive. */
+function boundsIn(ranges: string): ReadonlyMap<number, readonly [number, number]> {
+  const triples = ranges.split(',').map((range) => range.split(/[:-]/).map(Number))
+  const bounds = new Map(triples.map(([partition, first, last]) => [partition!, [first!, last! + 1] as const]))
+  if (bounds.size < triples.length)
+    throw new HttpError(400, 'INVALID_REQUEST', 'Invalid ranges: name each partition only once')
+  return bounds
+}
+
+function predicateIn(text = '', timeZone = 'UTC'): RecordPredicate {
+  if (text !== '' && !isTimeZone(timeZone))
+    throw new HttpError(400, 'INVALID_REQUEST', `Unknown timeZone ${timeZone}; use a name such as Europe/Prague`)
+  const filter = parseFilter(text, timeZone)
   if (!filter.ok) throw new HttpError(400, 'INVALID_REQUEST', filter.error)
   return predicateOf(filter.value)
 }
 
 export async function planScan(kafka: KafkaClient, topic: string, query: RecordQuery): Promise<ScanPlan> {
   const { from, isolation, limit } = query
-  const matches = predicateIn(query.filter)
+  const matches = predicateIn(query.filter, query.timeZone)
   const cursor = query.cursor === undefined ? null : positionsIn(query.cursor)
-  const wanted = cursor === null ? query.partitions?.split(',').map(Number) : [...cursor.keys()]
+  const bounds = query.ranges === undefined ? null : boundsIn(query.ranges)
+  const wanted = (cursor ?? bounds)?.keys().toArray() ?? query.partitions?.split(',').map(Number)
   const isBackward = from === 'newest'
   const partitions = await partitionsOf(kafka, topic, wanted)
   requireLeaders(kafka, partitions)
   const resolved = await resolve(kafka, partitions, isBackward ? 'end' : from, isolation)
-  const ranges = resolved.map(({ partition, start, end, offset }) => {
+  const untils = query.until === undefined ? null : await resolve(kafka, partitions, query.until, isolation)
+  const ranges = resolved.map(({ partition, offset, ...log }, index) => {
+    const [low, high] = bounds?.get(partition) ?? [0, Infinity]
+    const start = Math.max(log.start, low)
+    const end = Math.max(start, Math.min(log.end, high, untils?.[index]!.offset ?? Infinity))
     const position = Math.min(end, Math.max(start, cursor?.get(partition) ?? offset))
     return isBackward ? { topic, partition, start, end: position } : { topic, partition, start: position, end }
   })
