@@ -12,6 +12,8 @@ import { groupPlanTasks, partialListTasks } from './tasks/group-plans.ts'
 import { groupTasks } from './tasks/groups.ts'
 import { linkTasks } from './tasks/links.ts'
 import { operationTasks } from './tasks/operations.ts'
+import { recordReadTasks } from './tasks/record-reads.ts'
+import { recordWriteTasks } from './tasks/record-writes.ts'
 import { recordTasks } from './tasks/records.ts'
 import { schemaTasks } from './tasks/schemas.ts'
 import { securityTasks } from './tasks/security.ts'
@@ -23,6 +25,8 @@ import { Visit } from './visit.ts'
 const TASKS = {
   ...topicTasks,
   ...recordTasks,
+  ...recordReadTasks,
+  ...recordWriteTasks,
   ...groupTasks,
   ...groupPlanTasks,
   ...streamsTasks,

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core'
 import { PASSWORDS } from './console-cluster.ts'
 import type { ConsoleCluster, User } from './console-cluster.ts'
@@ -56,6 +57,12 @@ export class Visit {
 
   async click(name: string): Promise<void> {
     await this.button(name).click()
+  }
+
+  /** Clicks a button, and returns the text of the file that the browser saves. */
+  async download(name: string): Promise<string> {
+    const [download] = await Promise.all([this.page.waitForEvent('download'), this.click(name)])
+    return readFileSync(await download.path(), 'utf8')
   }
 
   async enter(fields: Readonly<Record<string, string>>): Promise<void> {

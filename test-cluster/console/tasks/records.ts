@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
 import { BIG_ID, FORMULA, MARKUP } from '../shop.ts'
 import type { Tasks } from '../visit.ts'
 
@@ -42,8 +41,7 @@ export const recordTasks: Tasks = {
     await admin.row('tombstone', 'null').waitFor()
     await admin.row('blank', 'empty').waitFor()
     await admin.row('bytes', 'ff 00 41').waitFor()
-    const [download] = await Promise.all([admin.page.waitForEvent('download'), admin.follow('Export as CSV')])
-    const csv = readFileSync(await download.path(), 'utf8')
+    const csv = await admin.download('Export as CSV')
     assert.ok(csv.includes(`'${FORMULA}`), csv)
     assert.doesNotMatch(csv, /(^|,)"?=/m)
   },

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
 import { writeFramed } from '@kavka/schemas'
 import { PASSWORDS } from '../console-cluster.ts'
 import { PAYMENT_SCHEMA } from '../shop.ts'
@@ -74,7 +73,6 @@ export const schemaTasks: Tasks = {
     await admin.click('Send')
     await admin.click('Done')
     await admin.row('int32 42', '{"amount":123.45,"paidAt":"2026-12-24T18:30:00.000Z"}').waitFor()
-    const [download] = await Promise.all([admin.page.waitForEvent('download'), admin.follow('Export as CSV')])
-    assert.match(readFileSync(await download.path(), 'utf8'), /,"42",int32,"\{""amount"":123.45,.*",json,/)
+    assert.match(await admin.download('Export as CSV'), /,"42",int32,"\{""amount"":123.45,.*",json,/)
   },
 }

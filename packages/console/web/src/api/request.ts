@@ -24,6 +24,11 @@ export function isGone(error: unknown): boolean {
   return error instanceof ApiError && (error.status === 403 || error.status === 404)
 }
 
+/** The node is at a limit, and a later attempt can succeed. An event stream reports only the code. */
+export function isBusy(error: unknown): error is ApiError {
+  return error instanceof ApiError && (error.status === 429 || error.code === 'READ_MEMORY_EXHAUSTED')
+}
+
 /** A template tag that encodes the names in a path. */
 export function path(parts: TemplateStringsArray, ...names: readonly (string | number)[]): string {
   return String.raw(parts, ...names.map((name) => encodeURIComponent(name)))

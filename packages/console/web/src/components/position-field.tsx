@@ -60,7 +60,7 @@ export function PositionField({ label, kinds, initial, onChange }: Props) {
   )
 }
 
-function localInput(ms: number): string {
+export function localInput(ms: number): string {
   return formatDateTime(ms).slice(0, 19).replace(' ', 'T')
 }
 

@@ -1,5 +1,5 @@
 import { useMutation } from '@tanstack/react-query'
-import { useState } from 'react'
+import { useRef, useState } from 'react'
 import type { ReactNode } from 'react'
 import { queryClient } from '../../api/query-client.ts'
 import { Command } from '../command.tsx'
@@ -28,8 +28,11 @@ export interface ActionDialogProps<Result> {
 export function ActionDialog<Result>(props: ActionDialogProps<Result>) {
   const { title, submitLabel, command, confirmName, describeResult, onClose } = props
   const [typedName, setTypedName] = useState('')
+  // `isPending` changes only with the next render, which can come after the second click of a double click.
+  const isSubmitted = useRef(false)
   const action = useMutation({
     mutationFn: props.run,
+    onError: () => void (isSubmitted.current = false),
     onSuccess: (result) => {
       if (describeResult === undefined) onClose()
       props.onDone?.(result)
@@ -55,7 +58,9 @@ export function ActionDialog<Result>(props: ActionDialogProps<Result>) {
           onSubmit={(event) => {
             event.preventDefault()
             event.stopPropagation()
-            if (!isBlocked) action.mutate()
+            if (isBlocked || isSubmitted.current) return
+            isSubmitted.current = true
+            action.mutate()
           }}
         >
           {props.children}
@@ -71,7 +76,12 @@ export function ActionDialog<Result>(props: ActionDialogProps<Result>) {
             <button type="button" className="button" disabled={action.isPending} onClick={onClose}>
               Cancel
             </button>
-            <button className={isDestructive ? 'button destructive' : 'button primary'} disabled={isBlocked}>
+            <button
+              className={isDestructive ? 'button destructive' : 'button primary'}
+              disabled={isBlocked}
+              // A fast failure enables the button again before the second click.
+              onClick={(event) => event.detail > 1 && event.preventDefault()}
+            >
               {action.isPending ? 'Working…' : submitLabel}
             </button>
           </footer>

@@ -4,6 +4,7 @@ import { path, withQuery } from '../../api/request.ts'
 import { useResource } from '../../api/use-resource.ts'
 import { SelectField } from '../../components/select-field.tsx'
 import { TextField } from '../../components/text-field.tsx'
+import { applyEdit, withLineFeeds } from './line-breaks.ts'
 import { base64Of } from './payload-formats.ts'
 
 type SchemaChoice = Pick<SchemaPayload, 'subject' | 'version' | 'message'>
@@ -13,6 +14,8 @@ export interface PayloadDraft {
   readonly value: string
   /** Applies to the encoding `schema`. */
   readonly schema?: SchemaChoice
+  /** The encoding before the text was cleared to null. Typing restores it. */
+  readonly cleared?: PayloadDraft['encoding']
 }
 
 export function draftOf(payload: Payload | null): PayloadDraft {
@@ -25,10 +28,15 @@ export function draftOf(payload: Payload | null): PayloadDraft {
   return { encoding: payload?.encoding ?? 'null', value: payload?.data ?? '' }
 }
 
-/** Text that was typed into a null payload replaces the null. */
+/** Text that is typed into a null payload replaces the null. */
+export function edited(draft: PayloadDraft, text: string): PayloadDraft {
+  const encoding = draft.encoding === 'null' ? (draft.cleared ?? 'utf8') : draft.encoding
+  return { ...draft, encoding, value: applyEdit(draft.value, text) }
+}
+
 export function payloadOf({ encoding, value }: PayloadDraft): NewPayload {
   if (encoding === 'base64') return { encoding, data: value }
-  return encoding === 'null' && value === '' ? null : value
+  return encoding === 'null' ? null : value
 }
 
 export function partOf(draft: PayloadDraft): NewPart {
@@ -83,6 +91,8 @@ function SchemaFields({ label, subjects, choice, onChange }: SchemaFieldsProps) 
 interface Props {
   readonly label: string
   readonly rows: number
+  /** Clearing the text selects Null. An empty text is still available through the type. */
+  readonly clearsToNull?: boolean
   /** The subjects that the user may read. */
   readonly subjects: readonly string[]
   /** The subject that the topic's name suggests. */
@@ -91,7 +101,7 @@ interface Props {
   readonly onChange: (draft: PayloadDraft) => void
 }
 
-export function PayloadField({ label, rows, subjects, usualSubject, draft, onChange }: Props) {
+export function PayloadField({ label, rows, clearsToNull, subjects, usualSubject, draft, onChange }: Props) {
   const isNull = draft.encoding === 'null'
   const schema = draft.schema ?? { subject: subjects.includes(usualSubject) ? usualSubject : (subjects[0] ?? '') }
   return (
@@ -101,8 +111,14 @@ export function PayloadField({ label, rows, subjects, usualSubject, draft, onCha
           label={label}
           rows={rows}
           placeholder={isNull ? 'null' : draft.encoding === 'schema' ? 'JSON' : ''}
-          value={draft.value}
-          onChange={(value) => onChange({ ...draft, encoding: isNull ? 'utf8' : draft.encoding, value })}
+          value={withLineFeeds(draft.value)}
+          onChange={(value) =>
+            onChange(
+              clearsToNull && value === ''
+                ? { ...draft, encoding: 'null', value, cleared: draft.encoding }
+                : edited(draft, value),
+            )
+          }
         />
         <SelectField
           label={`${label} type`}

@@ -1,82 +1,47 @@
-import { Download, Square } from 'lucide-react'
-import { useState } from 'react'
-import { apiUrl, path, withQuery } from '../../api/request.ts'
-import type { Query } from '../../api/request.ts'
+import { Pause, Play, Square } from 'lucide-react'
 import { Badge } from '../../components/badge.tsx'
-import { Checkbox } from '../../components/checkbox.tsx'
 import { formatBytes, formatCount, plural } from '../../format/quantities.ts'
-import { isBinary } from './payload-formats.ts'
-import { TAIL_RECORDS_MAX } from './use-record-scan.ts'
 import type { RecordScan } from './use-record-scan.ts'
 
-const EXPORTED_RECORDS_MAX = 10_000
-const FORMATS = [
-  ['csv', 'CSV'],
-  ['jsonl', 'JSON Lines'],
-] as const
+interface Props {
+  readonly scan: RecordScan
+  readonly isLive: boolean
+  readonly isFiltered: boolean
+}
 
-export function ScanStatus({
-  topic,
-  query,
-  scan,
-  isLive,
-}: {
-  topic: string
-  query: Query
-  scan: RecordScan
-  isLive: boolean
-}) {
-  const { status, progress, records } = scan
+function StateBadge({ scan: { status, progress, waiting }, isLive }: Omit<Props, 'isFiltered'>) {
+  if (status === 'stopped') return <Badge tone="warning">Stopped</Badge>
+  if (status === 'done') return null
+  if (!isLive) return <progress aria-label="Search progress" value={progress?.fraction ?? 0} />
+  if (progress === null) return <Badge>Connecting…</Badge>
+  return waiting === null ? <Badge tone="good">Live</Badge> : <Badge tone="info">Paused</Badge>
+}
+
+export function ScanStatus({ scan, isLive, isFiltered }: Props) {
+  const { status, progress, records, omitted, waiting } = scan
   const isRunning = status === 'running'
-  const [wantsDecoded, setWantsDecoded] = useState(true)
-  const isEncoded = records.some(({ key, value }) =>
-    [key, value].some((part) => part !== null && (part.decoded !== undefined || isBinary(part))),
-  )
-  const decode = isEncoded && wantsDecoded ? true : undefined
-  const exportUrl = (format: string) =>
-    apiUrl(withQuery(path`/topics/${topic}/records/export`, { ...query, format, decode, limit: EXPORTED_RECORDS_MAX }))
+  const details = [
+    progress !== null && isFiltered && `scanned ${formatCount(scan.scanned)} (${formatBytes(progress.scannedBytes)})`,
+    omitted > 0 && `${formatCount(omitted)} older skipped`,
+    waiting !== null && `${formatCount(waiting)} new`,
+  ].filter((detail) => detail !== false)
   return (
-    <div className="row record-status">
-      <div className="row">
-        {isRunning &&
-          (isLive ? (
-            <Badge tone="good">Live</Badge>
-          ) : (
-            <progress aria-label="Search progress" value={progress?.fraction ?? 0} />
-          ))}
-        {status === 'stopped' && <Badge tone="warning">Stopped</Badge>}
-        <span role="status" aria-busy={isRunning}>
-          {isLive && records.length === TAIL_RECORDS_MAX && 'Newest '}
-          {plural(records.length, 'record')}
-          {progress !== null && query['filter'] && (
-            <span className="muted">
-              {' '}
-              · scanned {formatCount(progress.scannedRecords)} ({formatBytes(progress.scannedBytes)})
-            </span>
-          )}
-        </span>
-        {isRunning && (
-          <button className="button small" onClick={scan.stop}>
-            <Square /> Stop
-          </button>
-        )}
-      </div>
-      <div className="row">
-        {isEncoded && <Checkbox label="Export decoded" checked={wantsDecoded} onChange={setWantsDecoded} />}
-        {records.length > 0 &&
-          FORMATS.map(([format, name]) => (
-            <a
-              key={format}
-              className="button small"
-              download
-              href={exportUrl(format)}
-              aria-label={`Export as ${name}`}
-              title={`Export up to ${formatCount(EXPORTED_RECORDS_MAX)} matching records`}
-            >
-              <Download /> {name}
-            </a>
-          ))}
-      </div>
+    <div className="row">
+      <StateBadge scan={scan} isLive={isLive} />
+      <span role="status" aria-busy={isRunning}>
+        {plural(records.length, 'record')}
+        <span className="muted">{details.map((detail) => ` · ${detail}`).join('')}</span>
+      </span>
+      {isLive && progress !== null && (isRunning || waiting !== null) && (
+        <button className="button small" onClick={scan.togglePause}>
+          {waiting === null ? <Pause /> : <Play />} {waiting === null ? 'Pause' : 'Resume'}
+        </button>
+      )}
+      {isRunning && (
+        <button className="button small" onClick={scan.stop}>
+          <Square /> Stop
+        </button>
+      )}
     </div>
   )
 }

@@ -4,6 +4,7 @@ import type { TopicDetail } from '../../api/contracts.ts'
 import { path } from '../../api/request.ts'
 import { ChangeDialog } from '../../components/dialog/change-dialog.tsx'
 import { PositionField } from '../../components/position-field.tsx'
+import { announceRecordChange } from '../records/record-changes.ts'
 import { PartitionField } from './partition-field.tsx'
 
 export function DeleteRecordsDialog({
@@ -25,6 +26,7 @@ export function DeleteRecordsDialog({
       method="POST"
       resource={path`/topics/${name}/delete-records`}
       body={before === '' ? null : deletion}
+      onDone={announceRecordChange}
       onClose={onClose}
     >
       <div className="fields">
