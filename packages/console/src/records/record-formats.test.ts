@@ -1,6 +1,7 @@
 import { browsed, bytesOf, csvLine } from './record-formats.ts'
 
 const recordOf = (text: string) => ({
+  topic: 'ledger',
   partition: 0,
   offset: 0,
   timestamp: 0,
