@@ -42,7 +42,7 @@ export function withQuery(resource: string, query: Query): string {
   return pairs.length === 0 ? resource : `${resource}${resource.includes('?') ? '&' : '?'}${new URLSearchParams(pairs)}`
 }
 
-export function apiUrl(resource: string): string {
+function apiUrl(resource: string): string {
   return `${ROOT_URL}/api/v1${resource}`
 }
 
