@@ -2,4 +2,5 @@
 export * from './binary.ts'
 export * from './codecs/index.ts'
 export * from './filter/index.ts'
+export * from './json-lines/index.ts'
 export * from './scan/index.ts'

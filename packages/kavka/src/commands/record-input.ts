@@ -1,7 +1,6 @@
 /** Converts the input of `kavka produce` to records. */
-import { isUtf8 } from 'node:buffer'
 import type { ProducerRecord } from '@kavka/client'
-import type { RecordHeader } from '@kavka/protocol'
+import { InvalidInput, readJsonLine } from '@kavka/records'
 import { pairsOf } from '../session/client-options.ts'
 
 export interface InputOptions {
@@ -15,14 +14,9 @@ export interface InputOptions {
   readonly repartition?: true
 }
 
-export class InvalidInput extends Error {
-  override readonly name = 'InvalidInput'
-}
+export { InvalidInput }
 
 type Fields = Omit<ProducerRecord, 'topic'>
-
-/** `topic` and `offset` describe the source of a record and are ignored. */
-const JSON_KEYS = ['topic', 'partition', 'offset', 'timestamp', 'key', 'value', 'headers']
 
 /**
  * Returns the function that converts a line to a record, or to null for a blank line between JSON records.
@@ -77,61 +71,15 @@ function textFields({ key, keySeparator, tombstone }: InputOptions): (line: Buff
   }
 }
 
-function jsonFields(line: Buffer): Fields | null {
-  if (!isUtf8(line)) throw new InvalidInput('the line is not valid UTF-8; save the input as UTF-8')
-  const text = line.toString()
-  if (text.trim() === '') return null
-  const json = parseJson(text)
-  if (!isObject(json)) throw new InvalidInput('expected a JSON object, such as {"key":"a","value":"b"}')
-  const unknown = Object.keys(json).find((key) => !JSON_KEYS.includes(key))
-  if (unknown !== undefined) throw new InvalidInput(`unknown field "${unknown}": expected ${JSON_KEYS.join(', ')}`)
-  // A missing value is an error, so that a mistake cannot delete a key from a compacted topic.
-  const { key = null, value, headers = [], partition, timestamp = -1 } = json
-  if (!Array.isArray(headers)) throw new InvalidInput('"headers" must be an array')
+function jsonFields(bytes: Buffer): Fields | null {
+  const line = readJsonLine(bytes)
+  if (line?.kind !== 'record') return null
+  const { key, value, headers, partition, timestamp } = line
   return {
-    key: bytesOf(key, '"key"'),
-    value: bytesOf(value, '"value"'),
-    headers: headers.map(headerOf),
-    ...(partition === undefined ? {} : { partition: wholeNumberOf(partition, '"partition"') }),
-    ...(timestamp === -1 ? {} : { timestamp: wholeNumberOf(timestamp, '"timestamp"') }),
+    key,
+    value,
+    headers,
+    ...(partition === undefined ? {} : { partition }),
+    ...(timestamp === undefined ? {} : { timestamp }),
   }
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch (error) {
-    throw new InvalidInput(`invalid JSON: ${(error as SyntaxError).message}`)
-  }
-}
-
-function isObject(json: unknown): json is Readonly<Record<string, unknown>> {
-  return typeof json === 'object' && json !== null && !Array.isArray(json)
-}
-
-function headerOf(json: unknown): RecordHeader {
-  if (!isObject(json) || typeof json['key'] !== 'string') throw new InvalidInput('a header must have a string "key"')
-  return { key: wellFormed(json['key'], 'a header key'), value: bytesOf(json['value'], 'a header value') }
-}
-
-function bytesOf(json: unknown, what: string): Buffer | null {
-  if (json === null) return null
-  if (typeof json === 'string') return Buffer.from(wellFormed(json, what))
-  if (!isObject(json) || typeof json['base64'] !== 'string')
-    throw new InvalidInput(`${what} must be a string, null or {"base64":"…"}`)
-  // Buffer.from skips invalid characters.
-  const bytes = Buffer.from(json['base64'], 'base64')
-  if (bytes.toString('base64') !== json['base64']) throw new InvalidInput(`${what} is not valid padded base64`)
-  return bytes
-}
-
-/** UTF-8 cannot encode half of a surrogate pair, so it would be stored as a replacement character. */
-function wellFormed(text: string, what: string): string {
-  if (/\p{Cs}/u.test(text)) throw new InvalidInput(`${what} has an unpaired UTF-16 surrogate`)
-  return text
-}
-
-function wholeNumberOf(json: unknown, what: string): number {
-  if (typeof json === 'number' && Number.isSafeInteger(json) && json >= 0) return json
-  throw new InvalidInput(`${what} must be a whole number`)
 }

@@ -1,5 +1,6 @@
 /** Formats records with templates such as `%k=%v\n`. */
 import type { ConsumerRecord } from '@kavka/client'
+import { jsonLineOf } from '@kavka/records'
 import { UsageError } from '../usage-error.ts'
 
 /** Keys, values and header values stay bytes: decoding them as UTF-8 would corrupt binary data. */
@@ -35,7 +36,7 @@ type Formatter = (record: DecodedRecord) => Buffer
 export function formatterOf(format: string | null, nullText = ''): Formatter {
   if (format === null)
     return ({ key, value }) => joined([...(key === null ? [] : [key, '\t']), value ?? nullText, '\n'])
-  if (format === 'json') return (record) => Buffer.from(`${jsonLine(record)}\n`)
+  if (format === 'json') return (record) => Buffer.from(jsonLineOf(record))
   const tokens = [...format.matchAll(/%(.)|\\(.)|[^%\\]+|[%\\]$/gsu)]
   const lastEscape = tokens.at(-1)?.[2] ?? ''
   const fields = (lastEscape === 'c' ? tokens.slice(0, -1) : tokens).map(([text, field, escape]): Field => {
@@ -60,37 +61,4 @@ function fieldOf(letter: string): Field {
         .join(' ')}`,
     )
   return field
-}
-
-/** Decoded JSON is inserted as text, because parsing it would round 64-bit numbers. */
-function jsonLine(record: DecodedRecord): string {
-  const { keySchemaId, valueSchemaId } = record
-  if (keySchemaId === undefined && valueSchemaId === undefined) return JSON.stringify(jsonOf(record))
-  const members = Object.entries({ ...jsonOf(record), keySchemaId, valueSchemaId }).flatMap(([name, value]) => {
-    const isDecoded = (name === 'key' || name === 'value') && record[`${name}SchemaId`] !== undefined
-    return value === undefined ? [] : [`"${name}":${isDecoded ? String(record[name]) : JSON.stringify(value)}`]
-  })
-  return `{${members.join(',')}}`
-}
-
-function jsonOf({ topic, partition, offset, timestamp, key, value, headers }: ConsumerRecord): object {
-  return {
-    topic,
-    partition,
-    offset,
-    timestamp,
-    key: textOf(key),
-    value: textOf(value),
-    ...(headers.length === 0
-      ? {}
-      : { headers: headers.map((header) => ({ key: header.key, value: textOf(header.value) })) }),
-  }
-}
-
-/** Encodes invalid UTF-8 as base64, so that no data is lost. */
-function textOf(bytes: Uint8Array | null): unknown {
-  if (bytes === null) return null
-  const buffer = Buffer.from(bytes)
-  const text = buffer.toString()
-  return Buffer.from(text).equals(buffer) ? text : { base64: buffer.toString('base64') }
 }

@@ -1,0 +1,3 @@
+export * from './line-reader.ts'
+export * from './line-writer.ts'
+export type * from './lines.ts'

@@ -1,0 +1,66 @@
+import { isUtf8 } from 'node:buffer'
+import type { ConsumerRecord } from '@kavka/client'
+import type { ControlLine, SchemaName } from './lines.ts'
+
+/** A key or value with a schema ID (or GUID) has been replaced by its JSON text, which has no line break. */
+export interface JsonLineRecord extends Pick<
+  ConsumerRecord,
+  'topic' | 'partition' | 'offset' | 'timestamp' | 'key' | 'value' | 'headers'
+> {
+  readonly keySchemaId?: SchemaName | undefined
+  readonly valueSchemaId?: SchemaName | undefined
+  /** The stored bytes of a decoded key or value. */
+  readonly rawKey?: Buffer | null | undefined
+  readonly rawValue?: Buffer | null | undefined
+}
+
+let lastTopic = ''
+let lastStart = '{"topic":"","partition":'
+
+/**
+ * The line of a record, with its line feed. Decoded JSON is inserted as text, because parsing it would round 64-bit
+ * numbers. `clusterId` is added only if the bytes may have a schema ID: an import into that cluster can keep the ID.
+ */
+export function jsonLineOf(record: JsonLineRecord, clusterId?: string | null): string {
+  const { topic, key, value, headers, keySchemaId, valueSchemaId } = record
+  if (topic !== lastTopic) [lastTopic, lastStart] = [topic, `{"topic":${JSON.stringify(topic)},"partition":`]
+  let line =
+    `${lastStart}${record.partition},"offset":${record.offset},"timestamp":${record.timestamp}` +
+    `,"key":${keySchemaId === undefined ? jsonOf(key) : String(key)}` +
+    `,"value":${valueSchemaId === undefined ? jsonOf(value) : String(value)}`
+  if (headers.length > 0) {
+    const items = headers.map((header) => `{"key":${JSON.stringify(header.key)},"value":${jsonOf(header.value)}}`)
+    line += `,"headers":[${items.join(',')}]`
+  }
+  if (keySchemaId !== undefined) line += `,"keySchemaId":${JSON.stringify(keySchemaId)}`
+  if (valueSchemaId !== undefined) line += `,"valueSchemaId":${JSON.stringify(valueSchemaId)}`
+  if (record.rawKey) line += `,"rawKey":${base64Of(record.rawKey)}`
+  if (record.rawValue) line += `,"rawValue":${base64Of(record.rawValue)}`
+  if (clusterId && (hasIdPrefix(key) || hasIdPrefix(value) || headers.some((header) => isIdHeader(header))))
+    line += `,"clusterId":${JSON.stringify(clusterId)}`
+  return `${line}}\n`
+}
+
+export function controlLineOf({ kind: _kind, ...content }: ControlLine): string {
+  return `${JSON.stringify(content)}\n`
+}
+
+/** Whether the bytes start like Confluent's wire format with a schema ID, which is positive. */
+function hasIdPrefix(bytes: Buffer | null): boolean {
+  return bytes !== null && bytes[0] === 0 && bytes.length >= 5 && bytes.readInt32BE(1) > 0
+}
+
+function isIdHeader({ key, value }: ConsumerRecord['headers'][number]): boolean {
+  return key.endsWith('_schema_id') && hasIdPrefix(value)
+}
+
+/** Invalid UTF-8 is encoded as Base64, so that no data is lost. It always decodes to a replacement character. */
+function jsonOf(bytes: Buffer | null): string {
+  if (bytes === null) return 'null'
+  const text = bytes.toString()
+  return text.includes('\ufffd') && !isUtf8(bytes) ? base64Of(bytes) : JSON.stringify(text)
+}
+
+function base64Of(bytes: Buffer): string {
+  return `{"base64":"${bytes.toString('base64')}"}`
+}
