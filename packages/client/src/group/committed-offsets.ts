@@ -25,13 +25,17 @@ const COMMIT_VERSION_MAX = 9
 
 /**
  * Returns the committed offsets of the partitions, or of all partitions if null. Partitions without an offset are
- * omitted.
+ * omitted, unless `includesUnset` is true: the offset -1 can have metadata.
  */
 export async function fetchCommitted(
   client: KafkaClient,
   groupId: string,
   partitions: readonly TopicPartition[] | null,
-  { requireStable = true, ...options }: { readonly timeoutMs?: number; readonly requireStable?: boolean } = {},
+  {
+    requireStable = true,
+    includesUnset = false,
+    ...options
+  }: { readonly timeoutMs?: number; readonly requireStable?: boolean; readonly includesUnset?: boolean } = {},
 ): Promise<readonly CommittedOffset[]> {
   const topics =
     partitions === null
@@ -58,7 +62,7 @@ export async function fetchCommitted(
   return response.topics.flatMap(({ name, partitions: found }) =>
     found.flatMap((one) => {
       if (one.errorCode !== ErrorCode.NONE) throw new BrokerError(one.errorCode)
-      if (one.committedOffset < 0) return []
+      if (one.committedOffset < 0 && !includesUnset) return []
       return [
         {
           topic: name,

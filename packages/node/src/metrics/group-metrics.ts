@@ -18,9 +18,10 @@ export interface GroupMetricsSource {
 /** Returns null to omit the partition. */
 type OffsetValue = (committedOffset: number, end: PartitionEnd | undefined) => number | null
 
-const offsetValue: OffsetValue = (committedOffset) => committedOffset
+// The offset -1 means that the group has no position. An import commits it to store only metadata.
+const offsetValue: OffsetValue = (committedOffset) => (committedOffset < 0 ? null : committedOffset)
 const lagValue: OffsetValue = (committedOffset, end) =>
-  end === undefined ? null : offsetsBetween(committedOffset, end.offset, end.gaps)
+  end === undefined || committedOffset < 0 ? null : offsetsBetween(committedOffset, end.offset, end.gaps)
 
 const stateByMetric: ReadonlyArray<readonly [suffix: string, state: GroupStateName]> = [
   ['stable', 'Stable'],

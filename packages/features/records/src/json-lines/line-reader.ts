@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import type { RecordHeader } from '@kavka/protocol'
-import type { ControlLine, ExportedSchema, ExportHeader, Line, RecordLine, SchemaName } from './lines.ts'
+import type { SchemaName } from '../codecs/index.ts'
+import type { ControlLine, ExportedSchema, ExportHeader, Line, RecordLine } from './lines.ts'
 
 /** Input that cannot become a record. The message has no prefix and no position. */
 export class InvalidInput extends Error {
@@ -10,7 +11,7 @@ export class InvalidInput extends Error {
 type JsonObject = Readonly<Record<string, unknown>>
 
 const FIELDS = ['topic', 'partition', 'offset', 'timestamp', 'key', 'value', 'headers']
-const KNOWN_FIELDS = new Set([...FIELDS, 'keySchemaId', 'valueSchemaId', 'rawKey', 'rawValue', 'clusterId'])
+const KNOWN_FIELDS = new Set([...FIELDS, 'keySchemaId', 'valueSchemaId', 'rawKey', 'rawValue'])
 /** Numbers whose text does not survive `JSON.parse` and `JSON.stringify`. */
 const INEXACT_NUMBER = /\d[\d.]{15}|-0|\d[eE]/
 const NO_HEADERS: readonly RecordHeader[] = []
@@ -30,7 +31,7 @@ export function readJsonLine(line: Buffer): Line | null {
   return (json['value'] === undefined ? controlOf(json) : null) ?? recordOf(json, text)
 }
 
-function controlOf({ export: header, schema, end }: JsonObject): ControlLine | null {
+function controlOf({ export: header, schema, deniedSchema, end }: JsonObject): ControlLine | null {
   if (isObject(header)) {
     if (header['version'] !== 1)
       throw new InvalidInput(`the export has format version ${String(header['version'])}; upgrade kavka to read it`)
@@ -46,6 +47,8 @@ function controlOf({ export: header, schema, end }: JsonObject): ControlLine | n
       throw new InvalidInput('"references" must be an array of objects')
     return { kind: 'schema', schema: schema as unknown as ExportedSchema }
   }
+  if (deniedSchema !== undefined)
+    return { kind: 'deniedSchema', deniedSchema: schemaNameOf(deniedSchema, '"deniedSchema"')! }
   return isObject(end) ? { kind: 'end', end: { records: wholeNumberOf(end['records'], '"records"') } } : null
 }
 
@@ -53,7 +56,7 @@ function recordOf(json: JsonObject, text: string): RecordLine {
   for (const field in json)
     if (!KNOWN_FIELDS.has(field)) throw new InvalidInput(`unknown field "${field}": expected ${FIELDS.join(', ')}`)
   // A missing value is an error, so that a mistake cannot delete a key from a compacted topic.
-  const { topic, partition, offset, timestamp = -1, key = null, value, headers, rawKey, rawValue, clusterId } = json
+  const { topic, partition, offset, timestamp = -1, key = null, value, headers, rawKey, rawValue } = json
   if (headers !== undefined && !Array.isArray(headers)) throw new InvalidInput('"headers" must be an array')
   const keySchemaId = schemaNameOf(json['keySchemaId'], '"keySchemaId"')
   const valueSchemaId = schemaNameOf(json['valueSchemaId'], '"valueSchemaId"')
@@ -71,7 +74,6 @@ function recordOf(json: JsonObject, text: string): RecordLine {
     valueSchemaId,
     rawKey: rawKey === undefined ? undefined : (bytesOf(rawKey, '"rawKey"') ?? undefined),
     rawValue: rawValue === undefined ? undefined : (bytesOf(rawValue, '"rawValue"') ?? undefined),
-    clusterId: typeof clusterId === 'string' ? clusterId : undefined,
   }
 }
 
@@ -83,11 +85,16 @@ function parseJson(text: string): unknown {
   }
 }
 
-/** Each number keeps its source text. */
+/** Equal for texts that differ only in white space, escapes, or the spelling of numbers that a double holds. */
+export function exactJsonOf(text: string): string {
+  return JSON.stringify(parseExactly(text))
+}
+
+/** An inexact number keeps its source text. */
 function parseExactly(text: string): JsonObject {
   const { rawJSON } = JSON as unknown as { readonly rawJSON: (text: string) => unknown }
   return JSON.parse(text, (_key, value: unknown, context?: { readonly source?: string }) =>
-    typeof value === 'number' ? rawJSON(context!.source!) : value,
+    typeof value === 'number' && INEXACT_NUMBER.test(context!.source!) ? rawJSON(context!.source!) : value,
   ) as JsonObject
 }
 

@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import type { ConsumerRecord } from '@kavka/client'
-import type { ControlLine, SchemaName } from './lines.ts'
+import type { SchemaName } from '../codecs/index.ts'
+import type { ControlLine } from './lines.ts'
 
 /** A key or value with a schema ID (or GUID) has been replaced by its JSON text, which has no line break. */
 export interface JsonLineRecord extends Pick<
@@ -19,9 +20,9 @@ let lastStart = '{"topic":"","partition":'
 
 /**
  * The line of a record, with its line feed. Decoded JSON is inserted as text, because parsing it would round 64-bit
- * numbers. `clusterId` is added only if the bytes may have a schema ID: an import into that cluster can keep the ID.
+ * numbers.
  */
-export function jsonLineOf(record: JsonLineRecord, clusterId?: string | null): string {
+export function jsonLineOf(record: JsonLineRecord): string {
   const { topic, key, value, headers, keySchemaId, valueSchemaId } = record
   if (topic !== lastTopic) [lastTopic, lastStart] = [topic, `{"topic":${JSON.stringify(topic)},"partition":`]
   let line =
@@ -36,22 +37,11 @@ export function jsonLineOf(record: JsonLineRecord, clusterId?: string | null): s
   if (valueSchemaId !== undefined) line += `,"valueSchemaId":${JSON.stringify(valueSchemaId)}`
   if (record.rawKey) line += `,"rawKey":${base64Of(record.rawKey)}`
   if (record.rawValue) line += `,"rawValue":${base64Of(record.rawValue)}`
-  if (clusterId && (hasIdPrefix(key) || hasIdPrefix(value) || headers.some((header) => isIdHeader(header))))
-    line += `,"clusterId":${JSON.stringify(clusterId)}`
   return `${line}}\n`
 }
 
 export function controlLineOf({ kind: _kind, ...content }: ControlLine): string {
   return `${JSON.stringify(content)}\n`
-}
-
-/** Whether the bytes start like Confluent's wire format with a schema ID, which is positive. */
-function hasIdPrefix(bytes: Buffer | null): boolean {
-  return bytes !== null && bytes[0] === 0 && bytes.length >= 5 && bytes.readInt32BE(1) > 0
-}
-
-function isIdHeader({ key, value }: ConsumerRecord['headers'][number]): boolean {
-  return key.endsWith('_schema_id') && hasIdPrefix(value)
 }
 
 /** Invalid UTF-8 is encoded as Base64, so that no data is lost. It always decodes to a replacement character. */

@@ -4,9 +4,7 @@
  */
 import type { RecordHeader } from '@kavka/protocol'
 import type { SchemaType } from '@kavka/schemas'
-
-/** A schema ID, or a GUID. */
-export type SchemaName = number | string
+import type { SchemaName } from '../codecs/index.ts'
 
 export interface ExportHeader {
   readonly version: 1
@@ -15,9 +13,6 @@ export interface ExportHeader {
   readonly partitions: number
   /** False if no schema registry was asked, so that the file cannot tell which bytes have a schema ID. */
   readonly schemas: boolean
-  readonly clusterId?: string | undefined
-  /** The console's default order. An import would reverse the history of each key. */
-  readonly newestFirst?: boolean | undefined
 }
 
 export interface ExportedReference {
@@ -54,13 +49,13 @@ export interface RecordLine {
   /** The stored bytes of a decoded key or value. */
   readonly rawKey: Buffer | undefined
   readonly rawValue: Buffer | undefined
-  /** The cluster in which the schema IDs of this record are valid. */
-  readonly clusterId: string | undefined
 }
 
 export type ControlLine =
   | { readonly kind: 'export'; readonly export: ExportHeader }
   | { readonly kind: 'schema'; readonly schema: ExportedSchema }
+  /** The user who exported the records was not allowed to read this schema. */
+  | { readonly kind: 'deniedSchema'; readonly deniedSchema: SchemaName }
   | { readonly kind: 'end'; readonly end: { readonly records: number } }
 
 export type Line = RecordLine | ControlLine
