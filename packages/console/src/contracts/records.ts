@@ -142,7 +142,8 @@ export const exportRecords = {
   path: '/topics/:topic/records/export',
   summary: 'Export records as CSV or JSON Lines',
   params,
-  query: scanQuery(10_000, 1_000_000).extend({
+  query: recordQuery.extend({
+    limit: z.coerce.number().int().min(1).optional().describe('Default: all records'),
     format: z.enum(['csv', 'jsonl']).default('jsonl'),
     decode: z.enum(['true', 'false']).default('false').describe('Whether to decode keys and values'),
   }),

@@ -10,12 +10,26 @@ const recordOf = (text: string) => ({
   headers: [],
 })
 
-test.each(['=1+1', '+1', '-1', '@SUM(A1)', '\tx', ' =1', "'quoted", '9007199254740993', '007'])(
-  '%j stays text in CSV',
-  (text) => {
-    expect(csvLine(recordOf(text))).toContain(`,"'${text}",utf8,`)
-  },
-)
+test.each([
+  '=1+1',
+  '+1',
+  '-1+1',
+  '-',
+  '-007',
+  '-1234567890123456',
+  '@SUM(A1)',
+  '\tx',
+  ' =1',
+  "'quoted",
+  '9007199254740993',
+  '007',
+])('%j stays text in CSV', (text) => {
+  expect(csvLine(recordOf(text))).toContain(`,"'${text}",utf8,`)
+})
+
+test.each(['-1', '-30.50', '-0.5', '-123456789012345'])('%s stays a number in CSV', (text) => {
+  expect(csvLine(recordOf(text))).toContain(`,"${text}",utf8,`)
+})
 
 test('a preview ends between characters', () => {
   expect(browsed(recordOf('a€'), 3).value).toEqual({ encoding: 'utf8', data: 'a', sizeBytes: 4, truncated: true })

@@ -56,10 +56,6 @@ export function bytesOf(payload: NewPayload): Buffer | null {
   return bytes
 }
 
-export function jsonLine(record: Shown, decoder?: RecordDecoder): string {
-  return `${JSON.stringify(browsed(record, Infinity, decoder))}\n`
-}
-
 export function csvLine(record: Shown): string {
   return csvRow(browsed(record), ({ data, encoding }) => [textCell(data), encoding])
 }
@@ -84,6 +80,12 @@ function csvRow(record: BrowsedRecord, cellsOf: (payload: Payload) => readonly s
 
 /** A leading apostrophe keeps a spreadsheet from evaluating a formula or changing a number. */
 function textCell(text: string): string {
-  const needsGuard = /^(?:\s*[=+\-@\uff1d\uff0b\uff0d\uff20]|['\t\r\n]|\d{16,}$|0\d+$)/.test(text)
+  const needsGuard =
+    !isNegativeNumber(text) && /^(?:\s*[=+\-@\uff1d\uff0b\uff0d\uff20]|['\t\r\n]|\d{16,}$|0\d+$)/.test(text)
   return `"${needsGuard ? "'" : ''}${text.replaceAll('"', '""')}"`
+}
+
+/** A spreadsheet keeps 15 digits. */
+function isNegativeNumber(text: string): boolean {
+  return /^-(?:0|[1-9]\d*)(?:\.\d+)?$/.test(text) && text.replaceAll(/\D/g, '').length <= 15
 }

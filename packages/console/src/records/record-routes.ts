@@ -1,5 +1,4 @@
-import type { ConsumerRecord } from '@kavka/client'
-import { downloadRoute, eventRoute, HttpError, route } from '@kavka/http'
+import { eventRoute, HttpError, route } from '@kavka/http'
 import type { Route, RouteContext } from '@kavka/http'
 import { RecordScan } from '@kavka/records'
 import type { RecordDecoder } from '@kavka/records'
@@ -10,24 +9,15 @@ import * as contract from '../contracts/records.ts'
 import { registryAccess } from '../schemas/caller-registry.ts'
 import type { Caller } from '../schemas/caller-registry.ts'
 import { scanDecoder } from '../schemas/record-codecs.ts'
+import { exportRoute } from './export-route.ts'
 import { produce } from './produce.ts'
-import { browsed, CSV_HEADER, csvLine, decodedCsvLine, jsonLine, PREVIEW_BYTES } from './record-formats.ts'
+import { browsed, PREVIEW_BYTES } from './record-formats.ts'
 import { cursorOf, planScan } from './scan-plan.ts'
 import { tail } from './tail.ts'
 import { heldBackIn, marked } from './transaction-marks.ts'
 
 /** A page ends at this size, with a cursor, even if it has fewer records than its limit. */
 const PAGE_BYTES = 4 * 1024 * 1024
-const CONTENT_TYPES = { csv: 'text/csv; charset=utf-8', jsonl: 'application/jsonl' } as const
-
-async function* exported(
-  scan: RecordScan,
-  header: string,
-  lineOf: (record: ConsumerRecord) => string,
-): AsyncGenerator<string> {
-  if (header !== '') yield header
-  for await (const chunk of scan.chunks()) if (chunk.length > 0) yield chunk.map((record) => lineOf(record)).join('')
-}
 
 /** The brokers enforce ACLs, but an idle tail never fetches, and a producer fails on its producer ID first. */
 function authorize(
@@ -109,33 +99,22 @@ const scanRoutes = (node: ConsoleNode): readonly Route[] => [
       yield { type: 'done', ...scan.progress, heldBack, cursor: cursorOf(scan.positions) }
     },
   }),
-  downloadRoute({
-    ...contract.exportRecords,
-    contentTypes: ['text/csv', 'application/jsonl'],
-    scansRecords: true,
-    download: async ({ params: { topic }, query, signal, memory, openClient, principal, clientHost }) => {
-      const kafka = openClient()
-      const plan = await planScan(kafka, topic, query)
-      // The HTTP status is sent before the first record, so a missing Read permission must be detected here.
-      await new RecordScan(kafka, { ...plan, memory, matches: () => true, limit: 1 }, signal).chunks().next()
-      const isDecoded = query.decode === 'true'
-      // An export of the original bytes must also select the same records as the search.
-      const decoder = query.filter || isDecoded ? await decoderOf(node, { principal, clientHost }) : undefined
-      const scan = new RecordScan(kafka, { ...plan, decoder, memory }, signal)
-      const chunks =
-        query.format === 'csv'
-          ? exported(scan, CSV_HEADER, isDecoded ? (record) => decodedCsvLine(record, decoder) : csvLine)
-          : exported(scan, '', (record) => jsonLine(record, isDecoded ? decoder : undefined))
-      return { contentType: CONTENT_TYPES[query.format], fileName: `${topic}.${query.format}`, chunks }
-    },
-  }),
+  exportRoute(node),
 ]
 
 export const recordRoutes = (node: ConsoleNode): readonly Route[] => [
   ...scanRoutes(node),
   route({
     ...contract.getRecord,
-    handle: async ({ params: { topic, partition, offset }, query, signal, memory, openClient, principal, clientHost }) => {
+    handle: async ({
+      params: { topic, partition, offset },
+      query,
+      signal,
+      memory,
+      openClient,
+      principal,
+      clientHost,
+    }) => {
       const kafka = openClient()
       await partitionsOf(kafka, topic, [partition])
       const ranges = [{ topic, partition, start: offset, end: offset + 1 }]
