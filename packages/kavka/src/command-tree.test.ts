@@ -6,7 +6,7 @@ const READ_ONLY = [
   'config list, doctor, group describe, group list, healthcheck, link check, link list, link status, link verify',
   'link verify-return, profile list, quorum describe, quota list, schema check, schema diff, schema get, schema list',
   'top, topic describe, topic list, topic trash, txn describe, txn find-hanging, txn list, user list',
-  'export, link return-offsets',
+  'export, topic export, link return-offsets',
 ]
 const RECORD_WRITING = ['produce, consume']
 const PROCESS_RUNNING = ['dev, server, cluster, chaos app']

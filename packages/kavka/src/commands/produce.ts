@@ -24,6 +24,7 @@ interface ProduceOptions extends EncodeOptions, InputOptions {
   readonly compression?: string
   readonly create?: true
   readonly raw?: true
+  readonly keepSchemaIds?: true
 }
 
 /** The offsets written, by partition. */
@@ -59,6 +60,7 @@ export function addProduceCommand(program: Command): void {
         .conflicts(['raw', 'file', 'tombstone', 'key', 'keySeparator']),
     )
     .option('--repartition', 'with --input-format, choose partitions by key instead of keeping them')
+    .option('--keep-schema-ids', 'with --input-format, register no schemas and change no bytes')
     .option('--create', 'create the topic with the broker defaults if it does not exist')
     .action(async (topic: string, values: readonly string[], options: ProduceOptions) => {
       checkOptions(values, options)
@@ -75,7 +77,12 @@ export function addProduceCommand(program: Command): void {
         else if ((await producer.client.refresh([topic])).topics[0]?.errorCode === ErrorCode.LEADER_NOT_AVAILABLE)
           await throwIfRestoreRequired(producer.client, topic)
         const partitionCount = (): number | null => producer.client.cluster.topic(topic)?.partitions.length ?? null
-        const inputs = files.length > 0 ? files : await inputsOf(values, options)
+        const inputs =
+          options.inputFormat === 'json'
+            ? linesOfInput(await jsonInput(producer.client, topic, values, options))
+            : files.length > 0
+              ? files
+              : await inputsOf(values, options)
         const parse = recordParser(topic, options, partitionCount)
         const outcome = await writeAll(producer, (line) => encode(parse(line)), inputs)
         if (outcome.failure !== null) throw produceError(topic, outcome, outcome.failure)
@@ -134,6 +141,16 @@ function contentOf(path: string): Promise<Buffer> {
   })
 }
 
+async function jsonInput(
+  client: KafkaClient,
+  topic: string,
+  values: readonly string[],
+  options: ProduceOptions,
+): Promise<AsyncIterable<Buffer>> {
+  const { linesOfArguments, translatedJson } = await import('./transfer/json-input.ts')
+  return translatedJson(client, topic, options, values.length > 0 ? linesOfArguments(values) : process.stdin)
+}
+
 async function inputsOf(
   values: readonly string[],
   options: ProduceOptions,
@@ -162,12 +179,12 @@ function producerOf(properties: ConstructorParameters<typeof Producer>[0]): Prod
 }
 
 /** Yields raw bytes, because lines need not be text. */
-async function* linesOfInput(): AsyncIterable<Buffer | InvalidInput> {
+async function* linesOfInput(input: AsyncIterable<Uint8Array> = process.stdin): AsyncIterable<Buffer | InvalidInput> {
   if (process.stdin.isTTY) process.stderr.write('Enter one record per line. Press Ctrl-D to finish.\n')
   try {
-    yield* linesOf(recordTextOf(process.stdin, 'the input'))
+    yield* linesOf(recordTextOf(input, 'the input'))
   } catch (error) {
-    if (!(error instanceof TextEncodingError)) throw error
+    if (!(error instanceof TextEncodingError || error instanceof InvalidInput)) throw error
     yield new InvalidInput(error.message)
   }
 }

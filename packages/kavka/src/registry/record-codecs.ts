@@ -109,7 +109,7 @@ export async function recordDecoder(options: DecodeOptions): Promise<RecordDecod
   })
 }
 
-function schemaSource(registry: RegistryClient): SchemaSource {
+export function schemaSource(registry: RegistryClient): SchemaSource {
   const schemas = new RegisteredSchemas(registry)
   return async (id, subject) => {
     if (typeof id === 'number' && id <= 0) return null

@@ -30,6 +30,9 @@ export interface RegistryEndpoint {
   readonly authorization: (() => Promise<string>) | null
 }
 
+/** No option, variable or property names the registry of a remote cluster. */
+export class UnknownRegistry extends UsageError {}
+
 const PREFIX = 'schema.registry.'
 const URL_KEY = `${PREFIX}url`
 /** Confluent's settings for an OAuth client of the registry alone. */
@@ -51,7 +54,7 @@ export function registryEndpoints(
   let inherited = profile?.properties ?? {}
   const selected = options.registry || variable || mergedProperties(inherited, ...given)[URL_KEY]
   if (selected === undefined && brokers !== DEFAULT_BROKERS) {
-    throw new UsageError(
+    throw new UnknownRegistry(
       `kavka: the schema registry of ${brokers} is not known: pass --registry URL, or set ${URL_KEY} in the profile or the client properties`,
     )
   }

@@ -7,6 +7,7 @@ import type { ClientOptions } from './client-options.ts'
 import { clientPropertiesOf } from './client-properties.ts'
 import { withRemedy } from './denials.ts'
 import { asUsageError } from './failures.ts'
+import type { Environment } from './property-sources.ts'
 import { reach } from './reach.ts'
 import { RETRY_NOTICES } from './retry-notices.ts'
 
@@ -57,8 +58,9 @@ async function watch(
 export async function withClient<Result>(
   options: ClientOptions,
   work: (client: KafkaClient) => Promise<Result>,
+  environment?: Environment,
 ): Promise<Result> {
-  const properties = clientPropertiesOf(options)
+  const properties = clientPropertiesOf(options, environment)
   const client = clientOf(properties)
   try {
     await reach(client, properties)

@@ -4,6 +4,8 @@ import { addAlterTopicCommand } from './alter.ts'
 import { addCreateTopicCommand } from './create.ts'
 import { addDeleteTopicCommand } from './delete.ts'
 import { addDescribeTopicCommand } from './describe.ts'
+import { addExportTopicCommand } from './export.ts'
+import { addCopyTopicCommand, addImportTopicCommand } from './import.ts'
 import { addListTopicsCommand } from './list.ts'
 import { addPurgeTopicCommand } from './purge.ts'
 import { addRestoreTopicCommand } from './restore.ts'
@@ -18,6 +20,9 @@ export function addTopicCommands(program: Command): void {
   addAddPartitionsCommand(topic)
   addAlterTopicCommand(topic)
   addTrimTopicCommand(topic)
+  addExportTopicCommand(topic)
+  addImportTopicCommand(topic)
+  addCopyTopicCommand(topic)
   addDeleteTopicCommand(topic)
   addTrashCommand(topic)
   addRestoreTopicCommand(topic)

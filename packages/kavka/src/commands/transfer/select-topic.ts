@@ -1,0 +1,54 @@
+/** Resolves the options that select the records of an export or a copy. */
+import type { KafkaClient } from '@kavka/client'
+import { chosenPartitions, existingTopics } from '@kavka/operations'
+import { topicPartitionName } from '@kavka/protocol'
+import { heldBackPartitions, parseFilter, predicateOf, RecordDecoder, RecordScan } from '@kavka/records'
+import type { SelectedTopic } from '@kavka/records'
+import { offsetsOf, parsePosition } from '../positions.ts'
+import type { RegistryOptions } from '../../session/registry-options.ts'
+import { warnOnce } from '../../session/warn-once.ts'
+import { UsageError } from '../../usage-error.ts'
+import { knownRegistry, sourceRegistry } from './registry-ports.ts'
+
+export interface SelectOptions extends RegistryOptions {
+  readonly offset: string
+  readonly until: string
+  readonly partition?: readonly number[]
+  readonly filter?: string
+  readonly readUncommitted?: true
+}
+
+export async function selectTopic(client: KafkaClient, topic: string, options: SelectOptions): Promise<SelectedTopic> {
+  const { filter = '' } = options
+  const parsed = parseFilter(filter)
+  if (!parsed.ok) throw new UsageError(`kavka: invalid --filter: ${parsed.error}`)
+  const nowMs = client.scheduler.wallMs()
+  const [from, until] = [parsePosition(options.offset, nowMs), parsePosition(options.until, nowMs)]
+  const isolation = options.readUncommitted === true ? 'read_uncommitted' : 'read_committed'
+  const [view] = await existingTopics(client, [topic])
+  const partitions = chosenPartitions([view!], options.partition)
+  const starts = await offsetsOf(client, partitions, from, isolation)
+  const ends = await offsetsOf(client, partitions, until, isolation)
+  const ranges = partitions.map((partition, index) => ({ ...partition, start: starts[index]!, end: ends[index]! }))
+  for (const held of isolation === 'read_committed' ? await heldBackPartitions(client, partitions) : [])
+    if (ranges.some(({ partition, end }) => partition === held.partition && end >= held.lastStableOffset))
+      warnOnce(
+        `An open transaction holds back up to ${held.records} records of ${topicPartitionName(held)}, from offset ${held.lastStableOffset}. They are not included.`,
+      )
+  const registry = await knownRegistry(options)
+  const schemas =
+    filter !== '' && registry !== null
+      ? (await import('../../registry/record-codecs.ts')).schemaSource(registry)
+      : undefined
+  const decoder = schemas && new RecordDecoder(schemas, { logicalTypes: 'readable' })
+  const plan = { isBackward: false, isolation, matches: predicateOf(parsed.value), limit: Infinity, decoder } as const
+  const { clusterId } = client.cluster
+  return {
+    topic,
+    partitions: view!.partitions.length,
+    registry: registry && sourceRegistry(registry),
+    identity: JSON.stringify([clusterId, topic, view!.topicId, filter, isolation]),
+    ranges,
+    scan: (wanted) => new RecordScan(client, { ...plan, ranges: wanted }, new AbortController().signal),
+  }
+}
