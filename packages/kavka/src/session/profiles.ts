@@ -2,7 +2,7 @@
  * Connection profiles: named broker addresses and client properties, stored in `profiles.json` in the user's
  * configuration directory.
  */
-import { renameSync, writeFileSync } from 'node:fs'
+import { existsSync, renameSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { makeDirectory, readTextFile } from '@kavka/kernel'
@@ -24,8 +24,30 @@ export interface Profiles {
 
 const NONE: Profiles = { version: 1, current: null, profiles: {} }
 
-export function profilesFile(environment: Readonly<Record<string, string | undefined>> = process.env): string {
-  return join(environment['XDG_CONFIG_HOME'] || join(homedir(), '.config'), 'kavka', 'profiles.json')
+type Environment = Readonly<Record<string, string | undefined>>
+
+export function profilesFile(environment: Environment = process.env, home: () => string = homedir): string {
+  try {
+    return join(environment['XDG_CONFIG_HOME'] || join(home(), '.config'), 'kavka', 'profiles.json')
+  } catch {
+    throw new UsageError(
+      'kavka: cannot use profiles, because this user has no home directory: set HOME or XDG_CONFIG_HOME',
+    )
+  }
+}
+
+/**
+ * For a command that names no profile. A user without an accessible configuration directory has no profiles. An
+ * unreadable file in an accessible directory is an error, because ignoring it could select another cluster.
+ */
+export function readProfilesIfAny(environment: Environment, home: () => string = homedir): Profiles {
+  let file: string
+  try {
+    file = profilesFile(environment, home)
+  } catch {
+    return NONE
+  }
+  return existsSync(file) ? readProfiles(file) : NONE
 }
 
 export function readProfiles(file = profilesFile()): Profiles {
@@ -45,9 +67,15 @@ export function readProfiles(file = profilesFile()): Profiles {
 
 /** Writes a temporary file and renames it, so that readers never see a partial file. */
 export function writeProfiles(profiles: Profiles, file = profilesFile()): void {
-  makeDirectory(dirname(file), 0o700)
-  writeFileSync(`${file}.new`, `${JSON.stringify(profiles, null, 2)}\n`, { mode: 0o600 })
-  renameSync(`${file}.new`, file)
+  try {
+    makeDirectory(dirname(file), 0o700)
+    writeFileSync(`${file}.new`, `${JSON.stringify(profiles, null, 2)}\n`, { mode: 0o600 })
+    renameSync(`${file}.new`, file)
+  } catch (error) {
+    throw new UsageError(
+      `kavka: cannot write the profiles: ${(error as Error).message}. Set XDG_CONFIG_HOME to a writable directory`,
+    )
+  }
 }
 
 export function profileNamed(name: string, { profiles }: Profiles): Profile {

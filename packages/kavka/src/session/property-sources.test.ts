@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { loginOptionsOf } from '@kavka/client'
 import type { ClientOptions } from './client-options.ts'
 import { clientPropertiesOf } from './client-properties.ts'
-import { profilesFile, writeProfiles } from './profiles.ts'
+import { profilesFile, readProfilesIfAny, writeProfiles } from './profiles.ts'
 import type { Environment } from './property-sources.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'kavka-sources-'))
@@ -67,4 +67,15 @@ test.each<[ClientOptions, Environment, string]>([
 test('a command says that it does not use the current profile', () => {
   loginOf({ brokers: 'new:1' })
   expect(write).toHaveBeenLastCalledWith(expect.stringContaining('To use it for new:1, add --profile live.'))
+})
+
+test('a user without a home directory has no profiles, unless the command names one', () => {
+  const noHome = (): string => {
+    throw new Error('ENOENT: uv_os_homedir')
+  }
+  expect(readProfilesIfAny({}, noHome).current).toBeNull()
+  expect(() => profilesFile({}, noHome)).toThrow('set HOME or XDG_CONFIG_HOME')
+  const inaccessible = { XDG_CONFIG_HOME: open }
+  expect(clientPropertiesOf({ brokers: 'a:1' }, inaccessible)['bootstrap.servers']).toBe('a:1')
+  expect(() => clientPropertiesOf({ profile: 'live' }, inaccessible)).toThrow('cannot read the profiles')
 })

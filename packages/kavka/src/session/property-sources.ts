@@ -8,7 +8,7 @@ import type { ClientOptions } from './client-options.ts'
 import { pairsOf } from './client-options.ts'
 import { DEFAULT_BROKERS, withDefaultPort } from './default-brokers.ts'
 import { asUsageError } from './failures.ts'
-import { profileNamed, profilesFile, readProfiles } from './profiles.ts'
+import { profileNamed, profilesFile, readProfiles, readProfilesIfAny } from './profiles.ts'
 import type { Profile } from './profiles.ts'
 import { warnOnce } from './warn-once.ts'
 
@@ -26,8 +26,9 @@ const SERVERS = 'bootstrap.servers'
 
 /** An address and credentials are combined only if they name the same cluster, or if the command line has both. */
 export function propertySourcesOf(options: ClientOptions, environment: Environment): PropertySources {
-  const profiles = readProfiles(profilesFile(environment))
-  const name = options.profile ?? (environment['KAVKA_PROFILE'] || profiles.current)
+  const named = options.profile ?? (environment['KAVKA_PROFILE'] || null)
+  const profiles = named === null ? readProfilesIfAny(environment) : readProfiles(profilesFile(environment))
+  const name = named ?? profiles.current
   const profile = name === null ? null : { name, ...profileNamed(name, profiles) }
   const file = options.commandConfig === undefined ? {} : propertiesIn(options.commandConfig)
   const pairs = mergedProperties(expandUnits(pairsOf(options.property, '--property')))

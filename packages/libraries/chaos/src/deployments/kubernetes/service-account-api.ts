@@ -18,7 +18,7 @@ const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount'
 
 /** As in `kubectl`, a kubeconfig takes precedence: a CI runner in one cluster can test another. */
 export function usesServiceAccount(): boolean {
-  const hasKubeconfig = Boolean(process.env['KUBECONFIG']) || existsSync(join(homedir(), '.kube', 'config'))
+  const hasKubeconfig = Boolean(process.env['KUBECONFIG']) || hasDefaultKubeconfig()
   return !hasKubeconfig && process.env['KUBERNETES_SERVICE_HOST'] !== undefined
 }
 
@@ -85,5 +85,14 @@ async function reasonOf(response: IncomingMessage): Promise<string> {
     return (JSON.parse(await text(response)) as { message: string }).message
   } catch {
     return `HTTP status ${response.statusCode}`
+  }
+}
+
+function hasDefaultKubeconfig(): boolean {
+  try {
+    return existsSync(join(homedir(), '.kube', 'config'))
+  } catch {
+    // The user has no home directory.
+    return false
   }
 }
