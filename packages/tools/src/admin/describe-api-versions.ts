@@ -13,10 +13,10 @@ export function apiVersionsSection({ nodeId, host, port, rack }: BrokerView, ver
   return `${host}:${port} (id: ${nodeId} rack: ${rack} isFenced: false) -> ${versions}\n`
 }
 
-/** Describes the given broker, or the bootstrap server if `nodeId` is omitted. */
+/** Describes the given broker with one attempt, or the bootstrap server if `nodeId` is omitted. */
 export async function describeApiVersions(client: KafkaClient, nodeId?: number): Promise<string> {
   try {
-    const { apiKeys } = await fetchApiVersions(client, nodeId)
+    const { apiKeys } = await fetchApiVersions(client, nodeId, nodeId === undefined ? {} : { retriesMax: 0 })
     return `(\n\t${linesOf(apiKeys).join(',\n\t')}\n)`
   } catch (error) {
     return `ERROR: ${messageOf(error)}`
@@ -48,6 +48,8 @@ function describeApi({ apiKey, minVersion, maxVersion }: Offered): string {
 
 export async function printBrokerApiVersions(client: KafkaClient, terminal: Terminal): Promise<void> {
   const { brokers } = await client.refresh([])
-  for (const broker of brokers.toSorted((a, b) => a.nodeId - b.nodeId))
-    terminal.out(apiVersionsSection(broker, await describeApiVersions(client, broker.nodeId)))
+  const sections = brokers
+    .toSorted((a, b) => a.nodeId - b.nodeId)
+    .map(async (broker) => apiVersionsSection(broker, await describeApiVersions(client, broker.nodeId)))
+  for (const section of sections) terminal.out(await section)
 }
