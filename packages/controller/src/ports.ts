@@ -64,8 +64,11 @@ export interface ControllerService {
 
 /** Checks whether a port is still open, to distinguish a broken stream from a dead process. */
 export interface LivenessProbe {
-  /** `refused`: the host refused the connection. `unknown`: a timeout or an unreachable host, which is inconclusive. */
-  probe(endpoint: ProbeAddress): Promise<'refused' | 'answered' | 'unknown'>
+  /**
+   * `refused`: the host refused the connection. `unknown`: a timeout, an unreachable host, or a refusal at an address
+   * that no lookup has confirmed within `addressAgeMsMax`. All of these are inconclusive.
+   */
+  probe(endpoint: ProbeAddress, addressAgeMsMax?: number): Promise<'refused' | 'answered' | 'unknown'>
 }
 
 export type ProbeAddress = Pick<Endpoint, 'host' | 'port'>

@@ -1,6 +1,7 @@
 export { assert, assertNever, assertPresent, AssertionError } from './assert.ts'
 export { KAVKA_VERSION } from './gen/version.ts'
 export { ADDRESS_ATTEMPTS } from './address-attempts.ts'
+export { lookupBy, resolveHost } from './system-resolver.ts'
 export { BinaryHeap } from './binary-heap.ts'
 export type { Brand } from './brand.ts'
 export { success, failure } from './result.ts'

@@ -7,6 +7,7 @@ import { Client, credentials } from '@grpc/grpc-js'
 import type { ChannelCredentials, ChannelOptions } from '@grpc/grpc-js'
 import type { Scheduler } from '@kavka/kernel'
 import { ConnectionWatch } from './connection-watch.ts'
+import { targetOf } from './grpc-resolver.ts'
 import { checkReachability } from './reachability.ts'
 import type { ReachabilityCheck } from './reachability.ts'
 import type { NodeAddress } from './node-address.ts'
@@ -156,9 +157,4 @@ class Dialing {
     if (this.#closed) socket.destroy()
     else this.#watch.connected(socket)
   }
-}
-
-/** IP literals need no DNS lookup. Brackets separate an IPv6 address from the port. */
-export function targetOf({ host, port }: NodeAddress): string {
-  return host.includes(':') ? `dns:[${host}]:${port}` : `dns:${host}:${port}`
 }

@@ -2,7 +2,7 @@ import { connect } from 'node:net'
 import type { Socket } from 'node:net'
 import { systemScheduler } from '@kavka/kernel'
 import { VirtualScheduler } from '@kavka/testkit'
-import { targetOf } from './grpc-client.ts'
+import { targetOf } from './grpc-resolver.ts'
 import { GrpcEndpoint } from './grpc-endpoint.ts'
 import { ANNOUNCEMENT_MS_MAX } from './http2/read-announcement.ts'
 import { listenOnLoopback } from './testing/loopback-listener.ts'
@@ -130,5 +130,5 @@ test('close drops existing connections and rejects new ones', async () => {
 test('addresses are converted to unambiguous gRPC targets', () => {
   expect(targetOf({ host: '10.0.0.1', port: 9093 })).toBe('dns:10.0.0.1:9093')
   expect(targetOf({ host: '::1', port: 9093 })).toBe('dns:[::1]:9093')
-  expect(targetOf({ host: 'broker-1', port: 9093 })).toBe('dns:broker-1:9093')
+  expect(targetOf({ host: 'broker-1', port: 9093 })).toBe('kavka:broker-1:9093')
 })

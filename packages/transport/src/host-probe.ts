@@ -1,7 +1,7 @@
 import { createSocket } from 'node:dgram'
-import { lookup } from 'node:dns/promises'
 import { connect, isIP } from 'node:net'
 import type { HostProbe } from '@kavka/controller'
+import { resolveHost } from '@kavka/kernel'
 import type { Scheduler } from '@kavka/kernel'
 import { PROBE_TIMEOUT_MS } from './liveness-probe.ts'
 import type { NodeAddress } from './node-address.ts'
@@ -31,7 +31,8 @@ export class KernelProbe implements HostProbe {
 
   /** The timeout starts after the name is resolved, because a slow name server says nothing about the host. */
   async probeHost({ host, port }: NodeAddress): Promise<HostState> {
-    const found = isIP(host) === 0 ? await lookup(host, { all: true }).catch(() => []) : [{ address: host }]
+    const resolved = await resolveHost(host)
+    const found = resolved.ok ? resolved.value.addresses : []
     const states = await Promise.all(found.map(({ address }) => this.#probe(address, port)))
     if (states.includes('up')) return 'up'
     if (states.length === 0 || states.includes('inconclusive')) return 'inconclusive'

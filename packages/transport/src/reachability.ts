@@ -3,6 +3,7 @@
  * would retry for two minutes.
  */
 import { connect, isIP } from 'node:net'
+import { ADDRESS_ATTEMPTS } from '@kavka/kernel'
 import type { Scheduler, TimerHandle } from '@kavka/kernel'
 import type { NodeAddress } from './node-address.ts'
 import { pauseTolerantTimeout } from './pause-tolerant-timeout.ts'
@@ -14,7 +15,7 @@ import { pauseTolerantTimeout } from './pause-tolerant-timeout.ts'
 export const HANDSHAKE_MS_MAX = 1_000
 
 /** Gives a host's first address most of `HANDSHAKE_MS_MAX`, and leaves the rest for the next address. */
-export const NODE_ADDRESS_ATTEMPTS = { autoSelectFamilyAttemptTimeout: 800 } as const
+export const NODE_ADDRESS_ATTEMPTS = { ...ADDRESS_ATTEMPTS, autoSelectFamilyAttemptTimeout: 800 } as const
 
 export interface ReachabilityCheck {
   /**

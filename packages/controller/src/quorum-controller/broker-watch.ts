@@ -38,6 +38,11 @@ export class BrokerWatch {
   readonly #deps: BrokerWatchDependencies
   /** The latest suspicion for each broker, so that only one probe sequence runs per broker. */
   readonly #suspicions = new Map<NodeId, Suspicion>()
+  /**
+   * When each broker was last declared dead. If it has returned since, it may have moved, so a refusal counts only at
+   * an address that a later lookup has confirmed. A stale address therefore fences a broker at most once.
+   */
+  readonly #declaredDeadMs = new Map<NodeId, number>()
 
   constructor(listeners: ListenerSettings, dependencies: BrokerWatchDependencies) {
     this.#listeners = listeners
@@ -71,12 +76,15 @@ export class BrokerWatch {
 
   async #probe(suspicion: Suspicion, broker: BrokerRegistration, attempt: number): Promise<void> {
     const endpoints = probedEndpoints(broker, this.#listeners)
-    const verdicts = await Promise.all(endpoints.map((endpoint) => this.#deps.probe.probe(endpoint)))
+    const { scheduler, probe } = this.#deps
+    const addressAgeMsMax = scheduler.monotonicMs() - (this.#declaredDeadMs.get(broker.id) ?? -Infinity)
+    const verdicts = await Promise.all(endpoints.map((endpoint) => probe.probe(endpoint, addressAgeMsMax)))
     const isDead = verdicts.length > 0 && verdicts.every((verdict) => verdict === 'refused')
     // During the probe, the broker may have reconnected or re-registered, or this controller may have lost leadership.
     if (this.#stillSuspect(suspicion) === null) return
     if (!isDead) return this.#scheduleProbe(suspicion, attempt + 1)
     this.#clearSuspicion(suspicion)
+    this.#declaredDeadMs.set(broker.id, scheduler.monotonicMs())
     this.#deps.log.warn(
       { event: 'broker-unreachable', ...suspicion, endpoints },
       `Fencing broker ${suspicion.brokerId}: its port refuses connections`,

@@ -9,8 +9,8 @@ import { every } from '@kavka/kernel'
 import type { Scheduler, TimerHandle } from '@kavka/kernel'
 import { STREAM_PING_INTERVAL_MS } from '@kavka/replication'
 import { ConnectionWatch } from '../connection-watch.ts'
-import { targetOf } from '../grpc-client.ts'
 import type { DialDeps } from '../grpc-client.ts'
+import { targetOf } from '../grpc-resolver.ts'
 import { HANDSHAKE_MS_MAX, NODE_ADDRESS_ATTEMPTS } from '../reachability.ts'
 import type { NodeAddress } from '../node-address.ts'
 import { pauseTolerantTimeout } from '../pause-tolerant-timeout.ts'
@@ -83,7 +83,7 @@ function connectSecurely(
   { scheduler, attached, credentials, dialed }: SecureConnectDeps,
 ): () => void {
   const plain = connect({ host, port, noDelay: true, ...NODE_ADDRESS_ATTEMPTS })
-  const target = { scheme: 'dns', path: targetOf({ host, port }).slice('dns:'.length) }
+  const target = { scheme: 'dns', path: targetOf({ host, port }).replace(/^\w+:/, '') }
   const connector = withoutAddressAsName(credentials._createSecureConnector(target, {}))
   async function secure(): Promise<void> {
     await connector.waitForReady()

@@ -1,0 +1,30 @@
+/**
+ * Lets a node exit while a name server does not respond. A lookup cannot be canceled: it keeps the event loop alive,
+ * and even `process.exit` waits for its thread. Only replacing the process image ends that thread and keeps the exit
+ * code.
+ */
+import { existsSync } from 'node:fs'
+import { backgroundScheduler, every } from '@kavka/kernel'
+
+const SHELL = '/bin/sh'
+/** Leaves time for the cleanup that follows the shutdown of the node. */
+const EXIT_CHECK_MS = 500
+
+/** Call after all other `exit` listeners are registered, because later ones may not run. */
+export function abandonLookupsAtExit(): void {
+  process.once('exit', (code) => {
+    if (hasPendingLookup() && existsSync(SHELL)) process.execve?.(SHELL, [SHELL, '-c', `exit ${code}`], {})
+  })
+}
+
+/** Call when the node has stopped. */
+export function exitDespiteLookups(): void {
+  every(backgroundScheduler, EXIT_CHECK_MS, () => {
+    const isWriting = process.getActiveResourcesInfo().some((kind) => /^(FSReq|CloseReq)/.test(kind))
+    if (hasPendingLookup() && !isWriting) process.exit()
+  })
+}
+
+function hasPendingLookup(): boolean {
+  return process.getActiveResourcesInfo().includes('GetAddrInfoReqWrap')
+}
