@@ -69,6 +69,8 @@ export interface BrokerSelfReport {
    * and if the user may not describe the cluster.
    */
   readonly strays?: { readonly count: number; readonly paths: readonly string[] } | undefined
+  /** The node IDs that two running processes use, according to the active controller. Absent before 0.8.0. */
+  readonly duplicateIds?: readonly number[]
   /** Some replicas with lost offsets, newest loss first. An unknown count is 0. Absent before 0.7.0. */
   readonly losses?: readonly (TopicPartition & { readonly offsetCount: number; readonly ageMs: number })[] | undefined
   /** Absent if the cluster has no tier, or if the user may not describe the cluster. */

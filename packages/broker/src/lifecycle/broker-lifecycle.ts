@@ -80,6 +80,7 @@ export class BrokerLifecycle {
   #lastHeardMs = 0
   #servingSinceMs = 0
   #leadershipHold: string | null = null
+  #duplicateIds: readonly number[] = []
   #vitals: Vitals | null = null
   #isDemoted = false
   #handoverBacklog = -1
@@ -122,6 +123,11 @@ export class BrokerLifecycle {
   measured(vitals: Vitals, isUrgent: boolean): void {
     this.#vitals = vitals
     if (isUrgent || this.#isDemoted) this.heartbeatNow()
+  }
+
+  /** The node IDs that two running processes use, as of the last heartbeat. */
+  get duplicateIds(): readonly number[] {
+    return this.#duplicateIds
   }
 
   /** The reason why the controller moves no leadership to this broker, in the first minutes after its start. */
@@ -316,6 +322,7 @@ export class BrokerLifecycle {
     if (errorCode !== ErrorCode.NONE) return this.#heartbeatFailed(REFUSED_PAUSE_MS)
     this.#lastHeardMs = this.#deps.scheduler.monotonicMs()
     this.#leadershipHold = body.leadershipHold ?? null
+    this.#duplicateIds = body.duplicateIds ?? []
     const { demotedOffset = -1 } = body
     this.#isDemoted = demotedOffset >= 0
     this.#lease.renew(sentMs, sentWallMs, demotedOffset)

@@ -152,6 +152,10 @@ export class BrokerMembership implements Membership {
     return this.#lifecycle.leadershipHold
   }
 
+  get duplicateIds(): readonly number[] {
+    return this.#lifecycle.duplicateIds
+  }
+
   /** See BrokerLifecycle. */
   get hasLostController(): boolean {
     return this.#lifecycle.hasLostController

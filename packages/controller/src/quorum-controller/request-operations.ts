@@ -401,6 +401,7 @@ function decideHeartbeatOfSession(
   const reached = isCurrent ? reachability.report(brokerId, body.peers ?? null) : []
   // A broker that sends no report does not read the hold either.
   const hold = isCurrent && body.peers ? reachability.holdOnAnyPartition(context.image, brokerId) : null
+  const duplicateIds = sessions.duplicates.ids(scheduler.monotonicMs())
   const { next, ...decision } = decideHeartbeat(context, body, sessions)
   if (broker?.fenced === false && (next === 'fenced' || next === 'may-stop')) sessions.fencing(brokerId)
   return {
@@ -416,6 +417,7 @@ function decideHeartbeatOfSession(
         ...decision.respond(offset),
         ...(hold !== null && { leadershipHold: describeHold(hold, brokerId) }),
         ...(isDemoted(context.image, brokerId) && { demotedOffset: offset }),
+        ...(duplicateIds.length > 0 && { duplicateIds }),
       }
     },
   }

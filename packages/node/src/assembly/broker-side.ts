@@ -151,7 +151,7 @@ export function createBrokerSide(
   const peerProbes = new PeerProbes(settings.layout.interBrokerListener, { ...deps, loader })
   const replicas: ReplicaManagerShell = new ReplicaManagerShell(replicaManagerOptions(settings), {
     logs,
-    transport: deps.transport.replication(),
+    transport: deps.transport.replication(() => incarnation.brokerEpoch),
     controller: channel,
     scheduler,
     random,

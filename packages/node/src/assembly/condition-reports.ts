@@ -11,6 +11,7 @@ export function conditionReports(broker: BrokerSide, { clock }: MetadataSide, wa
     selfReport: () => ({
       overload: watch.report,
       expiryPauses: clock.pauses,
+      duplicateIds: broker.membership.duplicateIds,
       pausedReplicas: broker.pausedReplicas(),
       tombstoneBlockers: Array.from(broker.replicas.metrics.tombstoneBlockers, ([id, partitions]) => ({
         broker: id,

@@ -154,3 +154,17 @@ test('a peer that awaits a preferred election is probed again', async () => {
   await scheduler.advance(2_000)
   expect(check.reports[0]!.state).toBe(PeerState.UNREACHABLE)
 })
+
+test.each([
+  ['an unregistered process', -1, PeerState.UNREACHABLE],
+  ['a process with an earlier registration', 0, PeerState.UNREACHABLE],
+  ['the registered process', 1, PeerState.REACHABLE],
+  ['a process whose registration this broker has not seen yet', 2, PeerState.REACHABLE],
+  ['a process of 0.7.0', undefined, PeerState.REACHABLE],
+])('a probe that reaches %s', async (_, brokerEpoch, state) => {
+  const { check, scheduler } = cluster([2], (nodeId) => ({ kind: 'accepted', nodeId, brokerEpoch, ip: '10.0.0.1' }))
+  await scheduler.advance(SESSION_MS)
+  expect([check.reports[0]!.state, check.problems]).toEqual([state, []])
+  await scheduler.advance(2 * SESSION_MS)
+  expect(check.problems.join().includes('not the registered one')).toBe(state === PeerState.UNREACHABLE)
+})

@@ -120,6 +120,11 @@ export class ReplicationCheck {
     return this.#wasAccepted ? [] : Array.from(this.#peers.values()).flatMap(({ problem }) => problem ?? [])
   }
 
+  /** Whether a peer cannot be reached at all, as opposed to rejecting this node. */
+  get awaitsPeers(): boolean {
+    return this.#peers.values().some(({ state, rejections }) => state === PeerState.UNREACHABLE && rejections === 0)
+  }
+
   get reports(): readonly PeerReport[] {
     return Array.from(this.#peers.values(), ({ broker, state }) => ({
       brokerId: broker.id,
@@ -197,7 +202,9 @@ export class ReplicationCheck {
     const first = await this.#probe(expected!)
     const { id } = peer.broker
     const acceptance = (endpoint: Endpoint, result: ReplicationProbeResult) =>
-      result.kind === 'accepted' && result.nodeId === id ? { endpoint, ip: result.ip } : null
+      result.kind === 'accepted' && result.nodeId === id && !isOtherProcess(result, peer.broker)
+        ? { endpoint, ip: result.ip }
+        : null
     let accepted = acceptance(expected!, first)
     for (const endpoint of first.kind === 'closed' || isExpected(expected!) === 0 ? others : []) {
       if (this.#peers.get(id) === peer) accepted ??= acceptance(endpoint, await this.#probe(endpoint))
@@ -249,7 +256,8 @@ export class ReplicationCheck {
   #failed(peer: Peer, endpoint: Endpoint, result: ReplicationProbeResult): void {
     const nowMs = this.#deps.scheduler.monotonicMs()
     const failingMs = nowMs - peer.sinceMs
-    if (result.kind !== 'unreachable') peer.rejections++
+    // Another process also responds for a moment after a restart, until the previous registration is fenced.
+    if (result.kind !== 'unreachable' && !isOtherProcess(result, peer.broker)) peer.rejections++
     peer.nextProbeMs =
       nowMs + Math.min(peer.rejections === 0 ? UNREACHABLE_BACKOFF_MS_MAX : BACKOFF_MS_MAX, failingMs / 4)
     this.#setState(peer, PeerState.UNREACHABLE)
@@ -260,7 +268,7 @@ export class ReplicationCheck {
     // Brute-force protection delays a node with a wrong secret until its probes time out. The earlier rejection is
     // therefore kept as the cause.
     if (peer.problem === null || result.kind !== 'unreachable' || peer.rejections < REJECTIONS_MIN) {
-      peer.problem = `Cannot replicate from broker ${peer.broker.id} at ${listener}://${host}:${port}: ${adviceFor(result, endpoint)}`
+      peer.problem = `Cannot replicate from broker ${peer.broker.id} at ${listener}://${host}:${port}: ${adviceFor(result, endpoint, peer.broker)}`
     }
     if (nowMs - peer.loggedMs < LOG_EVERY_MS) return
     peer.loggedMs = nowMs
@@ -268,7 +276,14 @@ export class ReplicationCheck {
   }
 }
 
-function adviceFor(result: ReplicationProbeResult, { securityProtocol }: Endpoint): string {
+/** Whether the process has the broker's ID but not its registration. A newer epoch means that the metadata is stale. */
+function isOtherProcess(result: ReplicationProbeResult, { id, epoch }: BrokerRegistration): boolean {
+  return result.kind === 'accepted' && result.nodeId === id && (result.brokerEpoch ?? epoch) < epoch
+}
+
+function adviceFor(result: ReplicationProbeResult, { securityProtocol }: Endpoint, broker: BrokerRegistration): string {
+  if (isOtherProcess(result, broker))
+    return `the process at that address is not the registered one. Stop the other process with node.id=${broker.id}, which may run on a cloned host`
   const usesTls = securityProtocol.endsWith('SSL')
   switch (result.kind) {
     case 'accepted':

@@ -48,9 +48,9 @@ export const createGrpcTransport: TransportFactory = ({ clusterId, nodeId, voter
         { scheduler, logger, credentialsOf, localService: service },
       )
     },
-    replication: () => {
+    replication: (brokerEpoch) => {
       const logger = loggerOf('kafka.server.ReplicaFetcherManager')
-      return provided(new GrpcReplicationTransport(self, { scheduler, logger, credentialsOf }))
+      return provided(new GrpcReplicationTransport(self, { scheduler, logger, credentialsOf, brokerEpoch }))
     },
     probeReplication: (address) => probeReplication(address, self, { scheduler, security: trust.securityTo(address) }),
     accept: (socket, allowed, proven = null) =>

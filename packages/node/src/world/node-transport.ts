@@ -53,7 +53,7 @@ export interface NodeTransport {
    * `service` is this node's controller, if the node has one. After this call, other nodes can call that controller.
    */
   controllerChannel(service: ControllerService | null): ControllerTransport
-  replication(): ReplicationTransport
+  replication(brokerEpoch: () => number): ReplicationTransport
   /**
    * Tests whether this node could replicate from that listener. The function is absent if the transport cannot be
    * misconfigured.

@@ -1635,6 +1635,7 @@ export interface BrokerHeartbeatResponse {
   readonly shouldShutDown: boolean
   readonly leadershipHold: string | null
   readonly demotedOffset: number
+  readonly duplicateIds: readonly number[]
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1653,6 +1654,7 @@ export const brokerHeartbeatResponseCodec: MessageCodec<BrokerHeartbeatResponse>
         shouldShutDown: false,
         leadershipHold: null,
         demotedOffset: -1,
+        duplicateIds: [],
       }
     }
 
@@ -1664,6 +1666,7 @@ export const brokerHeartbeatResponseCodec: MessageCodec<BrokerHeartbeatResponse>
       const shouldShutDown: boolean = r.bool()
       let leadershipHold: string | null = null
       let demotedOffset: number = -1
+      let duplicateIds: readonly number[] = []
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1674,6 +1677,9 @@ export const brokerHeartbeatResponseCodec: MessageCodec<BrokerHeartbeatResponse>
             break
           case 10050:
             demotedOffset = r.int64()
+            break
+          case 10051:
+            duplicateIds = r.int32s(r.compactArrayCount(4))
             break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
@@ -1689,6 +1695,7 @@ export const brokerHeartbeatResponseCodec: MessageCodec<BrokerHeartbeatResponse>
           shouldShutDown,
           leadershipHold,
           demotedOffset,
+          duplicateIds,
           unknownTags,
         }
       }
@@ -1700,6 +1707,7 @@ export const brokerHeartbeatResponseCodec: MessageCodec<BrokerHeartbeatResponse>
         shouldShutDown,
         leadershipHold,
         demotedOffset,
+        duplicateIds,
       }
     }
 
@@ -1716,10 +1724,12 @@ export const brokerHeartbeatResponseCodec: MessageCodec<BrokerHeartbeatResponse>
       w.bool(shouldShutDown)
       const leadershipHold = x.leadershipHold ?? null
       const demotedOffset = x.demotedOffset ?? -1
+      const duplicateIds = x.duplicateIds ?? []
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (leadershipHold !== null) tags++
       if (demotedOffset !== -1) tags++
+      if (duplicateIds.length !== 0) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 10000)
@@ -1732,6 +1742,13 @@ export const brokerHeartbeatResponseCodec: MessageCodec<BrokerHeartbeatResponse>
       if (demotedOffset !== -1) {
         const start = w.beginTag(10050)
         w.int64(demotedOffset)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 10051)
+      if (duplicateIds.length !== 0) {
+        const start = w.beginTag(10051)
+        w.unsignedVarint(duplicateIds.length + 1)
+        w.int32s(duplicateIds)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

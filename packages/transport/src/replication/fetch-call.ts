@@ -5,8 +5,14 @@ export const FETCH_PATH = '/kavka.internal.v1.Replication/Fetch'
 export const NO_LEADER = -1
 
 /** Do not change this text. Probes parse it, including probes from other releases. */
-export function wrongLeaderText(nodeId: number, leaderId: number): string {
-  return `this is node ${nodeId}, not ${leaderId}`
+export function wrongLeaderText(nodeId: number, leaderId: number, brokerEpoch?: number): string {
+  return `${brokerEpoch === undefined ? '' : `broker epoch ${brokerEpoch}: `}this is node ${nodeId}, not ${leaderId}`
+}
+
+/** Returns the broker epoch of the process that responded to a probe: -1 if it is not registered. 0.7.0 sends none. */
+export function probedEpochIn(status: string): number | undefined {
+  const [, epoch] = /broker epoch (-?\d+): this is node/.exec(status) ?? []
+  return epoch === undefined ? undefined : Number(epoch)
 }
 
 /** Returns the ID of the node that responded to a probe, or null if the status is a different kind of rejection. */

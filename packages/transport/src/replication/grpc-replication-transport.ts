@@ -31,6 +31,8 @@ export interface GrpcReplicationTransportDeps {
   readonly scheduler: Scheduler
   readonly logger: Logger
   readonly credentialsOf: CredentialsOf
+  /** The epoch of this process's registration, which it reports to probes. */
+  readonly brokerEpoch?: () => number
 }
 
 type AcceptFollower = (hello: FollowerHello, stream: LeaderStream) => LeaderStreamEvents
@@ -80,7 +82,7 @@ export class GrpcReplicationTransport implements ReplicationTransport, SingleStr
   #judge(caller: CallerIdentity): Judgment {
     const hello = helloOf(caller)
     if (hello.leaderId !== this.#options.nodeId) {
-      const details = wrongLeaderText(this.#options.nodeId, hello.leaderId)
+      const details = wrongLeaderText(this.#options.nodeId, hello.leaderId, this.#deps.brokerEpoch?.())
       return { ok: false, error: { code: status.FAILED_PRECONDITION, details } }
     }
     const accept = this.#acceptFollower

@@ -5,12 +5,17 @@ import { SlabPool } from '../http2/receive-memory.ts'
 import type { NodeAddress } from '../node-address.ts'
 import { credentialsBy } from '../secured-credentials.ts'
 import type { NodeSecurity } from '../secured-credentials.ts'
-import { NO_LEADER, probedNodeIn } from './fetch-call.ts'
+import { NO_LEADER, probedEpochIn, probedNodeIn } from './fetch-call.ts'
 import { openFollowerStream } from './follower-stream.ts'
 
 export type ReplicationProbeResult =
   /** The broker at the address accepts this node as a follower. `ip` is the address that the connection used. */
-  | { readonly kind: 'accepted'; readonly nodeId: number; readonly ip: string }
+  | {
+      readonly kind: 'accepted'
+      readonly nodeId: number
+      readonly brokerEpoch?: number | undefined
+      readonly ip: string
+    }
   /** `handshake-failed`: TLS or authentication failed. `closed`: the peer closed the connection without a response. */
   | { readonly kind: 'handshake-failed' | 'closed' | 'unreachable'; readonly reason: string }
 
@@ -52,7 +57,12 @@ export function probeReplication(
         settle(
           nodeId === null
             ? { kind: 'unreachable', reason }
-            : { kind: 'accepted', nodeId, ip: stream.remoteAddress ?? address.host },
+            : {
+                kind: 'accepted',
+                nodeId,
+                brokerEpoch: probedEpochIn(reason),
+                ip: stream.remoteAddress ?? address.host,
+              },
         )
       },
     },

@@ -7,6 +7,7 @@ import type { BrokerRegistration, MetadataImage } from '../image.ts'
 import type { IndexedImage } from '../partition-index.ts'
 import { partitionsIn } from '../partition-index.ts'
 import { isDemoted } from '../degradation-part.ts'
+import { DuplicateBrokers } from './duplicate-brokers.ts'
 
 /** How much later than the other replicas the last leader of a partition may start, and still keep its records. */
 const LAST_LEADER_GRACE_MS = 15_000
@@ -39,6 +40,7 @@ interface DiskReport {
 }
 
 export class BrokerSessions {
+  readonly duplicates: DuplicateBrokers
   readonly #sessions = new Map<NodeId, Session>()
   /** For each broker, the streams of the newest registration that has opened a stream. */
   readonly #streams = new Map<NodeId, Streams>()
@@ -51,6 +53,7 @@ export class BrokerSessions {
 
   constructor(options: { readonly sessionTimeoutMs: number }) {
     this.#sessionTimeoutMs = options.sessionTimeoutMs
+    this.duplicates = new DuplicateBrokers(options.sessionTimeoutMs)
   }
 
   /** Restarts all session timeouts when this controller becomes active. */

@@ -50,6 +50,7 @@ export function decideRegisterBroker(
   const existing = context.image.brokers.get(brokerId)
   const again = existing?.incarnationId === request.incarnationId ? existing : undefined
   if (existing !== undefined && again === undefined && isOccupied(existing, endpoints, sessions, nowMs)) {
+    sessions.duplicates.rejected(brokerId, nowMs)
     return refused(apiError(ErrorCode.DUPLICATE_BROKER_REGISTRATION))
   }
   if (existing !== undefined && isOfAnotherHost(existing, request))

@@ -66,6 +66,7 @@ const PROBLEMS: Readonly<Partial<Record<VerdictKind, string>>> = {
   'offline-partitions': 'offline partitions',
   'under-min-isr': 'partitions under min ISR',
   'under-replicated': 'under-replicated partitions',
+  'duplicate-node-id': 'node IDs used by two processes:',
   'expiry-paused': 'retention paused on nodes:',
   'brokers-overloaded': 'overloaded brokers:',
   'tiering-failed': 'tiered storage fails',

@@ -161,6 +161,13 @@ test.each<[string, Situation, status: string, verdicts: string[], text: string]>
     '2 new replicas',
   ],
   [
+    'a second process with the ID of a broker',
+    { brokers: { 1: reporting({ duplicateIds: [3] }), 2: reporting({ duplicateIds: [3] }) } },
+    'degraded',
+    ['duplicate-node-id configuration 3'],
+    'Two running processes have node.id=3',
+  ],
+  [
     'a follower that has not compacted',
     { brokers: { 1: reporting({ tombstoneBlockers: [{ broker: 3, partitions: 4 }] }) } },
     'healthy',

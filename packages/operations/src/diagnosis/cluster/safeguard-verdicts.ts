@@ -7,7 +7,27 @@ import type { Verdict } from './verdict.ts'
 const SYNCHRONIZE = 'Synchronize the clocks of the hosts (NTP). The allowed difference is kavka.clock.skew.max.ms.'
 
 export function safeguardVerdicts(evidence: ClusterEvidence): Verdict[] {
-  return [...pausedExpiry(evidence), ...pausedReplicas(evidence), ...heldTombstones(evidence), ...strayLogs(evidence)]
+  return [
+    ...duplicateIds(evidence),
+    ...pausedExpiry(evidence),
+    ...pausedReplicas(evidence),
+    ...heldTombstones(evidence),
+    ...strayLogs(evidence),
+  ]
+}
+
+/** This blocks a rolling restart, during which the second process would take over the ID. */
+function duplicateIds({ brokers }: ClusterEvidence): Verdict[] {
+  return ascending(brokers.flatMap(({ self }) => self?.duplicateIds ?? [])).map((id) =>
+    verdict({
+      kind: 'duplicate-node-id',
+      reason: 'configuration',
+      severity: 'warning',
+      cause: `Two running processes have node.id=${id}, and the controller rejects one of them (DUPLICATE_BROKER_REGISTRATION).`,
+      fix: `Stop the process that the advertised address of broker ${id} does not lead to, such as one on a cloned host.`,
+      nodes: [id],
+    }),
+  )
 }
 
 /** A broker speaks for itself. A dedicated controller has no report, so the brokers judge its clock. */

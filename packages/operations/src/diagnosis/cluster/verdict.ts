@@ -21,6 +21,7 @@ export const VERDICT_KINDS = [
   'under-min-isr',
   'corrupt-logs',
   'records-lost',
+  'duplicate-node-id',
   'brokers-degraded',
   'brokers-unreachable',
   'brokers-down',
