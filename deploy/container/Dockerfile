@@ -20,5 +20,6 @@ RUN mkdir -p /var/lib/kafka/data /bitnami/kafka/data && chown -R 1000:0 /var/lib
 USER 1000
 VOLUME /var/lib/kafka/data
 EXPOSE 9092
-HEALTHCHECK --interval=10s --timeout=10s --start-period=60s CMD ["kavka", "healthcheck"]
+# Swarm kills a container that is unhealthy after the start period, so that period covers recovery and catching up.
+HEALTHCHECK --interval=10s --timeout=10s --start-period=10m CMD ["kavka", "healthcheck"]
 CMD ["kavka", "server"]

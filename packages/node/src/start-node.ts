@@ -57,6 +57,7 @@ import type { NodeTransport } from './world/node-transport.ts'
 import { watchVitals } from './assembly/broker-vitals.ts'
 import { createTrafficMeters } from './assembly/traffic-meters.ts'
 import { DiskMeter } from './vitals/disk-meter.ts'
+import { ContainerHealth } from './http/container-health.ts'
 import { MeteredFileSystem, meteredStore } from './vitals/metered-disks.ts'
 
 /** How long requests in flight may take to complete during shutdown. */
@@ -350,7 +351,15 @@ function createEndpoints(
   const own = { scrape, readiness: () => readiness.ask() }
   const isDecommissioned = (): boolean => modeOf(loader.image, nodeId) === 'decommissioned'
   const monitoring = deps.monitorHost?.({ ...own, isDecommissioned }) ?? own
-  const { http, logins } = createHttpPort(settings, { ...deps, ...monitoring })
+  const health = new ContainerHealth({
+    clock: deps.scheduler,
+    awaitsPeers: () =>
+      metadata.quorum.role.leaderId === null
+        ? trust.controllerFailure === null
+        : broker?.replicationCheck?.awaitsPeers === true,
+    hasOwnProblem: () => (vitals?.problems.length ?? 0) > 0,
+  })
+  const { http, logins } = createHttpPort(settings, { ...deps, ...monitoring, health })
   registerSecurityMetrics(
     metrics,
     logins.isOpen && !servesHttpApi(settings) ? listeners : [...listeners, logins],

@@ -8,7 +8,8 @@ import type { Scrape } from '../http/metrics-route.ts'
 import type { World } from '../world/world.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
 
-export interface HttpPortDependencies extends PartDependencies, Pick<World, 'net'>, Pick<AdminHttpDeps, 'readiness'> {
+export interface HttpPortDependencies
+  extends PartDependencies, Pick<World, 'net'>, Pick<AdminHttpDeps, 'readiness' | 'health'> {
   readonly version: string
   /** Produces the metrics of the node and its partitions. */
   readonly scrape: Scrape
@@ -24,7 +25,7 @@ export interface HttpPort {
 
 /** Creates the metrics and health port, with its authentication. */
 export function createHttpPort({ config, layout, clusterId }: NodeSettings, deps: HttpPortDependencies): HttpPort {
-  const { net, scheduler, guesses, version, nodeSecurity, scrape, readiness } = deps
+  const { net, scheduler, guesses, version, nodeSecurity, scrape, readiness, health } = deps
   const logger = deps.loggers.get('kavka.AdminHttp')
   const { kavkaHttpUsers: users, connectionFailedAuthenticationDelayMs: refusalDelayMs } = config
   const logins = new HttpLogins({ users, refusalDelayMs }, { scheduler, guesses, logger })
@@ -40,6 +41,7 @@ export function createHttpPort({ config, layout, clusterId }: NodeSettings, deps
       logger,
       metrics: new MetricsRoute(scrape, scheduler),
       readiness,
+      health,
     },
   )
   return { http, logins }

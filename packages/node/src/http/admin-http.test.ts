@@ -54,6 +54,7 @@ function httpAt(
       logins,
       logger: silentLogger,
       metrics,
+      health: { check: () => true },
       readiness: () => ({ ready: reasons.length === 0, reasons }),
       requiresCertificate: () => requiresCertificate,
     },

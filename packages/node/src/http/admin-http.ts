@@ -4,6 +4,7 @@ import type { Logger } from '@kavka/kernel'
 import { hostRejectionOf, isFromBrowser, pathPrefixOf } from '@kavka/network'
 import type { HttpAnswer, HttpLogins, HttpRequest, Net, PortServer, SiteOptions, TlsTermination } from '@kavka/network'
 import type { Readiness } from '@kavka/broker'
+import type { ContainerHealth } from './container-health.ts'
 import type { MetricsRoute } from './metrics-route.ts'
 
 export interface AdminHttpOptions extends SiteOptions {
@@ -27,6 +28,7 @@ export interface AdminHttpDeps {
   readonly logger: Logger
   readonly metrics: Pick<MetricsRoute, 'respond' | 'close'>
   readiness(): Readiness | Promise<Readiness>
+  readonly health: Pick<ContainerHealth, 'check'>
 }
 
 type MountedConsole = Pick<HttpApi, 'routes' | 'answer' | 'close'>
@@ -170,12 +172,16 @@ export class AdminHttp {
     return ofConsole ?? service?.answer(request) ?? null
   }
 
-  /** The reasons name hosts, directories and partitions, so they need the same credentials as the metrics. */
+  /**
+   * The reasons name hosts, directories and partitions, so they need the same credentials as the metrics. With
+   * `?scope=node`, the status code is the health of the container.
+   */
   async #ready(request: HttpRequest, lacksCertificate: boolean): Promise<HttpAnswer> {
     const { ready, reasons } = await this.#deps.readiness()
+    const isHealthy = request.url.endsWith('?scope=node') && this.#deps.health.check(ready)
     if (ready) return json(200, { status: 'ready', reasons })
     const isTrusted = !lacksCertificate && (await this.#deps.logins.judge(request)) === 'accepted'
-    return json(503, { status: 'not ready', reasons: isTrusted ? reasons : [HIDDEN_REASONS] })
+    return json(isHealthy ? 200 : 503, { status: 'not ready', reasons: isTrusted ? reasons : [HIDDEN_REASONS] })
   }
 
   #index(prefix: string): object {
