@@ -5,7 +5,7 @@ import { backgroundScheduler, resolveHost, sleep } from '@kavka/kernel'
 import type { NodeAddress } from './node-address.ts'
 
 const SCHEME = 'kavka'
-/** While all addresses fail, grpc-js responds to each result with a new request, and leaves the backoff to resolvers. */
+/** While all addresses fail, grpc-js can answer each result with a new request, which would block the event loop. */
 const REPEAT_DELAY_MS = 250
 
 class ProcessResolver implements experimental.Resolver {

@@ -10,15 +10,15 @@ const SHELL = '/bin/sh'
 /** Leaves time for the cleanup that follows the shutdown of the node. */
 const EXIT_CHECK_MS = 500
 
-/** Call after all other `exit` listeners are registered, because later ones may not run. */
-export function abandonLookupsAtExit(): void {
+/** Call after other `exit` listeners are added, because later ones may not run. Dispose when the node has stopped. */
+export function abandonLookupsAtExit(): Disposable {
   process.once('exit', (code) => {
     if (hasPendingLookup() && existsSync(SHELL)) process.execve?.(SHELL, [SHELL, '-c', `exit ${code}`], {})
   })
+  return { [Symbol.dispose]: exitDespiteLookups }
 }
 
-/** Call when the node has stopped. */
-export function exitDespiteLookups(): void {
+function exitDespiteLookups(): void {
   every(backgroundScheduler, EXIT_CHECK_MS, () => {
     const isWriting = process.getActiveResourcesInfo().some((kind) => /^(FSReq|CloseReq)/.test(kind))
     if (hasPendingLookup() && !isWriting) process.exit()

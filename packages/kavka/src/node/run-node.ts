@@ -6,7 +6,7 @@ import type { Monitoring, ProcessMonitoring, RunningNode } from '@kavka/node'
 import type { Serving } from '../supervisor/messages.ts'
 import { UsageError } from '../usage-error.ts'
 import { BUILD } from '../version.ts'
-import { abandonLookupsAtExit, exitDespiteLookups } from './abandon-lookups.ts'
+import { abandonLookupsAtExit } from './abandon-lookups.ts'
 import type { AfterStart } from './apply-option.ts'
 import { tuneHeapGrowth } from './heap-growth.ts'
 import { collectGarbage, collectWhenIdle, sinceLastCall, usedByObjects } from './idle-collection.ts'
@@ -50,8 +50,7 @@ export async function runNode(
   const root = createLogger(process.env)
   const logger = host === null ? root : root.child({ process: settings.config.nodeId })
   disableDumpSignals(logger)
-  abandonLookupsAtExit()
-  using _ = { [Symbol.dispose]: exitDespiteLookups }
+  using _ = abandonLookupsAtExit()
   restrictUmask()
   let isStopping = false
   const stopRequested = (host?.stopRequested ?? stopSignal(() => process.exit(130))).then(() => {
