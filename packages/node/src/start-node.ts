@@ -348,18 +348,10 @@ function createEndpoints(
     isJoiningQuorum: () => metadata.isJoiningQuorum(),
     replicationProblems: () => [...(vitals?.problems ?? []), ...(broker?.replicationCheck?.problems ?? [])],
   })
-  const own = { scrape, readiness: () => readiness.ask() }
+  const own = { scrape, readiness: () => readiness.ask(), health: healthOf({ deps, metadata, broker }, vitals) }
   const isDecommissioned = (): boolean => modeOf(loader.image, nodeId) === 'decommissioned'
-  const monitoring = deps.monitorHost?.({ ...own, isDecommissioned }) ?? own
-  const health = new ContainerHealth({
-    clock: deps.scheduler,
-    awaitsPeers: () =>
-      metadata.quorum.role.leaderId === null
-        ? trust.controllerFailure === null
-        : broker?.replicationCheck?.awaitsPeers === true,
-    hasOwnProblem: () => (vitals?.problems.length ?? 0) > 0,
-  })
-  const { http, logins } = createHttpPort(settings, { ...deps, ...monitoring, health })
+  const monitoring = { ...own, ...deps.monitorHost?.({ ...own, isDecommissioned }) }
+  const { http, logins } = createHttpPort(settings, { ...deps, ...monitoring })
   registerSecurityMetrics(
     metrics,
     logins.isOpen && !servesHttpApi(settings) ? listeners : [...listeners, logins],
@@ -373,6 +365,20 @@ function createEndpoints(
   deps.assembled?.({ metadata, broker, tables, listeners, nodeSecurity, schemaRegistry: deps.schemaRegistry, failed })
 
   return { ...nodeListeners, http, logins, memberships, reporter, peerServices }
+}
+
+function healthOf(
+  { deps, metadata, broker }: Pick<NodeState, 'deps' | 'metadata' | 'broker'>,
+  vitals: { readonly problems: readonly string[] } | null,
+): ContainerHealth {
+  return new ContainerHealth({
+    clock: deps.scheduler,
+    awaitsPeers: () =>
+      metadata.quorum.role.leaderId === null
+        ? deps.trust.controllerFailure === null
+        : broker?.replicationCheck?.awaitsPeers === true,
+    hasOwnProblem: () => (vitals?.problems.length ?? 0) > 0,
+  })
 }
 
 async function closeListeners(listeners: Endpoints['listeners']): Promise<void> {
