@@ -374,7 +374,8 @@ function healthOf(
   return new ContainerHealth({
     clock: deps.scheduler,
     awaitsPeers: () =>
-      metadata.quorum.role.leaderId === null
+      // A broker can know the active controller and still be unable to reach it in order to register.
+      metadata.quorum.role.leaderId === null || (broker !== null && deps.incarnation.brokerEpoch < 0)
         ? deps.trust.controllerFailure === null
         : broker?.replicationCheck?.awaitsPeers === true,
     hasOwnProblem: () => (vitals?.problems.length ?? 0) > 0,
