@@ -78,6 +78,8 @@ export interface CodecOptions {
   readonly unions?: 'plain' | 'wrapped'
   /** Avro only. `readable` has decimals as numbers and times in ISO 8601. The default is the underlying type. */
   readonly logicalTypes?: 'readable' | 'underlying'
+  /** Bytes that `encode` puts before the payload, which saves a copy. */
+  readonly prefix?: Uint8Array
 }
 
 /** Code on a node's event loop uses the methods that return `Steps`. */
@@ -109,8 +111,8 @@ export interface Schema {
   retaggedText(changes: TagChanges): Steps<Result<string, string>>
   /** Checks a payload (without the wire format's prefix). Returns the reason if the payload is invalid. */
   validate(payload: Uint8Array, options?: CodecOptions): string | null
-  /** Decodes a payload to JSON text. */
+  /** Decodes a payload to JSON text without white space between its tokens. */
   decode(payload: Uint8Array, options?: CodecOptions): Result<string, string>
   /** Encodes JSON text as a payload. */
-  encode(json: string, options?: CodecOptions): Result<Uint8Array, string>
+  encode(json: string, options?: CodecOptions): Result<Buffer, string>
 }

@@ -1,6 +1,6 @@
 /** Encodes JSON text as a key or value in Confluent's wire format. */
 import { isUtf8 } from 'node:buffer'
-import { failure, type Result, success } from '@kavka/kernel'
+import { failure, type Result } from '@kavka/kernel'
 import type { CodecOptions, RecordPart, Schema } from '@kavka/schemas'
 import { SCHEMA_ID_HEADERS, writeFramed } from '@kavka/schemas/wire'
 
@@ -12,7 +12,7 @@ export class RecordEncoder {
   constructor(id: number, schema: Schema, options: CodecOptions = {}) {
     this.id = id
     this.#schema = schema
-    this.#options = options
+    this.#options = { ...options, prefix: writeFramed(id, schema.type, new Uint8Array(0), options.messageIndexes) }
   }
 
   /** The error says why the JSON does not match the schema. */
@@ -21,9 +21,7 @@ export class RecordEncoder {
       if (!isUtf8(json)) return failure('it is not UTF-8 text; save the input as UTF-8')
       return this.encode((Buffer.isBuffer(json) ? json : Buffer.from(json)).toString())
     }
-    const payload = this.#schema.encode(json, this.#options)
-    if (!payload.ok) return payload
-    return success(writeFramed(this.id, this.#schema.type, payload.value, this.#options.messageIndexes))
+    return this.#schema.encode(json, this.#options)
   }
 }
 

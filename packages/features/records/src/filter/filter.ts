@@ -4,12 +4,12 @@ import type { ConsumerRecord } from '@kavka/client'
 import { integerOf, isBinaryText } from '../binary.ts'
 import type { DecodedRecord } from '../codecs/record-decoder.ts'
 import { comparatorOf } from './filter-order.ts'
-import type { Comparison, Field, Filter, Operator } from './filter-syntax.ts'
+import type { Comparison, Filter, Operator } from './filter-syntax.ts'
 
 type Filtered = Pick<ConsumerRecord, 'key' | 'value' | 'headers' | 'partition' | 'offset' | 'timestamp'> &
   Partial<Pick<DecodedRecord, 'decodedKey' | 'decodedValue'>>
-type Documents = Map<Buffer, unknown>
-type Test = (record: Filtered, documents: Documents) => boolean
+type Test = (record: Filtered) => boolean
+type Part = 'key' | 'value'
 export type RecordPredicate = (record: Filtered) => boolean
 
 /** A double holds 15 digits exactly. */
@@ -17,40 +17,81 @@ const LONG_NUMBER = /\d[\d.]{15}/
 /** Longer binary data is searched as text only. */
 const HEX_BYTES_MAX = 64
 
+const UNPARSED = Symbol('unparsed')
+
+/** The text and the JSON document of the current key or value. The terms of a filter share them. */
+class PartCache {
+  readonly #part: Part
+  #text: string | null = null
+  #document: unknown = UNPARSED
+
+  constructor(part: Part) {
+    this.#part = part
+  }
+
+  clear(): void {
+    this.#text = null
+    this.#document = UNPARSED
+  }
+
+  /** The JSON text if the part was decoded, or else its bytes. */
+  contentOf(record: Filtered): string | Buffer | null {
+    if (this.#part === 'key') return record.decodedKey?.json ?? record.key
+    return record.decodedValue?.json ?? record.value
+  }
+
+  textOf(content: string | Buffer): string {
+    return typeof content === 'string' ? content : (this.#text ??= content.toString())
+  }
+
+  documentOf(text: string): unknown {
+    if (this.#document === UNPARSED) this.#document = parseExactly(text)
+    return this.#document
+  }
+}
+
+type Parts = Readonly<Record<Part, PartCache>>
+
 export function predicateOf(filter: Filter): RecordPredicate {
-  const test = compile(filter)
-  const documents: Documents = new Map()
+  const parts = { key: new PartCache('key'), value: new PartCache('value') }
+  const test = compile(filter, parts)
   return (record) => {
-    if (documents.size > 0) documents.clear()
-    const [key, value] = [record.decodedKey?.json ?? null, record.decodedValue?.json ?? null]
-    if (key === null && value === null) return test(record, documents)
-    const parts = {
-      key: key === null ? record.key : Buffer.from(key),
-      value: value === null ? record.value : Buffer.from(value),
-    }
-    return test({ ...record, ...parts }, documents)
+    parts.key.clear()
+    parts.value.clear()
+    return test(record)
   }
 }
 
-function compile(filter: Filter): Test {
-  if (filter.kind === 'comparison') return compileComparison(filter)
+function compile(filter: Filter, parts: Parts): Test {
+  if (filter.kind === 'text') return compileText(filter.text, parts)
+  if (filter.kind === 'comparison') {
+    const test = compileComparison(filter, parts)
+    // `!=` negates `=`, so it also matches records that lack the field.
+    return filter.operator === '!=' ? (record) => !test(record) : test
+  }
   if (filter.kind === 'not') {
-    const part = compile(filter.part)
-    return (record, documents) => !part(record, documents)
+    const test = compile(filter.part, parts)
+    return (record) => !test(record)
   }
-  if (filter.kind === 'text') {
-    const needle = Buffer.from(filter.text)
-    const has = (bytes: Buffer | null): boolean => bytes?.includes(needle) ?? false
-    return ({ key, value, headers }) =>
-      has(key) || has(value) || headers.some((header) => header.key.includes(filter.text) || has(header.value))
+  const tests = filter.parts.map((part) => compile(part, parts))
+  const decisive = filter.kind === 'or'
+  return (record) => {
+    for (const test of tests) if (test(record) === decisive) return decisive
+    return !decisive
   }
-  const parts = filter.parts.map(compile)
-  return filter.kind === 'and'
-    ? (record, documents) => parts.every((part) => part(record, documents))
-    : (record, documents) => parts.some((part) => part(record, documents))
 }
 
-function compileComparison({ field, operator, operand, isQuoted }: Comparison): Test {
+function compileText(text: string, parts: Parts): Test {
+  const needle = Buffer.from(text)
+  const has = (content: string | Buffer | null): boolean =>
+    typeof content === 'string' ? content.includes(text) : (content?.includes(needle) ?? false)
+  const isInHeader = ({ key, value }: Filtered['headers'][number]): boolean => key.includes(text) || has(value)
+  return (record) =>
+    has(parts.key.contentOf(record)) || has(parts.value.contentOf(record)) || record.headers.some(isInHeader)
+}
+
+/** The test is false if the record lacks the field. It treats `!=` as `=`. */
+function compileComparison({ field, operator, operand, isQuoted }: Comparison, parts: Parts): Test {
   const orderOf = operand === null ? null : comparatorOf(operand, isQuoted)
   const holds = (text: string | null): boolean => {
     if (text === null || operand === null) return text === operand
@@ -59,11 +100,37 @@ function compileComparison({ field, operator, operand, isQuoted }: Comparison): 
     return order !== null && isOrdered(order, operator)
   }
   const readsBinary = operand !== null && /^(-?\d+|0x[\da-f]*)$/.test(operand)
-  const textsOfBytes = readsBinary
-    ? (bytes: Buffer) => binaryTexts(bytes, operand)
-    : (bytes: Buffer) => [bytes.toString()]
-  // `!=` negates `=`, so it also matches records that lack the field.
-  return (record, documents) => textsOf(field, record, documents, textsOfBytes).some(holds) !== (operator === '!=')
+  const holdsFor = (content: string | Buffer | null): boolean => {
+    if (content === null || typeof content === 'string') return holds(content)
+    return holds(readsBinary ? binaryText(content, operand) : content.toString())
+  }
+  if (field.kind === 'header') {
+    // A header can occur several times.
+    const isMatch = ({ key, value }: Filtered['headers'][number]): boolean => key === field.name && holdsFor(value)
+    return ({ headers }) => headers.some(isMatch)
+  }
+  if (!('path' in field)) return (record) => holds(String(record[field.kind]))
+  const [part, { path }] = [parts[field.kind], field]
+  if (path.length === 0) return (record) => holdsFor(part.contentOf(record))
+  const needle = verbatimOperand(operator, operand)
+  return (record) => {
+    const content = part.contentOf(record)
+    if (content === null) return false
+    const json = part.textOf(content)
+    if (needle !== null && !json.includes(needle) && !json.includes('\\')) return false
+    const text = textAt(part.documentOf(json), path)
+    return text !== undefined && holds(text)
+  }
+}
+
+/**
+ * The operand, if JSON without escapes must contain it to match. That excludes an operand that spans tokens or can be
+ * part of a number or a time, because those have many spellings. A number beyond a double's range reads as `null`.
+ */
+function verbatimOperand(operator: Operator, operand: string | null): string | null {
+  if (operand === null || /[[\]{},:"]|^[-+.\de]*$/.test(operand) || 'null'.includes(operand)) return null
+  if (operator === 'contains') return operand
+  return (operator === '=' || operator === '!=') && !/^[-+.\d]/.test(operand) ? operand : null
 }
 
 function isOrdered(order: number, operator: Operator): boolean {
@@ -73,42 +140,25 @@ function isOrdered(order: number, operator: Operator): boolean {
 }
 
 /** Binary data is compared in the form in which the console shows it: as an integer, or in hex after `0x`. */
-function binaryTexts(bytes: Buffer, operand: string): readonly string[] {
+function binaryText(bytes: Buffer, operand: string): string {
   const text = bytes.toString()
-  if (bytes.length > HEX_BYTES_MAX || (isUtf8(bytes) && !isBinaryText(text))) return [text]
-  return [operand.startsWith('0x') ? `0x${bytes.toString('hex')}` : (integerOf(bytes) ?? text)]
+  if (bytes.length > HEX_BYTES_MAX || (isUtf8(bytes) && !isBinaryText(text))) return text
+  return operand.startsWith('0x') ? `0x${bytes.toString('hex')}` : (integerOf(bytes) ?? text)
 }
 
-/** Empty if the record lacks the field. A header can occur several times. */
-function textsOf(
-  field: Field,
-  record: Filtered,
-  documents: Documents,
-  textsOfBytes: (bytes: Buffer) => readonly string[],
-): readonly (string | null)[] {
-  if (field.kind === 'header')
-    return record.headers
-      .filter(({ key }) => key === field.name)
-      .flatMap(({ value }): readonly (string | null)[] => (value === null ? [null] : textsOfBytes(value)))
-  if (!('path' in field)) return [String(record[field.kind])]
-  const bytes = record[field.kind]
-  if (field.path.length === 0) return bytes === null ? [null] : textsOfBytes(bytes)
-  if (bytes === null) return []
-  if (!documents.has(bytes)) documents.set(bytes, parseExactly(bytes.toString()))
-  let node = documents.get(bytes)
-  for (const step of field.path) {
-    if (typeof node !== 'object' || node === null || !Object.hasOwn(node, step)) return []
+/** Undefined if the document lacks the field. */
+function textAt(document: unknown, path: readonly string[]): string | null | undefined {
+  let node = document
+  for (const step of path) {
+    if (typeof node !== 'object' || node === null || !Object.hasOwn(node, step)) return undefined
     node = (node as Record<string, unknown>)[step]
   }
-  return node === null ? [null] : jsonText(node)
-}
-
-function jsonText(node: unknown): readonly string[] {
+  if (node === null || typeof node === 'string') return node
   try {
-    return [typeof node === 'string' ? node : JSON.stringify(node)]
+    return JSON.stringify(node)
   } catch {
     // The document is nested too deeply to serialize.
-    return []
+    return undefined
   }
 }
 

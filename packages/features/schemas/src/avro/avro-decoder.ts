@@ -1,25 +1,32 @@
-/** Reads Avro's binary encoding by walking the type graph. It validates a payload, and can also print it as JSON. */
-import { isUtf8 } from 'node:buffer'
-import { SCHEMA_LIMITS } from '../limits.ts'
+/** Compiles an Avro type into closures that validate a payload, and can also print it as JSON. */
+import { bufferOf, jsonString } from '../payload-text.ts'
 import { excerpt, reject, Rejection } from '../rejection.ts'
+import { AvroInput, type Read } from './avro-input.ts'
 import { branchName, isNamed } from './avro-type.ts'
 import type { AvroType, CollectionType, RecordType, UnionType } from './avro-type.ts'
 import { logicalTypeOf } from './logical-types.ts'
-
-/** Nulls and empty records take no bytes, so a few bytes could otherwise declare billions of values. */
-const VALUES_BASE = 1024
-const VALUES_PER_BYTE = 32
-/** A loop checks short ASCII strings faster than a native call does. */
-const SHORT_STRING_BYTES = 64
 
 export type AvroOutput = 'none' | 'plain' | 'wrapped'
 
 /** Returns JSON text, which is empty for the output `none`. Throws a `Rejection` that names the field. */
 export function decodeAvro(type: AvroType, payload: Uint8Array, output: AvroOutput, isReadable = false): string {
-  const bytes = Buffer.isBuffer(payload) ? payload : Buffer.from(payload.buffer, payload.byteOffset, payload.length)
+  const bytes = bufferOf(payload)
   // Confluent's serializers write top-level bytes without a length.
-  if (type.kind !== 'bytes') return new AvroDecoder(bytes, output, isReadable).decode(type)
-  if (output === 'none') return ''
+  if (type.kind === 'bytes') return output === 'none' ? '' : binaryText(type, bytes, isReadable)
+  const input = new AvroInput(bytes, output !== 'none')
+  try {
+    input.value((isReadable ? READABLE : UNDERLYING)[output].readerOf(type))
+    if (input.at < bytes.length) reject(`${bytes.length - input.at} bytes follow the end of the value`)
+    return input.json
+  } catch (error) {
+    if (!(error instanceof Rejection)) throw error
+    const steps = input.path.slice(0, input.depth).map((step) => (typeof step === 'number' ? `[${step}]` : `.${step}`))
+    const path = excerpt(`${isNamed(type) ? type.name : type.kind}${steps.join('')}`, 200)
+    return reject(`Invalid Avro data at ${path} (byte ${input.at}): ${error.message}`)
+  }
+}
+
+function binaryText(type: AvroType, bytes: Buffer, isReadable: boolean): string {
   return (isReadable ? logicalTypeOf(type)?.print(bytes) : null) ?? JSON.stringify(bytes.toString('latin1'))
 }
 
@@ -38,72 +45,71 @@ function floatText(value: number): string {
   return Number.isFinite(value) ? String(value) : `"${value}"`
 }
 
-class AvroDecoder {
-  readonly #bytes: Buffer
+function readNull(input: AvroInput): void {
+  input.print('null')
+}
+
+function readString(input: AvroInput): void {
+  input.string()
+}
+
+function readBoolean(input: AvroInput): void {
+  const byte = input.bytes[input.skip(1)]
+  if (byte !== 0 && byte !== 1) reject(`a boolean must be 0 or 1, found ${byte}`)
+  input.print(byte === 1 ? 'true' : 'false')
+}
+
+/** A part of a type is compiled when a payload first reaches it, so the payload's limits also bound the compilation. */
+class Compiler {
   readonly #prints: boolean
   readonly #wrapsUnions: boolean
   readonly #isReadable: boolean
-  /** The field name or item index at each depth, for the error message. */
-  readonly #path: (string | number)[] = []
-  #at = 0
-  #valuesLeft: number
-  #json = ''
+  readonly #readers = new WeakMap<AvroType, Read>()
 
-  constructor(bytes: Buffer, output: AvroOutput, isReadable: boolean) {
-    this.#isReadable = isReadable
-    this.#bytes = bytes
+  constructor(output: AvroOutput, isReadable: boolean) {
     this.#prints = output !== 'none'
     this.#wrapsUnions = output === 'wrapped'
-    this.#valuesLeft = VALUES_BASE + VALUES_PER_BYTE * bytes.length
+    this.#isReadable = isReadable
   }
 
-  decode(type: AvroType): string {
-    try {
-      this.#value(type)
-      if (this.#at < this.#bytes.length) reject(`${this.#bytes.length - this.#at} bytes follow the end of the value`)
-      return this.#json
-    } catch (error) {
-      if (!(error instanceof Rejection)) throw error
-      const steps = this.#path.map((step) => (typeof step === 'number' ? `[${step}]` : `.${step}`))
-      const path = excerpt(`${isNamed(type) ? type.name : type.kind}${steps.join('')}`, 200)
-      return reject(`Invalid Avro data at ${path} (byte ${this.#at}): ${error.message}`)
-    }
+  readerOf(type: AvroType): Read {
+    return this.#readers.get(type) ?? this.#readers.getOrInsert(type, this.#compile(type))
   }
 
-  #value(type: AvroType): void {
-    if (--this.#valuesLeft < 0) {
-      reject(`the payload holds more than ${VALUES_BASE} values plus ${VALUES_PER_BYTE} per byte`)
-    }
+  #compile(type: AvroType): Read {
+    const prints = this.#prints
     switch (type.kind) {
       case 'null':
-        return this.#print('null')
-      case 'boolean': {
-        const byte = this.#bytes[this.#skip(1)]
-        if (byte !== 0 && byte !== 1) reject(`a boolean must be 0 or 1, found ${byte}`)
-        return this.#print(byte === 1 ? 'true' : 'false')
-      }
+        return readNull
+      case 'boolean':
+        return readBoolean
+      case 'string':
+        return readString
       case 'int':
       case 'long':
         return this.#integer(type)
-      case 'float': {
-        const at = this.#skip(4)
-        return this.#prints ? this.#print(floatText(shortestFloat(this.#bytes.readFloatLE(at)))) : undefined
-      }
-      case 'double': {
-        const at = this.#skip(8)
-        return this.#prints ? this.#print(floatText(this.#bytes.readDoubleLE(at))) : undefined
-      }
-      case 'string':
-        return this.#string()
+      case 'float':
+        return (input) => {
+          const at = input.skip(4)
+          if (prints) input.print(floatText(shortestFloat(input.bytes.readFloatLE(at))))
+        }
+      case 'double':
+        return (input) => {
+          const at = input.skip(8)
+          if (prints) input.print(floatText(input.bytes.readDoubleLE(at)))
+        }
       case 'bytes':
-        return this.#binary(type, this.#skip(this.#varint()))
       case 'fixed':
-        return this.#binary(type, this.#skip(type.size))
-      case 'enum': {
-        const index = this.#varint()
-        const symbol = type.symbols[index] ?? reject(`the enum ${type.name} has no symbol with index ${index}`)
-        return this.#prints ? this.#print(JSON.stringify(symbol)) : undefined
-      }
+        return (input) => {
+          const start = input.skip(type.kind === 'fixed' ? type.size : input.varint())
+          if (prints) input.print(binaryText(type, input.bytes.subarray(start, input.at), this.#isReadable))
+        }
+      case 'enum':
+        return (input) => {
+          const index = input.varint()
+          const symbol = type.symbols[index] ?? reject(`the enum ${type.name} has no symbol with index ${index}`)
+          if (prints) input.print(jsonString(symbol))
+        }
       case 'union':
         return this.#union(type)
       case 'record':
@@ -114,121 +120,91 @@ class AvroDecoder {
     }
   }
 
-  #integer(type: AvroType): void {
-    const start = this.#at
-    const value = this.#varint()
-    if (type.kind === 'int' && (value !== (value | 0) || this.#at - start > 5))
-      reject('the value does not fit in an int')
-    if (!this.#prints) return
+  #integer(type: AvroType): Read {
+    const [prints, isInt] = [this.#prints, type.kind === 'int']
     const logical = this.#isReadable ? logicalTypeOf(type) : null
-    if (this.#at - start <= 7 && logical === null) return this.#print(String(value))
-    let zigzag = 0n
-    for (let at = this.#at - 1; at >= start; at--) zigzag = (zigzag << 7n) | BigInt((this.#bytes[at] as number) & 0x7f)
-    const exact = (zigzag >> 1n) ^ -(zigzag & 1n)
-    this.#print(logical?.print(exact) ?? String(exact))
-  }
-
-  #binary(type: AvroType, start: number): void {
-    const text = this.#isReadable ? logicalTypeOf(type)?.print(this.#bytes.subarray(start, this.#at)) : null
-    return typeof text === 'string' ? this.#print(text) : this.#printBytes(start, 'latin1')
-  }
-
-  #string(): void {
-    const start = this.#skip(this.#varint())
-    let at = start
-    if (this.#at - start <= SHORT_STRING_BYTES) while (at < this.#at && (this.#bytes[at] as number) < 0x80) at++
-    if (at < this.#at && !isUtf8(this.#bytes.subarray(at, this.#at))) reject('the string is not valid UTF-8')
-    this.#printBytes(start, 'utf8')
-  }
-
-  #union(type: UnionType): void {
-    const index = this.#varint()
-    const branch = type.branches[index] ?? reject(`the union has no branch with index ${index}`)
-    if (!this.#wrapsUnions || branch.kind === 'null') return this.#value(branch)
-    this.#print(`{${JSON.stringify(branchName(branch))}:`)
-    this.#value(branch)
-    this.#print('}')
-  }
-
-  #record(type: RecordType): void {
-    const depth = this.#enter('{')
-    let separator = ''
-    for (const field of type.fields) {
-      this.#path[depth] = field.name
-      if (this.#prints) this.#print(`${separator}${JSON.stringify(field.name)}:`)
-      separator = ','
-      this.#value(field.type)
+    return (input) => {
+      const start = input.at
+      const value = input.varint()
+      if (isInt && (value !== (value | 0) || input.at - start > 5)) reject('the value does not fit in an int')
+      if (!prints) return
+      if (input.at - start <= 7 && logical === null) return input.print(String(value))
+      const exact = input.wideVarint(start)
+      input.print(logical?.print(exact) ?? String(exact))
     }
-    this.#leave('}')
   }
 
-  #collection({ kind, element }: CollectionType): void {
-    const depth = this.#enter(kind === 'map' ? '{' : '[')
-    let index = 0
-    for (let count = this.#varint(); count !== 0; count = this.#varint()) {
-      // A negative count is followed by the size of the block in bytes.
-      const size = count < 0 ? this.#varint() : undefined
-      const start = this.#at
-      for (let left = Math.abs(count); left > 0; left--) {
-        this.#path[depth] = index
-        if (index++ > 0) this.#print(',')
-        if (kind === 'map') {
-          this.#string()
-          this.#print(':')
+  #union({ branches }: UnionType): Read {
+    const readers: Read[] = []
+    return (input) => {
+      const index = input.varint()
+      const branch = branches[index] ?? reject(`the union has no branch with index ${index}`)
+      input.value((readers[index] ??= this.#branch(branch)))
+    }
+  }
+
+  #branch(branch: AvroType): Read {
+    const read = this.readerOf(branch)
+    if (!this.#wrapsUnions || branch.kind === 'null') return read
+    const opening = `{${JSON.stringify(branchName(branch))}:`
+    return (input) => {
+      input.print(opening)
+      read(input)
+      input.print('}')
+    }
+  }
+
+  #record({ fields }: RecordType): Read {
+    const members: { readonly name: string; readonly key: string; readonly read: Read }[] = []
+    const compile = (index: number): (typeof members)[number] => {
+      const { name, type } = fields[index]!
+      const key = this.#prints ? [index === 0 ? '{' : ',', JSON.stringify(name), ':'].join('') : ''
+      return { name, key, read: this.readerOf(type) }
+    }
+    return (input) => {
+      const depth = input.enter('')
+      for (let index = 0; index < fields.length; index++) {
+        const member = (members[index] ??= compile(index))
+        input.path[depth] = member.name
+        input.print(member.key)
+        input.value(member.read)
+      }
+      input.leave(fields.length === 0 ? '{}' : '}')
+    }
+  }
+
+  #collection({ kind, element }: CollectionType): Read {
+    const isMap = kind === 'map'
+    let read: Read | undefined
+    return (input) => {
+      read ??= this.readerOf(element)
+      const depth = input.enter(isMap ? '{' : '[')
+      let index = 0
+      for (let count = input.varint(); count !== 0; count = input.varint()) {
+        // A negative count is followed by the size of the block in bytes.
+        const size = count < 0 ? input.varint() : undefined
+        const start = input.at
+        for (let left = Math.abs(count); left > 0; left--) {
+          input.path[depth] = index
+          if (index++ > 0) input.print(',')
+          if (isMap) {
+            input.string()
+            input.print(':')
+          }
+          input.value(read)
         }
-        this.#value(element)
+        if (size !== undefined && size !== input.at - start) {
+          reject(`a block declares ${size} bytes but holds ${input.at - start}`)
+        }
       }
-      if (size !== undefined && size !== this.#at - start) {
-        reject(`a block declares ${size} bytes but holds ${this.#at - start}`)
-      }
-    }
-    this.#leave(kind === 'map' ? '}' : ']')
-  }
-
-  #enter(bracket: string): number {
-    if (this.#path.length >= SCHEMA_LIMITS.payloadNesting) {
-      reject(`the nesting exceeds ${SCHEMA_LIMITS.payloadNesting} levels`)
-    }
-    this.#print(bracket)
-    return this.#path.push(0) - 1
-  }
-
-  #leave(bracket: string): void {
-    this.#path.pop()
-    this.#print(bracket)
-  }
-
-  /** Reads a zigzag varint. The result is exact up to seven bytes, which covers every valid length and index. */
-  #varint(): number {
-    const first = this.#bytes[this.#skip(1)] as number
-    let magnitude = (first & 0x7f) >> 1
-    let byte = first
-    for (let scale = 64, length = 2; byte >= 0x80; scale *= 128, length++) {
-      byte = this.#bytes[this.#skip(1)] as number
-      if (length === 10 && byte > 1) reject('an integer exceeds 64 bits')
-      magnitude += (byte & 0x7f) * scale
-    }
-    return first & 1 ? -magnitude - 1 : magnitude
-  }
-
-  /** Returns the position of the skipped bytes. */
-  #skip(length: number): number {
-    const start = this.#at
-    if (length < 0) reject(`a length is negative (${length})`)
-    if (length > this.#bytes.length - start) reject('the payload ends before the value is complete')
-    this.#at += length
-    return start
-  }
-
-  #printBytes(start: number, encoding: 'utf8' | 'latin1'): void {
-    if (this.#prints) this.#print(JSON.stringify(this.#bytes.toString(encoding, start, this.#at)))
-  }
-
-  #print(text: string): void {
-    if (!this.#prints) return
-    this.#json += text
-    if (this.#json.length > SCHEMA_LIMITS.decodedLength) {
-      reject(`the decoded JSON exceeds ${SCHEMA_LIMITS.decodedLength} characters`)
+      input.leave(isMap ? '}' : ']')
     }
   }
 }
+
+function compilersFor(isReadable: boolean): Record<AvroOutput, Compiler> {
+  const compiler = (output: AvroOutput): Compiler => new Compiler(output, isReadable)
+  return { none: compiler('none'), plain: compiler('plain'), wrapped: compiler('wrapped') }
+}
+
+const [READABLE, UNDERLYING] = [compilersFor(true), compilersFor(false)]

@@ -1,6 +1,7 @@
 /** Avro behind the `Schema` interface. */
 import { assert, type Result } from '@kavka/kernel'
-import { parseJson, parseJsonInSteps } from '../json/parse-json.ts'
+import { parseJsonInSteps } from '../json/parse-json.ts'
+import { parsePayload } from '../json/payload-json.ts'
 import { SCHEMA_LIMITS } from '../limits.ts'
 import { attempt } from '../rejection.ts'
 import { SchemaBase } from '../schema-base.ts'
@@ -121,17 +122,10 @@ class AvroSchema extends SchemaBase implements Schema {
     return attempt(() => values.read(this.#root, writer.#root, payload))
   }
 
-  encode(json: string, options?: CodecOptions): Result<Uint8Array, string> {
+  encode(json: string, options?: CodecOptions): Result<Buffer, string> {
     return attempt(() => {
       // A wrapped union adds a level of JSON to each level of the value.
-      const value = parseJson(json, { nestingMax: 2 * SCHEMA_LIMITS.payloadNesting + 1 })
-      return encodeAvro(
-        this.#root,
-        value,
-        json.length,
-        options?.unions === 'wrapped',
-        options?.logicalTypes === 'readable',
-      )
+      return encodeAvro(this.#root, parsePayload(json, 2 * SCHEMA_LIMITS.payloadNesting + 1), json.length, options)
     })
   }
 }

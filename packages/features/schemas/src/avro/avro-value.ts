@@ -68,7 +68,7 @@ export class AvroValueReader {
       if (written) return [field.name, this.#value(field.type, written.type, json.get(written.name) ?? null, path)]
       if (field.default === undefined) reject(`${path}: the writer has no such field, and the reader has no default`)
       // The encoder chooses the union branches of a default, and fills in nested defaults.
-      const payload = encodeAvro(field.type, field.default, SCHEMA_LIMITS.textBytes, false)
+      const payload = encodeAvro(field.type, field.default, SCHEMA_LIMITS.textBytes)
       return [field.name, this.read(field.type, field.type, payload, path)]
     })
     return Object.fromEntries(entries)

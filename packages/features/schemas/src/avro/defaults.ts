@@ -1,5 +1,5 @@
 /** Checks field defaults as Apache Avro does. The default of a union may fit any branch. */
-import { describeJson, JsonNumber, type Json } from '../json/json-value.ts'
+import { type Datum, describeJson, JsonNumber, type Json } from '../json/json-value.ts'
 import { SCHEMA_LIMITS } from '../limits.ts'
 import { holdsForAll, holdsForSome, isPauseDue, type Steps } from '../steps.ts'
 import { describeType, type AvroType, type NamedType } from './avro-type.ts'
@@ -8,7 +8,7 @@ import { describeType, type AvroType, type NamedType } from './avro-type.ts'
 const STEPS_MAX = 2_000_000
 
 /** JSON has no literal for these floating-point values, so Avro writes them as strings. */
-export function isNonFinite(value: Json | undefined): value is string {
+export function isNonFinite(value: Datum | undefined): value is string {
   return value === 'NaN' || value === 'Infinity' || value === '-Infinity'
 }
 

@@ -2,8 +2,8 @@
  * The readable JSON form of Avro's logical types: decimals as numbers, dates and times in ISO 8601, UUIDs as text. As
  * the specification requires, an unknown or invalid logical type is treated as its underlying type.
  */
-import { JsonNumber } from '../json/json-value.ts'
-import type { Json } from '../json/json-value.ts'
+import { exactNumber, isNumber, isObject, JsonNumber, keysOf, memberOf } from '../json/json-value.ts'
+import type { Datum } from '../json/json-value.ts'
 import type { AvroType } from './avro-type.ts'
 
 /** An `int` or `long` is a bigint, and `bytes` or `fixed` is a Buffer. */
@@ -15,7 +15,7 @@ export interface LogicalType {
   /** Returns JSON text, or null if the value has no readable form, such as a date after the year 9999. */
   print(value: Underlying): string | null
   /** Returns the value in Avro's JSON encoding, or null if it is not valid. Values are never rounded. */
-  parse(value: Json): Json | null
+  parse(value: Datum): Datum | null
 }
 
 /** Printing takes quadratic time in the number of digits. */
@@ -118,8 +118,8 @@ function decimalText(bytes: Buffer, scale: number): string | null {
   return `${unscaled < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`
 }
 
-function decimalIn(value: Json): { readonly unscaled: bigint; readonly scale: number } | null {
-  const text = value instanceof JsonNumber ? value.text : value
+function decimalIn(value: Datum): { readonly unscaled: bigint; readonly scale: number } | null {
+  const text = isNumber(value) ? exactNumber(value).text : value
   if (typeof text !== 'string' || text.length > DECIMAL_DIGITS_MAX) return null
   const [, whole, fraction = '', exponent = '0'] = /^(-?\d+)(?:\.(\d+))?(?:e([+-]?\d{1,3}))?$/i.exec(text) ?? []
   return whole === undefined ? null : { unscaled: BigInt(whole + fraction), scale: fraction.length - Number(exponent) }
@@ -146,14 +146,15 @@ const DURATION: LogicalType = {
   print: (bytes) =>
     `{${DURATION_PARTS.map((name, index) => `"${name}":${(bytes as Buffer).readUInt32LE(4 * index)}`).join(',')}}`,
   parse(value) {
-    if (!(value instanceof Map) || value.size !== DURATION_PARTS.length) return null
+    if (!isObject(value)) return null
     const bytes = Buffer.alloc(12)
     for (const [index, name] of DURATION_PARTS.entries()) {
-      const part = value.get(name)
-      if (!(part instanceof JsonNumber) || part.value !== part.value >>> 0) return null
-      bytes.writeUInt32LE(part.value, 4 * index)
+      const part = memberOf(value, name)
+      const count = isNumber(part) ? exactNumber(part).value : -1
+      if (count !== count >>> 0) return null
+      bytes.writeUInt32LE(count, 4 * index)
     }
-    return bytes.toString('latin1')
+    return keysOf(value).length === DURATION_PARTS.length ? bytes.toString('latin1') : null
   },
 }
 
@@ -166,7 +167,7 @@ function temporal(expected: string, print: (value: bigint) => string | null, par
       return text === null ? null : `"${text}"`
     },
     parse: (value) => {
-      if (value instanceof JsonNumber) return value
+      if (isNumber(value)) return value
       const number = typeof value === 'string' ? parse(value) : null
       return number === null ? null : new JsonNumber(String(number))
     },

@@ -1,5 +1,5 @@
 /** Exact arithmetic on JSON numbers, so that bounds hold for 64-bit integers and `multipleOf: 0.01` works. */
-import { printJson, printJsonInSteps, type Json, type JsonNumber } from '../json/json-value.ts'
+import { type Datum, printJson, printJsonInSteps, type Json, type JsonNumber } from '../json/json-value.ts'
 import type { Steps } from '../steps.ts'
 
 /** The value is `sign × digits × 10^exponent`. `digits` has no leading or trailing zeros, and is empty for zero. */
@@ -50,7 +50,7 @@ export function isMultiple(number: JsonNumber, divisor: JsonNumber): boolean {
 }
 
 /** A text that two values share exactly if JSON Schema considers them equal. */
-export function equalityKey(value: Json): string {
+export function equalityKey(value: Datum): string {
   return printJson(value, { sortKeys: true, number: numberKey })
 }
 

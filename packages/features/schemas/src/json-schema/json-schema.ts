@@ -1,17 +1,25 @@
 /** JSON Schema behind the `Schema` interface. */
-import { isUtf8 } from 'node:buffer'
 import { assert, type Result } from '@kavka/kernel'
-import { printJson, printJsonInSteps, type Json } from '../json/json-value.ts'
-import { parseJson, parseJsonInSteps } from '../json/parse-json.ts'
+import { printJsonInSteps } from '../json/json-value.ts'
+import { parseJsonInSteps } from '../json/parse-json.ts'
+import { parsePayload, reprintPayload } from '../json/payload-json.ts'
 import { SCHEMA_LIMITS } from '../limits.ts'
+import { bufferOf, PayloadText } from '../payload-text.ts'
 import { attempt, reject } from '../rejection.ts'
 import { SchemaBase } from '../schema-base.ts'
-import type { Compatibility, CompatibilityOptions, ParseOptions, ResolvedReference, Schema } from '../schema.ts'
+import type {
+  CodecOptions,
+  Compatibility,
+  CompatibilityOptions,
+  ParseOptions,
+  ResolvedReference,
+  Schema,
+} from '../schema.ts'
 import type { Steps } from '../steps.ts'
 import type { TagTargets } from '../tags.ts'
+import { checkValue } from './compile-checks.ts'
 import { type CompiledSchema, compileSubschemas } from './compile-subschemas.ts'
 import { javaDecimal } from './decimal.ts'
-import { checkValue } from './evaluation.ts'
 import { checkJsonReads } from './json-compatibility.ts'
 import { jsonTagTargets } from './json-schema-tags.ts'
 import { SchemaDocument } from './schema-document.ts'
@@ -34,14 +42,10 @@ export function* readJsonSchema(
   return new JsonSchema(document, compiled, references, yield* printJsonInSteps(json, { number: javaDecimal }))
 }
 
-function valueOf(text: string): Json {
-  return parseJson(text, { nestingMax: SCHEMA_LIMITS.payloadNesting })
-}
-
 function textOf(payload: Uint8Array): string {
   if (payload.length > SCHEMA_LIMITS.decodedLength) reject(`The JSON exceeds ${SCHEMA_LIMITS.decodedLength} bytes`)
-  if (!isUtf8(payload)) reject('Invalid JSON: the payload is not valid UTF-8')
-  return Buffer.from(payload.buffer, payload.byteOffset, payload.length).toString()
+  const text = new PayloadText(bufferOf(payload)).string(0, payload.length, true)
+  return text ?? reject('Invalid JSON: the payload is not valid UTF-8')
 }
 
 class JsonSchema extends SchemaBase implements Schema {
@@ -114,21 +118,26 @@ class JsonSchema extends SchemaBase implements Schema {
   }
 
   validate(payload: Uint8Array): string | null {
-    const result = attempt(() => checkValue(this.#root, valueOf(textOf(payload)), payload.length))
+    const result = attempt(() =>
+      checkValue(this.#root, parsePayload(textOf(payload), SCHEMA_LIMITS.payloadNesting), payload.length),
+    )
     return result.ok ? null : result.error
   }
 
   /** A record that violates its schema is still shown, as by Confluent's deserializer. */
   decode(payload: Uint8Array): Result<string, string> {
-    return attempt(() => printJson(valueOf(textOf(payload))))
+    return attempt(() => reprintPayload(textOf(payload), SCHEMA_LIMITS.payloadNesting).text)
   }
 
-  encode(json: string): Result<Uint8Array, string> {
+  encode(json: string, { prefix }: CodecOptions = {}): Result<Buffer, string> {
     return attempt(() => {
-      const value = valueOf(json)
-      const payload = Buffer.from(printJson(value))
-      checkValue(this.#root, value, payload.length)
-      return payload
+      const { value, text } = reprintPayload(json, SCHEMA_LIMITS.payloadNesting)
+      const [start, size] = [prefix?.length ?? 0, Buffer.byteLength(text)]
+      checkValue(this.#root, value, size)
+      const bytes = Buffer.allocUnsafe(start + size)
+      if (prefix !== undefined) bytes.set(prefix)
+      bytes.write(text, start)
+      return bytes
     })
   }
 }

@@ -1,19 +1,20 @@
 /** The keywords that look at one value without descending into it. Each function returns a reason, or null. */
-import { describeJson, JsonNumber, type Json } from '../json/json-value.ts'
+import { type Datum, describeJson, exactNumber, isNumber, type JsonNumber } from '../json/json-value.ts'
 import { compareNumbers, isMultiple, isWhole } from './decimal.ts'
 import type { JsonType, Subschema } from './subschema.ts'
 
-export function typeOf(value: Json): JsonType {
+export function typeOf(value: Datum): JsonType {
   if (typeof value === 'string') return 'string'
   if (typeof value === 'boolean') return 'boolean'
   if (value === null) return 'null'
-  return value instanceof JsonNumber ? 'number' : Array.isArray(value) ? 'array' : 'object'
+  return isNumber(value) ? 'number' : Array.isArray(value) ? 'array' : 'object'
 }
 
-export function typeViolation({ types, needsIntegerLiteral }: Subschema, value: Json): string | null {
+export function typeViolation({ types, needsIntegerLiteral }: Subschema, value: Datum): string | null {
   if (types === undefined || types.includes(typeOf(value))) return null
-  if (value instanceof JsonNumber && types.includes('integer')) {
-    if (needsIntegerLiteral ? value.isIntegerLiteral : isWhole(value)) return null
+  if (isNumber(value) && types.includes('integer')) {
+    if (Number.isSafeInteger(value)) return null
+    if (needsIntegerLiteral ? exactNumber(value).isIntegerLiteral : isWhole(exactNumber(value))) return null
   }
   return `expected ${types.join(' or ')}, found ${typeOf(value)}`
 }

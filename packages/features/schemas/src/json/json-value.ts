@@ -22,6 +22,47 @@ export class JsonNumber {
 export type JsonObject = Map<string, Json>
 export type Json = null | boolean | string | JsonNumber | Json[] | JsonObject
 
+/**
+ * A value of a payload, from `parseJson` or from `JSON.parse`. A `number` stands for the literal that `String` returns
+ * for it.
+ */
+export type Datum = null | boolean | string | number | JsonNumber | Datum[] | DatumObject
+export type DatumObject = ReadonlyMap<string, Datum> | { readonly [key: string]: Datum }
+
+export function isNumber(value: Datum | undefined): value is number | JsonNumber {
+  return typeof value === 'number' || value instanceof JsonNumber
+}
+
+export function exactNumber(value: number | JsonNumber): JsonNumber {
+  return typeof value === 'number' ? new JsonNumber(String(value)) : value
+}
+
+export function isObject(value: Datum | undefined): value is DatumObject {
+  return typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof JsonNumber)
+}
+
+function isMap(object: DatumObject): object is ReadonlyMap<string, Datum> {
+  return object instanceof Map
+}
+
+export function keysOf(object: DatumObject): string[] {
+  return isMap(object) ? [...object.keys()] : Object.keys(object)
+}
+
+/** In the order of `keysOf`. */
+export function valuesOf(object: DatumObject): Datum[] {
+  return isMap(object) ? [...object.values()] : Object.values(object)
+}
+
+export function entriesOf(object: DatumObject): [string, Datum][] {
+  return isMap(object) ? [...object] : Object.entries(object)
+}
+
+export function memberOf(object: DatumObject, key: string): Datum | undefined {
+  if (isMap(object)) return object.get(key)
+  return Object.hasOwn(object, key) ? object[key] : undefined
+}
+
 export interface PrintOptions {
   readonly sortKeys?: boolean
   readonly number?: (number: JsonNumber) => string
@@ -29,17 +70,20 @@ export interface PrintOptions {
 
 /** Quotes a string as Java's Jackson does, with upper-case hexadecimal escapes. Canonical text depends on that. */
 export function quoted(text: string): string {
-  const json = JSON.stringify(text)
+  return upperCaseEscapes(JSON.stringify(text))
+}
+
+export function upperCaseEscapes(json: string): string {
   if (!json.includes('\\u')) return json
   return json.replace(/\\(?:u(....)|.)/g, (escape, hex?: string) => (hex ? `\\u${hex.toUpperCase()}` : escape))
 }
 
-export function printJson(value: Json, options: PrintOptions = {}): string {
+export function printJson(value: Datum, options: PrintOptions = {}): string {
   if (typeof value === 'string') return quoted(value)
-  if (value instanceof JsonNumber) return options.number?.(value) ?? value.text
+  if (isNumber(value)) return options.number?.(exactNumber(value)) ?? exactNumber(value).text
   if (Array.isArray(value)) return `[${value.map((item) => printJson(item, options)).join(',')}]`
-  if (!(value instanceof Map)) return String(value)
-  const entries = [...value]
+  if (!isObject(value)) return String(value)
+  const entries = entriesOf(value)
   if (options.sortKeys) entries.sort(([a], [b]) => (a < b ? -1 : 1))
   return `{${entries.map(([key, item]) => `${quoted(key)}:${printJson(item, options)}`).join(',')}}`
 }
@@ -62,10 +106,10 @@ function isContainer(value: Json): value is JsonObject | Json[] {
 }
 
 /** Names a value in a message. Its cost does not depend on the size of the value. */
-export function describeJson(value: Json | undefined): string {
+export function describeJson(value: Datum | undefined): string {
   if (value === undefined) return 'nothing'
   if (Array.isArray(value)) return 'an array'
-  if (value instanceof Map) return 'an object'
+  if (isObject(value)) return 'an object'
   if (typeof value === 'string') return JSON.stringify(excerpt(value, 40))
   return value instanceof JsonNumber ? excerpt(value.text, 40) : String(value)
 }

@@ -107,6 +107,7 @@ class ProtobufSchema extends SchemaBase implements Schema {
   readonly canonicalText: string
   readonly file: LinkedFile
   #serialized: string | null = null
+  #firstMessage: MessageType | undefined
 
   constructor(file: LinkedFile, references: readonly ResolvedReference[], canonicalText: string) {
     super()
@@ -170,8 +171,8 @@ class ProtobufSchema extends SchemaBase implements Schema {
     return attempt(() => decodeToJson(this.file, this.#message(options), payload))
   }
 
-  encode(json: string, options?: CodecOptions): Result<Uint8Array, string> {
-    return attempt(() => encodeFromJson(this.file, this.#message(options), json))
+  encode(json: string, options?: CodecOptions): Result<Buffer, string> {
+    return attempt(() => encodeFromJson(this.file, this.#message(options), json, options?.prefix))
   }
 
   #find(indexes: readonly number[] = [0]): MessageType | undefined {
@@ -192,7 +193,8 @@ class ProtobufSchema extends SchemaBase implements Schema {
   }
 
   #message({ messageIndexes = [0] }: CodecOptions = {}): MessageType {
-    const type = this.#find(messageIndexes)
+    const isFirst = messageIndexes.length === 1 && messageIndexes[0] === 0
+    const type = isFirst ? (this.#firstMessage ??= this.#find()) : this.#find(messageIndexes)
     return type ?? reject(`The schema has no message with the indexes [${excerpt(messageIndexes.join(', '))}]`)
   }
 }

@@ -45,7 +45,7 @@ export function readFramed(
   headers: readonly WireHeader[] = [],
 ): Result<Framed, string> {
   const name = SCHEMA_ID_HEADERS[part]
-  const header = headers.findLast(({ key }) => key === name)?.value ?? null
+  const header = headers.length === 0 ? null : (headers.findLast(({ key }) => key === name)?.value ?? null)
   const prefix = readIdentifier(header ?? bytes)
   if (!prefix.ok) return failure(`the ${header === null ? part : `header ${name}`} ${prefix.error}`)
   const { schema, rest } = prefix.value

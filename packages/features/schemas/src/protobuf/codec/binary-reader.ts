@@ -2,7 +2,7 @@
  * Reads Protobuf's binary encoding in one pass. Unknown fields are skipped. A known field with the wrong wire type is
  * an error, because it shows that the payload was written with another schema.
  */
-import { isUtf8 } from 'node:buffer'
+import { bufferOf, PayloadText } from '../../payload-text.ts'
 import { PROTOBUF_LIMITS } from '../syntax/limits.ts'
 import type { Field, LinkedFile, MessageType, MessageValue, Value } from '../types/linked-types.ts'
 import { WIRE, wireTypeOf } from './binary-writer.ts'
@@ -28,8 +28,9 @@ export function readContext(
 
 export function readMessage(type: MessageType, bytes: Uint8Array, context: ReadContext): MessageValue {
   const message: MessageValue = new Map()
-  new BinaryReader(bytes, context).fields(type, message, null)
-  checkRequired(type, message, context.path)
+  const reader = new BinaryReader(bytes, context)
+  reader.fields(type, message, null)
+  if (reader.hasMetRequired) checkRequired(type, message, context.path)
   return message
 }
 
@@ -42,7 +43,10 @@ function checkRequired(type: MessageType, message: MessageValue, path: FieldPath
 }
 
 class BinaryReader {
+  /** Whether a message so far has required fields. */
+  hasMetRequired = false
   readonly #bytes: Buffer
+  readonly #text: PayloadText
   readonly #context: ReadContext
   readonly #path: FieldPath
   #at = 0
@@ -52,7 +56,8 @@ class BinaryReader {
   #high = 0
 
   constructor(bytes: Uint8Array, context: ReadContext) {
-    this.#bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+    this.#bytes = bufferOf(bytes)
+    this.#text = new PayloadText(this.#bytes)
     this.#limit = bytes.length
     this.#context = context
     this.#path = context.path
@@ -61,6 +66,7 @@ class BinaryReader {
   /** Reads up to the limit, or to the end of the group with the given number. An unknown group has no type. */
   fields(type: MessageType | null, message: MessageValue, group: number | null): void {
     this.#path.enterMessage()
+    if (type !== null && type.required.length > 0) this.hasMetRequired = true
     for (;;) {
       if (group === null && this.#at === this.#limit) break
       const tag = this.#varint() >>> 0
@@ -92,12 +98,12 @@ class BinaryReader {
     if (this.#context.isShallow) {
       return this.#store(field, this.#bytes.subarray(this.#take(this.#length()), this.#at), message)
     }
-    const earlier = message.get(field)
+    const earlier = field.isRepeated ? undefined : message.get(field)
     const inner: MessageValue = earlier instanceof Map ? earlier : new Map()
     const outer = field.kind === 'group' ? this.#limit : this.#narrow()
     this.fields(field.message, inner, field.kind === 'group' ? field.number : null)
     this.#limit = outer
-    if (field.isRepeated) checkRequired(field.message, inner, this.#path)
+    if (field.isRepeated && this.hasMetRequired) checkRequired(field.message, inner, this.#path)
     this.#store(field, inner, message)
   }
 
@@ -106,10 +112,13 @@ class BinaryReader {
     if (budget !== null && ++budget.values > budget.max) {
       this.#path.fail(`the payload has more than ${budget.max} values`)
     }
+    // Validation keeps only what the check of required fields needs.
+    if (budget === null && (field.isRepeated || (!field.isRequired && field.message === null && field.oneof === null)))
+      return
     if (field.isRepeated) {
       const items = message.get(field)
       if (Array.isArray(items)) items.push(value)
-      else if (budget !== null) message.set(field, [value])
+      else message.set(field, [value])
       return
     }
     if (field.oneof !== null) {
@@ -133,10 +142,11 @@ class BinaryReader {
 
   #scalar({ kind, checksUtf8 }: Field): Value {
     const bytes = this.#bytes
-    if (kind === 'string' || kind === 'bytes') {
-      const content = bytes.subarray(this.#take(this.#length()), this.#at)
-      if (kind === 'string' && checksUtf8 && !isUtf8(content)) this.#path.fail('the string is not valid UTF-8')
-      return kind === 'string' && this.#context.budget !== null ? content.toString() : content
+    if (kind === 'bytes') return bytes.subarray(this.#take(this.#length()), this.#at)
+    if (kind === 'string') {
+      const start = this.#take(this.#length())
+      if (this.#context.budget === null && (!checksUtf8 || this.#text.isUtf8(start, this.#at))) return ''
+      return this.#text.string(start, this.#at, checksUtf8) ?? this.#path.fail('the string is not valid UTF-8')
     }
     if (kind === 'double') return bytes.readDoubleLE(this.#take(8))
     if (kind === 'float') return bytes.readFloatLE(this.#take(4))
@@ -149,6 +159,7 @@ class BinaryReader {
     if (kind === 'uint32') return low >>> 0
     if (kind === 'sint32') return (low >>> 1) ^ -(low & 1)
     if (kind === 'bool') return low !== 0 || this.#high !== 0
+    if (kind !== 'sint64' && this.#high === 0) return BigInt(low >>> 0)
     const bits = (BigInt(this.#high >>> 0) << 32n) | BigInt(low >>> 0)
     return kind === 'uint64' ? bits : kind === 'int64' ? BigInt.asIntN(64, bits) : (bits >> 1n) ^ -(bits & 1n)
   }
@@ -184,7 +195,8 @@ class BinaryReader {
 
   /** Limits reading to the next length-delimited value, and returns the former limit. */
   #narrow(): number {
-    const [length, outer] = [this.#length(), this.#limit]
+    const length = this.#length()
+    const outer = this.#limit
     this.#limit = this.#at + length
     return outer
   }

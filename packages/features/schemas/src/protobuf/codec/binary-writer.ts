@@ -1,5 +1,6 @@
 /** Writes messages in Protobuf's binary encoding, with fields in the order of their numbers. */
-import { type Field, type FieldKind, type MessageValue, type Value } from '../types/linked-types.ts'
+import { type ByteWriter, written } from '../../byte-writer.ts'
+import { type Field, type FieldKind, type MessageValue, sortedFields, type Value } from '../types/linked-types.ts'
 
 export const WIRE = { varint: 0, fixed64: 1, delimited: 2, startGroup: 3, endGroup: 4, fixed32: 5 } as const
 
@@ -10,93 +11,72 @@ export function wireTypeOf(kind: FieldKind): number {
   return kind === 'group' ? WIRE.startGroup : WIRE.varint
 }
 
-export function writeMessage(message: MessageValue): Buffer {
-  const writer = new BinaryWriter()
-  writer.message(message)
-  return writer.finish()
+export function writeMessage(message: MessageValue, prefix?: Uint8Array): Buffer {
+  return written((out) => writeFields(out, message, false), prefix)
 }
 
 function isZero(value: Value): boolean {
-  if (value instanceof Uint8Array) return value.length === 0
-  return Object.is(value, 0) || value === 0n || value === false || value === ''
+  if (typeof value === 'string') return value === ''
+  if (typeof value === 'object') return value instanceof Uint8Array && value.length === 0
+  return Object.is(value, 0) || value === 0n || value === false
 }
 
-class BinaryWriter {
-  #buffer = Buffer.allocUnsafe(256)
-  #end = 0
-
-  finish(): Buffer {
-    return this.#buffer.subarray(0, this.#end)
-  }
-
-  message(message: MessageValue, keepsZeros = false): void {
-    for (const [field, value] of [...message].sort(([a], [b]) => a.number - b.number)) {
-      if (!Array.isArray(value)) {
-        if (field.hasPresence || keepsZeros || !isZero(value)) this.#field(field, value)
-      } else if (!field.isPacked) for (const item of value) this.#field(field, item)
-      else if (value.length > 0) {
-        this.#varint(field.number * 8 + WIRE.delimited)
-        this.#delimited(() => value.forEach((item) => this.#scalar(field.kind, item)))
-      }
+function writeFields(out: ByteWriter, message: MessageValue, keepsZeros: boolean): void {
+  for (const field of sortedFields(message)) {
+    const value = message.get(field)!
+    if (!Array.isArray(value)) {
+      if (field.hasPresence || keepsZeros || !isZero(value)) writeField(out, field, value)
+    } else if (!field.isPacked) for (const item of value) writeField(out, field, item)
+    else if (value.length > 0) {
+      out.varint(field.number * 8 + WIRE.delimited)
+      const start = out.append(1)
+      for (const item of value) writeScalar(out, field.kind, item)
+      fillInLength(out, start)
     }
   }
+}
 
-  #field(field: Field, value: Value): void {
-    this.#varint(field.number * 8 + wireTypeOf(field.kind))
-    if (!(value instanceof Map)) this.#scalar(field.kind, value)
-    else if (field.kind === 'message') this.#delimited(() => this.message(value, field.message?.isMapEntry))
-    else {
-      this.message(value)
-      this.#varint(field.number * 8 + WIRE.endGroup)
-    }
+function writeField(out: ByteWriter, field: Field, value: Value): void {
+  out.varint(field.number * 8 + wireTypeOf(field.kind))
+  if (!(value instanceof Map)) writeScalar(out, field.kind, value)
+  else if (field.kind === 'message') {
+    const start = out.append(1)
+    writeFields(out, value, field.message?.isMapEntry === true)
+    fillInLength(out, start)
+  } else {
+    writeFields(out, value, false)
+    out.varint(field.number * 8 + WIRE.endGroup)
   }
+}
 
-  #scalar(kind: FieldKind, value: Value): void {
-    if (typeof value === 'string' || value instanceof Uint8Array) {
-      const bytes = typeof value === 'string' ? Buffer.from(value) : value
-      this.#varint(bytes.length)
-      this.#reserve(bytes.length).set(bytes, this.#end)
-      this.#end += bytes.length
-      return
-    }
-    const [buffer, wireType] = [this.#reserve(8), wireTypeOf(kind)]
-    if (kind === 'double') this.#end = buffer.writeDoubleLE(Number(value), this.#end)
-    else if (kind === 'float') this.#end = buffer.writeFloatLE(Number(value), this.#end)
-    else if (wireType === WIRE.fixed32) this.#end = buffer.writeUInt32LE(Number(value) >>> 0, this.#end)
-    else {
-      const integer = BigInt(value as number | bigint | boolean)
-      const bits = BigInt.asUintN(64, kind.startsWith('sint') ? (integer << 1n) ^ (integer >> 63n) : integer)
-      if (wireType === WIRE.fixed64) this.#end = buffer.writeBigUInt64LE(bits, this.#end)
-      else this.#wideVarint(bits)
-    }
+function writeScalar(out: ByteWriter, kind: FieldKind, value: Value): void {
+  if (typeof value === 'string') return out.string(value, 1)
+  if (value instanceof Uint8Array) {
+    out.varint(value.length)
+    return out.bytes(value)
   }
+  if (typeof value === 'boolean') return out.byte(value ? 1 : 0)
+  if (kind === 'double' || kind === 'float') return out.float(Number(value), kind === 'float' ? 4 : 8)
+  const wireType = wireTypeOf(kind)
+  const isZigzag = kind === 'sint32' || kind === 'sint64'
+  if (wireType === WIRE.varint && typeof value === 'number' && value >= 0 && !isZigzag) return out.varint(value)
+  const integer = BigInt(value as number | bigint)
+  const bits = BigInt.asUintN(64, isZigzag ? (integer << 1n) ^ (integer >> 63n) : integer)
+  if (wireType === WIRE.varint) return out.wideVarint(bits)
+  const at = out.append(wireType === WIRE.fixed32 ? 4 : 8)
+  if (wireType === WIRE.fixed32) out.buffer.writeUInt32LE(Number(value) >>> 0, at)
+  else out.buffer.writeBigUInt64LE(bits, at)
+}
 
-  /** Writes the content first, and then moves it behind its length. */
-  #delimited(write: () => void): void {
-    const start = this.#end
-    write()
-    const length = this.#end - start
-    const lengthBytes = Math.ceil((32 - Math.clz32(length | 1)) / 7)
-    this.#reserve(lengthBytes + 10).copyWithin(start + lengthBytes, start, start + length)
-    this.#end = start
-    this.#varint(length)
-    this.#end += length
+/** One byte at `start` is reserved for the length of the bytes after it. A longer length moves them. */
+function fillInLength(out: ByteWriter, start: number): void {
+  const length = out.length - start - 1
+  const lengthBytes = Math.ceil((32 - Math.clz32(length | 1)) / 7)
+  if (lengthBytes > 1) {
+    out.append(lengthBytes - 1)
+    out.buffer.copyWithin(start + lengthBytes, start + 1, start + 1 + length)
   }
-
-  #varint(value: number): void {
-    const buffer = this.#reserve(5)
-    for (; value >= 0x80; value >>>= 7) buffer[this.#end++] = (value & 0x7f) | 0x80
-    buffer[this.#end++] = value
-  }
-
-  #wideVarint(value: bigint): void {
-    const buffer = this.#reserve(10)
-    for (; value > 0xffff_ffffn; value >>= 7n) buffer[this.#end++] = Number(value & 0x7fn) | 0x80
-    this.#varint(Number(value))
-  }
-
-  #reserve(bytes: number): Buffer {
-    if (this.#end + bytes > this.#buffer.length) this.#buffer = Buffer.concat([this.#buffer], 2 * (this.#end + bytes))
-    return this.#buffer
-  }
+  out.length = start
+  out.varint(length)
+  out.length += length
 }

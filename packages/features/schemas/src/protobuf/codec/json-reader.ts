@@ -1,6 +1,16 @@
 /** Encodes the proto3 JSON mapping. Fields are accepted under their declared names and their JSON names. */
-import { describeJson, type Json, JsonNumber, type JsonObject } from '../../json/json-value.ts'
-import { parseJson } from '../../json/parse-json.ts'
+import {
+  type Datum,
+  type DatumObject,
+  describeJson,
+  entriesOf,
+  exactNumber,
+  isNumber,
+  isObject,
+  keysOf,
+  valuesOf,
+} from '../../json/json-value.ts'
+import { parsePayload } from '../../json/payload-json.ts'
 import { SCHEMA_LIMITS } from '../../limits.ts'
 import { excerpt } from '../../rejection.ts'
 import {
@@ -19,13 +29,14 @@ import { parseTime, typeOfUrl, type WellKnown, wellKnownForm } from './well-know
 const DECIMAL = /^(-?\d{1,400})(?:\.(\d{1,400}))?(?:[eE]([+-]?\d{1,3}))?$/
 const TIME_EXAMPLES = { Timestamp: '"2026-01-31T12:00:00Z"', Duration: '"1.5s"' }
 
-export function encodeFromJson(file: LinkedFile, type: MessageType, text: string): Buffer {
-  const json = parseJson(text, { nestingMax: SCHEMA_LIMITS.payloadNesting })
-  return writeMessage(new JsonReader(file, new FieldPath(type.fullName)).message(type, json))
+export function encodeFromJson(file: LinkedFile, type: MessageType, text: string, prefix?: Uint8Array): Buffer {
+  const json = parsePayload(text, SCHEMA_LIMITS.payloadNesting)
+  return writeMessage(new JsonReader(file, new FieldPath(type.fullName)).message(type, json), prefix)
 }
 
 /** Accepts 1.0 and 1e3, without passing through a double. */
 function exactInteger(text: string): bigint | null {
+  if (/^\d{1,20}$/.test(text)) return BigInt(text)
   const [, whole, fraction = '', exponent = '0'] = DECIMAL.exec(text) ?? []
   if (whole === undefined) return null
   const [digits, shift] = [BigInt(whole + fraction), BigInt(Number(exponent) - fraction.length)]
@@ -33,14 +44,15 @@ function exactInteger(text: string): bigint | null {
   return digits % 10n ** -shift === 0n ? digits / 10n ** -shift : null
 }
 
-function scalar(field: Field, json: Json): Value | null {
+function scalar(field: Field, json: Datum): Value | null {
   const { kind } = field
   if (kind === 'bool') return typeof json === 'boolean' ? json : null
-  // With the u flag, the class matches only unpaired surrogates, which UTF-8 cannot represent.
-  if (kind === 'string') return typeof json === 'string' && !/[\ud800-\udfff]/u.test(json) ? json : null
+  // UTF-8 cannot represent an unpaired surrogate.
+  if (kind === 'string') return typeof json === 'string' && json.isWellFormed() ? json : null
   if (kind === 'bytes') return typeof json === 'string' ? base64(json) : null
   if (json === null && field.enum?.fullName === 'google.protobuf.NullValue') return 0
-  const text = json instanceof JsonNumber ? json.text : json
+  if (typeof json === 'number' && (kind === 'double' || (kind !== 'float' && fitsUnchecked(field, json)))) return json
+  const text = isNumber(json) ? exactNumber(json).text : json
   if (typeof text !== 'string') return null
   if (kind === 'float' || kind === 'double') {
     if (text === 'NaN' || text === 'Infinity' || text === '-Infinity') return Number(text)
@@ -50,6 +62,12 @@ function scalar(field: Field, json: Json): Value | null {
   const integer = exactInteger(text)
   if (integer === null) return field.enum?.numbers.get(text) ?? null
   return field.enum?.isClosed && !field.enum.names.has(Number(integer)) ? null : integerValue(kind, integer)
+}
+
+/** Whether a number is in the range of an integer or enum field without an exact check. */
+function fitsUnchecked({ kind, enum: type }: Field, number: number): boolean {
+  if (!Number.isSafeInteger(number) || number < 0 || type?.isClosed) return false
+  return number <= 0x7fff_ffff || kind.endsWith('64')
 }
 
 function base64(text: string): Buffer | null {
@@ -78,7 +96,7 @@ class JsonReader {
     this.#path = path
   }
 
-  message(type: MessageType, json: Json): MessageValue {
+  message(type: MessageType, json: Datum): MessageValue {
     this.#path.enterMessage()
     const form = wellKnownForm(type)
     const message = form === null ? this.#members(type, this.#object(json)) : this.#wellKnown(form, type, json)
@@ -86,25 +104,30 @@ class JsonReader {
     return message
   }
 
-  #members(type: MessageType, object: JsonObject): MessageValue {
+  #members(type: MessageType, object: DatumObject): MessageValue {
     const message: MessageValue = new Map()
-    const oneofs = new Map<string, string>()
-    for (const [key, json] of object) {
+    const keys = keysOf(object)
+    const values = valuesOf(object)
+    let oneofs: Map<string, string> | undefined
+    for (let index = 0; index < keys.length; index++) {
+      const key = keys[index]!
+      const json = values[index]!
       const field = type.fieldsByName.get(key) ?? this.#extension(type, key)
       if (json === null && !holdsNull(field)) continue
       if (message.has(field)) this.#path.fail(`the field ${field.name} is given twice`)
       if (field.oneof !== null) {
+        oneofs ??= new Map()
         const other = oneofs.get(field.oneof)
         if (other !== undefined) this.#path.fail(`only one of ${other} and ${key} can be set (oneof ${field.oneof})`)
         oneofs.set(field.oneof, key)
       }
-      message.set(
-        field,
-        this.#path.at(key, () => this.#field(field, json)),
-      )
+      this.#path.steps.push(key)
+      message.set(field, this.#field(field, json))
+      this.#path.steps.pop()
     }
-    const missing = type.required.find((field) => !message.has(field))
-    return missing === undefined ? message : this.#path.fail(`the required field ${missing.name} is missing`)
+    for (const field of type.required)
+      if (!message.has(field)) this.#path.fail(`the required field ${field.name} is missing`)
+    return message
   }
 
   #extension(type: MessageType, key: string): Field {
@@ -114,15 +137,21 @@ class JsonReader {
     this.#path.fail(`unknown field ${describeJson(key)}; the fields are ${names || 'none'}`)
   }
 
-  #field(field: Field, json: Json): Value | Value[] {
+  #field(field: Field, json: Datum): Value | Value[] {
     if (!field.isRepeated) return this.#value(field, json)
     if (isMap(field))
-      return [...this.#object(json)].map((entry) => this.#path.at(entry[0], () => this.#entry(field, entry)))
+      return entriesOf(this.#object(json)).map((entry) => this.#path.at(entry[0], () => this.#entry(field, entry)))
     if (!Array.isArray(json)) this.#expected('an array', json)
-    return json.map((item, index) => this.#path.at(index, () => this.#value(field, item)))
+    const items: Value[] = []
+    for (const item of json) {
+      this.#path.steps.push(items.length)
+      items.push(this.#value(field, item))
+      this.#path.steps.pop()
+    }
+    return items
   }
 
-  #entry(field: Field, [key, json]: [string, Json]): MessageValue {
+  #entry(field: Field, [key, json]: [string, Datum]): MessageValue {
     const [keyField, valueField] = [...(field.message?.fields.values() ?? [])] as [Field, Field]
     const isBoolean = keyField.kind === 'bool' && (key === 'true' || key === 'false')
     // An entry is a message in the binary encoding, so it counts toward the reader's nesting limit.
@@ -133,20 +162,20 @@ class JsonReader {
     return entry
   }
 
-  #value(field: Field, json: Json): Value {
+  #value(field: Field, json: Datum): Value {
     if (field.message !== null) return this.message(field.message, json)
     return scalar(field, json) ?? this.#expected(expectation(field), json)
   }
 
-  #wellKnown(form: WellKnown, type: MessageType, json: Json): MessageValue {
+  #wellKnown(form: WellKnown, type: MessageType, json: Datum): MessageValue {
     const fields = [...type.fields.values()] as [Field, ...Field[]]
     const positional = (values: readonly (Value | Value[])[]): MessageValue =>
       new Map(values.map((value, index) => [fields[index] as Field, value]))
     if (form === 'Unwrapped') return positional([this.#field(fields[0], json)])
     if (form === 'Any') return positional(this.#any(this.#object(json)))
     if (form === 'Value') {
-      const kinds = [json === null, json instanceof JsonNumber, typeof json === 'string', typeof json === 'boolean']
-      const field = fields[[...kinds, json instanceof Map, true].indexOf(true)] as Field
+      const kinds = [json === null, isNumber(json), typeof json === 'string', typeof json === 'boolean']
+      const field = fields[[...kinds, isObject(json), true].indexOf(true)] as Field
       return new Map([[field, this.#value(field, json)]])
     }
     if (form === 'FieldMask') {
@@ -157,11 +186,11 @@ class JsonReader {
     return positional(time ?? this.#expected(`a ${form} such as ${TIME_EXAMPLES[form]}`, json))
   }
 
-  #any(object: JsonObject): Value[] {
-    if (object.size === 0) return []
-    const url = object.get('@type')
+  #any(object: DatumObject): Value[] {
+    const content = new Map(entriesOf(object))
+    if (content.size === 0) return []
+    const url = content.get('@type')
     if (typeof url !== 'string') this.#expected('a type URL in "@type"', url)
-    const content = new Map(object)
     content.delete('@type')
     const value = content.get('value') ?? null
     const type = typeOfUrl(this.#file, url)
@@ -175,11 +204,11 @@ class JsonReader {
     return [url, bytes ?? this.#path.fail(`the schema does not import ${describeJson(url)}; give "value" in base64`)]
   }
 
-  #object(json: Json): JsonObject {
-    return json instanceof Map ? json : this.#expected('an object', json)
+  #object(json: Datum): DatumObject {
+    return isObject(json) ? json : this.#expected('an object', json)
   }
 
-  #expected(what: string, found: Json | undefined): never {
+  #expected(what: string, found: Datum | undefined): never {
     this.#path.fail(`expected ${what}, found ${describeJson(found)}`)
   }
 }

@@ -3,6 +3,7 @@
  * value, as Confluent's tools write them.
  */
 import { SCHEMA_LIMITS } from '../../limits.ts'
+import { jsonString } from '../../payload-text.ts'
 import {
   defaultJsonName,
   type Field,
@@ -11,6 +12,7 @@ import {
   type LinkedFile,
   type MessageType,
   type MessageValue,
+  sortedFields,
   type Value,
   zeroValue,
 } from '../types/linked-types.ts'
@@ -26,6 +28,13 @@ function valueOf(message: MessageValue, field: Field): Value | Value[] {
   return message.get(field) ?? (field.isRepeated ? [] : zeroValue(field))
 }
 
+const keys = new WeakMap<Field, string>()
+
+/** The key of a field as JSON text, between its comma and its colon. */
+function keyOf(field: Field): string {
+  return [',', JSON.stringify(field.extendee === null ? field.jsonName : `[${field.fullName}]`), ':'].join('')
+}
+
 class JsonWriter {
   readonly #file: LinkedFile
   readonly #context: ReadContext
@@ -38,23 +47,38 @@ class JsonWriter {
 
   message(type: MessageType, message: MessageValue): string {
     this.#context.path.enterMessage()
-    const json = this.#wellKnown(type, message) ?? `{${this.#members(type, message).join(',')}}`
+    const json = this.#wellKnown(type, message) ?? this.#object(type, message, '')
     this.#context.path.leaveMessage()
     return json
   }
 
-  #members(type: MessageType, message: MessageValue): string[] {
-    const fields = [...message.keys(), ...type.withoutPresence.filter((field) => !message.has(field))]
-    fields.sort((a, b) => a.number - b.number)
-    return fields.map((field) => {
-      const key = this.#string(field.extendee === null ? field.jsonName : `[${field.fullName}]`)
-      return `${key}:${this.#context.path.at(field.name, () => this.#field(field, valueOf(message, field)))}`
-    })
+  /** `head` is the text of a member that precedes the fields. */
+  #object({ withoutPresence }: MessageType, message: MessageValue, head: string): string {
+    const given = sortedFields(message)
+    const { steps } = this.#context.path
+    let members = head
+    // Merges two lists that are sorted by number.
+    for (let left = 0, right = 0; left < given.length || right < withoutPresence.length;) {
+      const implied = right < withoutPresence.length ? withoutPresence[right]! : null
+      const field =
+        left < given.length && (implied === null || given[left]!.number <= implied.number) ? given[left++]! : implied!
+      if (field === implied) right++
+      const key = keys.get(field) ?? keys.getOrInsertComputed(field, keyOf)
+      this.#spend(key.length + 6)
+      steps.push(field.name)
+      members += (members === '' ? key.slice(1) : key) + this.#field(field, valueOf(message, field))
+      steps.pop()
+    }
+    return `{${members}}`
   }
 
   #field(field: Field, value: Value | Value[]): string {
     if (!Array.isArray(value)) return this.#value(field, value)
-    if (!isMap(field)) return `[${value.map((item) => this.#value(field, item)).join(',')}]`
+    if (!isMap(field)) {
+      let items = ''
+      for (const item of value) items += items === '' ? this.#value(field, item) : `,${this.#value(field, item)}`
+      return `[${items}]`
+    }
     const [keyField, valueField] = [...(field.message?.fields.values() ?? [])] as [Field, Field]
     const entries = new Map((value as MessageValue[]).map((entry) => [String(valueOf(entry, keyField)), entry]))
     const members = [...entries].map(
@@ -64,6 +88,7 @@ class JsonWriter {
   }
 
   #value(field: Field, value: Value): string {
+    if (typeof value === 'string') return this.#string(value)
     if (value instanceof Map) return this.message(field.message as MessageType, value)
     if (value instanceof Uint8Array) return this.#string(Buffer.from(value).toString('base64'))
     if (typeof value === 'boolean') return String(value)
@@ -97,11 +122,11 @@ class JsonWriter {
     if (type === undefined) return `{${head},"value":${this.#string(Buffer.from(bytes).toString('base64'))}}`
     const content = readMessage(type, bytes, this.#context)
     if (wellKnownForm(type) !== null) return `{${head},"value":${this.message(type, content)}}`
-    return `{${[head, ...this.#members(type, content)].join(',')}}`
+    return this.#object(type, content, head)
   }
 
   #string(text: string): string {
-    const json = JSON.stringify(text)
+    const json = jsonString(text)
     // The constant stands for the punctuation and the number that can follow a key.
     this.#spend(json.length + 8)
     return json

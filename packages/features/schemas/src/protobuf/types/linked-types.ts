@@ -91,7 +91,7 @@ export interface LinkedFile {
   readonly fieldOf: ReadonlyMap<FieldNode, Field>
 }
 
-/** 64-bit integers are bigints. Other numbers and enum values are numbers. */
+/** 64-bit integers are bigints, but the writer also takes safe integers. Other numbers and enum values are numbers. */
 export type Value = number | bigint | boolean | string | Uint8Array | MessageValue
 
 /** The value of a repeated field is an array. A map is a repeated field of entries. */
@@ -122,6 +122,19 @@ export function mapEntryName(fieldName: string): string {
 
 export function isMap(field: Field): boolean {
   return field.isRepeated && field.message?.isMapEntry === true
+}
+
+/** The fields that are set, in the order of their numbers. */
+export function sortedFields(message: MessageValue): Field[] {
+  const fields: Field[] = []
+  let last = 0
+  let isSorted = true
+  for (const field of message.keys()) {
+    isSorted &&= last <= field.number
+    last = field.number
+    fields.push(field)
+  }
+  return isSorted ? fields : fields.sort((a, b) => a.number - b.number)
 }
 
 /** The value of an absent field that has no declared default. */
