@@ -1,5 +1,6 @@
 /** JSON Schema behind the `Schema` interface. */
 import { assert, type Result } from '@kavka/kernel'
+import { isCompactJson } from '../json/compact-json.ts'
 import { printJsonInSteps } from '../json/json-value.ts'
 import { parseJsonInSteps } from '../json/parse-json.ts'
 import { parsePayload, reprintPayload } from '../json/payload-json.ts'
@@ -26,6 +27,7 @@ import { SchemaDocument } from './schema-document.ts'
 import type { Subschema } from './subschema.ts'
 
 const SYNTAX = { nestingMax: SCHEMA_LIMITS.nesting }
+const NESTING_MAX = SCHEMA_LIMITS.payloadNesting
 
 export function* readJsonSchema(
   text: string,
@@ -118,20 +120,21 @@ class JsonSchema extends SchemaBase implements Schema {
   }
 
   validate(payload: Uint8Array): string | null {
-    const result = attempt(() =>
-      checkValue(this.#root, parsePayload(textOf(payload), SCHEMA_LIMITS.payloadNesting), payload.length),
-    )
+    const result = attempt(() => checkValue(this.#root, parsePayload(textOf(payload), NESTING_MAX), payload.length))
     return result.ok ? null : result.error
   }
 
   /** A record that violates its schema is still shown, as by Confluent's deserializer. */
   decode(payload: Uint8Array): Result<string, string> {
-    return attempt(() => reprintPayload(textOf(payload), SCHEMA_LIMITS.payloadNesting).text)
+    return attempt(() => {
+      const text = textOf(payload)
+      return isCompactJson(text, NESTING_MAX) ? text : reprintPayload(text, NESTING_MAX).text
+    })
   }
 
   encode(json: string, { prefix }: CodecOptions = {}): Result<Buffer, string> {
     return attempt(() => {
-      const { value, text } = reprintPayload(json, SCHEMA_LIMITS.payloadNesting)
+      const { value, text } = reprintPayload(json, NESTING_MAX)
       const [start, size] = [prefix?.length ?? 0, Buffer.byteLength(text)]
       checkValue(this.#root, value, size)
       const bytes = Buffer.allocUnsafe(start + size)

@@ -11,8 +11,8 @@ export function wireTypeOf(kind: FieldKind): number {
   return kind === 'group' ? WIRE.startGroup : WIRE.varint
 }
 
-export function writeMessage(message: MessageValue, prefix?: Uint8Array): Buffer {
-  return written((out) => writeFields(out, message, false), prefix)
+export function writeMessage(message: MessageValue): Buffer {
+  return written((out) => writeFields(out, message, false))
 }
 
 function isZero(value: Value): boolean {
@@ -22,31 +22,36 @@ function isZero(value: Value): boolean {
 }
 
 function writeFields(out: ByteWriter, message: MessageValue, keepsZeros: boolean): void {
-  for (const field of sortedFields(message)) {
-    const value = message.get(field)!
-    if (!Array.isArray(value)) {
-      if (field.hasPresence || keepsZeros || !isZero(value)) writeField(out, field, value)
-    } else if (!field.isPacked) for (const item of value) writeField(out, field, item)
-    else if (value.length > 0) {
-      out.varint(field.number * 8 + WIRE.delimited)
-      const start = out.append(1)
-      for (const item of value) writeScalar(out, field.kind, item)
-      fillInLength(out, start)
-    }
+  for (const field of sortedFields(message)) writeValues(out, field, message.get(field)!, keepsZeros)
+}
+
+/** A zero is left out unless the field has presence. A map entry keeps its zeros. */
+export function writeValues(out: ByteWriter, field: Field, value: Value | Value[], keepsZeros = false): void {
+  if (!Array.isArray(value)) {
+    if (field.hasPresence || keepsZeros || !isZero(value)) writeField(out, field, value)
+  } else if (!field.isPacked) for (const item of value) writeField(out, field, item)
+  else if (value.length > 0) {
+    const start = openField(out, field)
+    for (const item of value) writeScalar(out, field.kind, item)
+    closeField(out, field, start)
   }
 }
 
 function writeField(out: ByteWriter, field: Field, value: Value): void {
-  out.varint(field.number * 8 + wireTypeOf(field.kind))
-  if (!(value instanceof Map)) writeScalar(out, field.kind, value)
-  else if (field.kind === 'message') {
-    const start = out.append(1)
+  if (value instanceof Map) {
+    const start = openField(out, field)
     writeFields(out, value, field.message?.isMapEntry === true)
-    fillInLength(out, start)
+    closeField(out, field, start)
   } else {
-    writeFields(out, value, false)
-    out.varint(field.number * 8 + WIRE.endGroup)
+    out.varint(field.number * 8 + wireTypeOf(field.kind))
+    writeScalar(out, field.kind, value)
   }
+}
+
+/** Starts a group or a length-delimited value. Returns the position of the byte that is reserved for the length. */
+export function openField(out: ByteWriter, { number, kind }: Field): number {
+  out.varint(number * 8 + (kind === 'group' ? WIRE.startGroup : WIRE.delimited))
+  return out.append(kind === 'group' ? 0 : 1)
 }
 
 function writeScalar(out: ByteWriter, kind: FieldKind, value: Value): void {
@@ -68,8 +73,9 @@ function writeScalar(out: ByteWriter, kind: FieldKind, value: Value): void {
   else out.buffer.writeBigUInt64LE(bits, at)
 }
 
-/** One byte at `start` is reserved for the length of the bytes after it. A longer length moves them. */
-function fillInLength(out: ByteWriter, start: number): void {
+/** A length of more than one byte moves the content. */
+export function closeField(out: ByteWriter, { number, kind }: Field, start: number): void {
+  if (kind === 'group') return out.varint(number * 8 + WIRE.endGroup)
   const length = out.length - start - 1
   const lengthBytes = Math.ceil((32 - Math.clz32(length | 1)) / 7)
   if (lengthBytes > 1) {

@@ -1,4 +1,5 @@
 /** Encodes the proto3 JSON mapping. Fields are accepted under their declared names and their JSON names. */
+import { type ByteWriter, written } from '../../byte-writer.ts'
 import {
   type Datum,
   type DatumObject,
@@ -19,10 +20,9 @@ import {
   isMap,
   type LinkedFile,
   type MessageType,
-  type MessageValue,
   type Value,
 } from '../types/linked-types.ts'
-import { writeMessage } from './binary-writer.ts'
+import { closeField, openField, writeValues } from './binary-writer.ts'
 import { FieldPath } from './field-path.ts'
 import { parseTime, typeOfUrl, type WellKnown, wellKnownForm } from './well-known-types.ts'
 
@@ -31,7 +31,7 @@ const TIME_EXAMPLES = { Timestamp: '"2026-01-31T12:00:00Z"', Duration: '"1.5s"' 
 
 export function encodeFromJson(file: LinkedFile, type: MessageType, text: string, prefix?: Uint8Array): Buffer {
   const json = parsePayload(text, SCHEMA_LIMITS.payloadNesting)
-  return writeMessage(new JsonReader(file, new FieldPath(type.fullName)).message(type, json), prefix)
+  return written((out) => new JsonReader(file, new FieldPath(type.fullName), out).message(type, json), prefix)
 }
 
 /** Accepts 1.0 and 1e3, without passing through a double. */
@@ -87,47 +87,69 @@ function holdsNull(field: Field): boolean {
     : wellKnownForm(field.message) === 'Value'
 }
 
+/** Rearranges the last bytes so that the fields are in the order of their numbers. */
+function sortWritten(out: ByteWriter, fields: readonly Field[], starts: readonly number[]): void {
+  const first = starts[0]!
+  const copy = Buffer.from(out.buffer.subarray(first, out.length))
+  let at = first
+  for (const index of [...fields.keys()].sort((a, b) => fields[a]!.number - fields[b]!.number))
+    at += copy.copy(out.buffer, at, starts[index]! - first, (starts[index + 1] ?? out.length) - first)
+}
+
+/** Writes each value as it reads it. */
 class JsonReader {
   readonly #file: LinkedFile
   readonly #path: FieldPath
+  readonly #out: ByteWriter
 
-  constructor(file: LinkedFile, path: FieldPath) {
+  constructor(file: LinkedFile, path: FieldPath, out: ByteWriter) {
     this.#file = file
     this.#path = path
+    this.#out = out
   }
 
-  message(type: MessageType, json: Datum): MessageValue {
+  message(type: MessageType, json: Datum): void {
     this.#path.enterMessage()
     const form = wellKnownForm(type)
-    const message = form === null ? this.#members(type, this.#object(json)) : this.#wellKnown(form, type, json)
+    if (form === null) this.#members(type, this.#object(json))
+    else this.#wellKnown(form, type, json)
     this.#path.leaveMessage()
-    return message
   }
 
-  #members(type: MessageType, object: DatumObject): MessageValue {
-    const message: MessageValue = new Map()
+  #members(type: MessageType, object: DatumObject): void {
     const keys = keysOf(object)
     const values = valuesOf(object)
+    const fields: Field[] = []
+    const starts: number[] = []
+    /** Null while the numbers ascend, because no field can then be given twice. */
+    let given: Set<Field> | null = null
     let oneofs: Map<string, string> | undefined
-    for (let index = 0; index < keys.length; index++) {
+    for (let index = 0, lastNumber = 0; index < keys.length; index++) {
       const key = keys[index]!
       const json = values[index]!
       const field = type.fieldsByName.get(key) ?? this.#extension(type, key)
       if (json === null && !holdsNull(field)) continue
-      if (message.has(field)) this.#path.fail(`the field ${field.name} is given twice`)
+      if (field.number <= lastNumber) given ??= new Set(fields)
+      if (given?.has(field)) this.#path.fail(`the field ${field.name} is given twice`)
+      given?.add(field)
+      lastNumber = field.number
       if (field.oneof !== null) {
         oneofs ??= new Map()
         const other = oneofs.get(field.oneof)
         if (other !== undefined) this.#path.fail(`only one of ${other} and ${key} can be set (oneof ${field.oneof})`)
         oneofs.set(field.oneof, key)
       }
+      fields.push(field)
+      starts.push(this.#out.length)
       this.#path.steps.push(key)
-      message.set(field, this.#field(field, json))
+      this.#field(field, json, type.isMapEntry)
       this.#path.steps.pop()
     }
-    for (const field of type.required)
-      if (!message.has(field)) this.#path.fail(`the required field ${field.name} is missing`)
-    return message
+    if (given !== null) sortWritten(this.#out, fields, starts)
+    for (const field of type.required) {
+      given ??= new Set(fields)
+      if (!given.has(field)) this.#path.fail(`the required field ${field.name} is missing`)
+    }
   }
 
   #extension(type: MessageType, key: string): Field {
@@ -137,71 +159,85 @@ class JsonReader {
     this.#path.fail(`unknown field ${describeJson(key)}; the fields are ${names || 'none'}`)
   }
 
-  #field(field: Field, json: Datum): Value | Value[] {
-    if (!field.isRepeated) return this.#value(field, json)
-    if (isMap(field))
-      return entriesOf(this.#object(json)).map((entry) => this.#path.at(entry[0], () => this.#entry(field, entry)))
+  #field(field: Field, json: Datum, keepsZeros = false): void {
+    if (!field.isRepeated) return this.#value(field, json, keepsZeros)
+    if (isMap(field)) {
+      for (const entry of entriesOf(this.#object(json))) this.#path.at(entry[0], () => this.#entry(field, entry))
+      return
+    }
     if (!Array.isArray(json)) this.#expected('an array', json)
-    const items: Value[] = []
-    for (const item of json) {
-      this.#path.steps.push(items.length)
-      items.push(this.#value(field, item))
+    const scalars: Value[] = []
+    for (let index = 0; index < json.length; index++) {
+      this.#path.steps.push(index)
+      if (field.message === null) scalars.push(this.#scalar(field, json[index]!))
+      else this.#value(field, json[index]!, false)
       this.#path.steps.pop()
     }
-    return items
+    writeValues(this.#out, field, scalars)
   }
 
-  #entry(field: Field, [key, json]: [string, Datum]): MessageValue {
+  #entry(field: Field, [key, json]: [string, Datum]): void {
     const [keyField, valueField] = [...(field.message?.fields.values() ?? [])] as [Field, Field]
     const isBoolean = keyField.kind === 'bool' && (key === 'true' || key === 'false')
     // An entry is a message in the binary encoding, so it counts toward the reader's nesting limit.
     this.#path.enterMessage()
-    const entry: MessageValue = new Map([[keyField, this.#value(keyField, isBoolean ? key === 'true' : key)]])
-    entry.set(valueField, this.#value(valueField, json))
+    const start = openField(this.#out, field)
+    this.#value(keyField, isBoolean ? key === 'true' : key, true)
+    this.#value(valueField, json, true)
+    closeField(this.#out, field, start)
     this.#path.leaveMessage()
-    return entry
   }
 
-  #value(field: Field, json: Datum): Value {
-    if (field.message !== null) return this.message(field.message, json)
+  #value(field: Field, json: Datum, keepsZeros: boolean): void {
+    if (field.message === null) return writeValues(this.#out, field, this.#scalar(field, json), keepsZeros)
+    const start = openField(this.#out, field)
+    this.message(field.message, json)
+    closeField(this.#out, field, start)
+  }
+
+  #scalar(field: Field, json: Datum): Value {
     return scalar(field, json) ?? this.#expected(expectation(field), json)
   }
 
-  #wellKnown(form: WellKnown, type: MessageType, json: Datum): MessageValue {
-    const fields = [...type.fields.values()] as [Field, ...Field[]]
-    const positional = (values: readonly (Value | Value[])[]): MessageValue =>
-      new Map(values.map((value, index) => [fields[index] as Field, value]))
-    if (form === 'Unwrapped') return positional([this.#field(fields[0], json)])
-    if (form === 'Any') return positional(this.#any(this.#object(json)))
+  #wellKnown(form: WellKnown, type: MessageType, json: Datum): void {
+    const fields = [...type.fields.values()] as [Field, Field, ...Field[]]
+    if (form === 'Unwrapped') return this.#field(fields[0], json)
+    if (form === 'Any') return this.#any(fields[0], fields[1], this.#object(json))
     if (form === 'Value') {
       const kinds = [json === null, isNumber(json), typeof json === 'string', typeof json === 'boolean']
-      const field = fields[[...kinds, isObject(json), true].indexOf(true)] as Field
-      return new Map([[field, this.#value(field, json)]])
+      return this.#value(fields[[...kinds, isObject(json), true].indexOf(true)]!, json, false)
     }
     if (form === 'FieldMask') {
       if (typeof json !== 'string') this.#expected('field paths separated by commas', json)
-      return positional([json === '' ? [] : json.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`).split(',')])
+      const paths = json === '' ? [] : json.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`).split(',')
+      return writeValues(this.#out, fields[0], paths)
     }
     const time = typeof json === 'string' ? parseTime(form, json) : null
-    return positional(time ?? this.#expected(`a ${form} such as ${TIME_EXAMPLES[form]}`, json))
+    const [seconds, nanos] = time ?? this.#expected(`a ${form} such as ${TIME_EXAMPLES[form]}`, json)
+    writeValues(this.#out, fields[0], seconds)
+    writeValues(this.#out, fields[1], nanos)
   }
 
-  #any(object: DatumObject): Value[] {
+  #any(urlField: Field, valueField: Field, object: DatumObject): void {
+    const out = this.#out
     const content = new Map(entriesOf(object))
-    if (content.size === 0) return []
+    if (content.size === 0) return
     const url = content.get('@type')
     if (typeof url !== 'string') this.#expected('a type URL in "@type"', url)
     content.delete('@type')
+    writeValues(out, urlField, url)
     const value = content.get('value') ?? null
     const type = typeOfUrl(this.#file, url)
-    if (type !== undefined) {
-      return [
-        url,
-        writeMessage(wellKnownForm(type) === null ? this.#members(type, content) : this.message(type, value)),
-      ]
+    if (type === undefined) {
+      const bytes = typeof value === 'string' && content.size === 1 ? base64(value) : null
+      if (bytes === null) this.#path.fail(`the schema does not import ${describeJson(url)}; give "value" in base64`)
+      return writeValues(out, valueField, bytes)
     }
-    const bytes = typeof value === 'string' && content.size === 1 ? base64(value) : null
-    return [url, bytes ?? this.#path.fail(`the schema does not import ${describeJson(url)}; give "value" in base64`)]
+    const [before, start] = [out.length, openField(out, valueField)]
+    if (wellKnownForm(type) === null) this.#members(type, content)
+    else this.message(type, value)
+    if (out.length > start + 1 || valueField.hasPresence) closeField(out, valueField, start)
+    else out.length = before
   }
 
   #object(json: Datum): DatumObject {
