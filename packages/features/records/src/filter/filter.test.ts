@@ -76,6 +76,10 @@ test.each([
   ['value.at = 1001 and value.day = 1', '{"at":"1970-01-01T00:00:01.001Z","day":"1970-01-02"}', true],
   ['value = 42 and value > 41 and value = 0x0000002a', '\0\0\0*', true],
   ['value = 13362', '42', false],
+  ['value.a = x', String.raw`{"a":"\u0078"}`, true],
+  ['value.a = "100" and value.a contains 00', '{"a":1e2}', true],
+  ['value.a = "[true]"', '{"a":[ true ]}', true],
+  ['value.a != x', '{"a":"y"}', true],
 ])('%s on %j is %s', (text, value, expected) => {
   expect(matches(text, Buffer.from(value))).toBe(expected)
 })

@@ -9,6 +9,7 @@ import {
   isObject,
   type JsonNumber,
   memberOf,
+  ownMember,
 } from '../json/json-value.ts'
 import { excerpt, reject } from '../rejection.ts'
 import { applicators, hasApplicators } from './applicators.ts'
@@ -106,12 +107,14 @@ function stringCheck({ minLength, maxLength, pattern }: Subschema): Check<string
 
 function arrayCheck(schema: Subschema): Check<Datum[]> {
   const { minItems, maxItems, tuple, items: rest, uniqueItems, contains } = schema
+  let restCheck: Check | undefined
   return (run, items, evaluated) => {
     let outcome = violated(countViolation(items.length, 'items', minItems, maxItems))
     for (let index = 0; index < items.length && !isViolation(outcome); index++) {
-      const itemSchema = tuple?.[index] ?? rest
-      if (itemSchema === undefined) break
-      outcome = both(outcome, member(run, itemSchema, items[index]!, index, evaluated))
+      const listed = tuple?.[index]
+      const check = listed ? checkOf(listed) : rest && (restCheck ??= checkOf(rest))
+      if (check === undefined) break
+      outcome = both(outcome, member(run, check, items[index]!, index, evaluated))
     }
     if (isViolation(outcome)) return outcome
     if (uniqueItems && !areUnique(run, items)) return violated('the items are not unique')
@@ -147,7 +150,7 @@ function objectCheck(schema: Subschema): Check<DatumObject> {
     if (required !== undefined) outcome = both(outcome, presence(run, required, object))
     for (let index = 0; index < keys.length && !isViolation(outcome); index++) {
       const key = keys[index]!
-      outcome = both(outcome, property(run, key, memberOf(object, key)!, evaluated))
+      outcome = both(outcome, property(run, key, ownMember(object, key), evaluated))
       const names = dependentRequired?.get(key)
       if (names !== undefined) outcome = both(outcome, presence(run, names, object))
       const dependent = dependentSchemas?.get(key)
@@ -166,28 +169,35 @@ function presence(run: Evaluation, names: ReadonlySet<string>, object: DatumObje
 }
 
 function propertyCheck({ properties, patternProperties = [], additionalProperties, propertyNames }: Subschema) {
+  const compiled = new Map<string, Check>()
+  const compileProperty = (key: string): Check | undefined => {
+    const schema = properties?.get(key)
+    // A key that was cut from a payload would keep all of its text alive.
+    return schema && compiled.getOrInsert(structuredClone(key), checkOf(schema))
+  }
   return (run: Evaluation, key: string, value: Datum, evaluated: Evaluated): Outcome => {
     run.spend(1)
-    const declared = properties?.get(key)
+    const declared = compiled.get(key) ?? compileProperty(key)
     let isCovered = declared !== undefined
     let outcome = declared === undefined ? 'valid' : member(run, declared, value, key, evaluated)
     for (const [pattern, subschema] of patternProperties) {
       const matches = run.matches(pattern, key)
       if (matches === false) continue
       isCovered = true
-      outcome = both(outcome, matches === null ? 'unknown' : member(run, subschema, value, key, evaluated))
+      outcome = both(outcome, matches === null ? 'unknown' : member(run, checkOf(subschema), value, key, evaluated))
     }
     if (!isCovered && additionalProperties) {
-      outcome = both(outcome, member(run, additionalProperties, value, key, evaluated))
+      outcome = both(outcome, member(run, checkOf(additionalProperties), value, key, evaluated))
     }
     const name = propertyNames ? run.evaluate(propertyNames, key, null) : 'valid'
     return both(outcome, isViolation(name) ? { path: [key], reason: `the name is invalid: ${name.reason}` } : name)
   }
 }
 
-function member(run: Evaluation, schema: Subschema, value: Datum, key: string | number, evaluated: Evaluated): Outcome {
+function member(run: Evaluation, check: Check, value: Datum, key: string | number, evaluated: Evaluated): Outcome {
   evaluated?.add(key)
-  const outcome = run.evaluate(schema, value, null)
+  run.spend(1)
+  const outcome = check(run, value, null)
   if (!isViolation(outcome)) return outcome
   run.spend(outcome.path.length / CHARACTERS_PER_STEP)
   return { path: [key, ...outcome.path], reason: outcome.reason }
@@ -198,7 +208,7 @@ function unevaluated(run: Evaluation, schema: Subschema, value: Datum, evaluated
   let outcome: Outcome = 'valid'
   if (rest === undefined || !(isObject(value) || Array.isArray(value))) return outcome
   for (const [key, item] of Array.isArray(value) ? value.entries() : entriesOf(value)) {
-    if (!evaluated.has(key)) outcome = both(outcome, member(run, rest, item, key, evaluated))
+    if (!evaluated.has(key)) outcome = both(outcome, member(run, checkOf(rest), item, key, evaluated))
   }
   return outcome
 }

@@ -58,6 +58,11 @@ export function entriesOf(object: DatumObject): [string, Datum][] {
   return isMap(object) ? [...object] : Object.entries(object)
 }
 
+/** `key` is one of the object's keys. */
+export function ownMember(object: DatumObject, key: string): Datum {
+  return (isMap(object) ? object.get(key) : object[key]) as Datum
+}
+
 export function memberOf(object: DatumObject, key: string): Datum | undefined {
   if (isMap(object)) return object.get(key)
   return Object.hasOwn(object, key) ? object[key] : undefined
