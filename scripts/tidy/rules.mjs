@@ -46,7 +46,9 @@ function problemsOfImport(target, path, owner, packages, outside, isTest) {
     const [name, ...deep] = target.slice('@kavka/'.length).split('/')
     const isFixtures = isTest && deep.join('/') === 'testing'
     // The index of client-api is published, so its internals have an entry of their own.
-    const isEntry = deep.length === 0 || isFixtures || target === '@kavka/client-api/connection'
+    // The index of schemas loads the parsers, which a reader of the wire format does not need.
+    const isEntry =
+      deep.length === 0 || isFixtures || ['@kavka/client-api/connection', '@kavka/schemas/wire'].includes(target)
     if (!isEntry) return [`imports '${target}': only the index of a package may be imported`]
     return packages.includes(name)
       ? []

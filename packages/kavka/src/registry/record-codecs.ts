@@ -25,10 +25,7 @@ type Encode = (record: ProducerRecord) => Result<ProducerRecord, string>
 const PARTS = ['key', 'value'] as const
 
 /** The encoder of each part that has a schema. */
-export async function partEncoders(
-  topic: string,
-  options: EncodeOptions,
-): Promise<Record<RecordPart, RecordEncoder | null>> {
+async function partEncoders(topic: string, options: EncodeOptions): Promise<Record<RecordPart, RecordEncoder | null>> {
   const schemas = new RegisteredSchemas(new RegistryClient(await registryEndpoints(options)))
   const encoderOf = async (part: RecordPart): Promise<RecordEncoder | null> => {
     const selector = options[`${part}Schema`]

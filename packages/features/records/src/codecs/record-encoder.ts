@@ -25,7 +25,7 @@ export class RecordEncoder {
   }
 }
 
-/** Readers prefer the header, so one that was copied from another record would override the prefix of an encoded part. */
+/** Readers prefer the header, so one that was copied from another record would override the prefix. */
 export function withoutSchemaHeader<Header extends { readonly key: string }>(
   headers: readonly Header[],
   part: RecordPart,
