@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url'
 import newestBuild from '../packages/kavka/bin/newest-build.cjs'
 import { buildWeb } from './build-web.mjs'
 import { buildClientPackage } from './bundle/client-package.mjs'
+import { lazyModules } from './bundle/lazy-modules.mjs'
 import { writeBundle } from './bundle/write-bundle.mjs'
 import { publishDeclarations } from './publish-declarations.mjs'
 import { noticesOf, noticesText } from './notices/notices.mjs'
@@ -105,7 +106,12 @@ async function bundle(name, entry) {
     external: EXTERNAL,
     define: { 'import.meta.url': 'kavkaBundleUrl', KAVKA_BUILD_COMMIT: JSON.stringify(commit) },
     banner: { js: "'use strict'; const kavkaBundleUrl = require('node:url').pathToFileURL(__filename).href;" },
-    plugins: name === 'commands' ? [nodeInItsOwnBundle, testClusterInItsOwnBundle] : [credentialChainInItsOwnBundle],
+    // `code-cache.cjs` runs the commands as a script, which has no `import()`.
+    supported: { 'dynamic-import': name !== 'commands' },
+    plugins:
+      name === 'commands'
+        ? [nodeInItsOwnBundle, testClusterInItsOwnBundle, lazyModules]
+        : [credentialChainInItsOwnBundle],
   })
   if (name === 'commands' && inputs.some((path) => path.includes('packages/node/')))
     throw new Error('a command imports @kavka/node; export it from program.ts and add it to nodeInItsOwnBundle')

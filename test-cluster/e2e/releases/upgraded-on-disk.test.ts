@@ -72,3 +72,21 @@ test('a corrupt compile cache does not prevent a start', async () => {
     await cluster.dispose()
   }
 }, 60_000)
+
+test('a command replaces its corrupt code cache', () => {
+  const env = { ...process.env, NODE_COMPILE_CACHE: directory }
+  const run = (): string => execFileSync(process.execPath, [kavkaCommand, 'completion', 'bash'], { env }).toString()
+  const expected = run()
+  const names = readdirSync(directory, { recursive: true, encoding: 'utf8' })
+  const file = join(
+    directory,
+    names.find((name) => name.includes('kavka-'))!,
+  )
+  const { ino, size } = statSync(file)
+  expect(run()).toBe(expected)
+  expect(statSync(file).ino).toBe(ino)
+
+  writeFileSync(file, readFileSync(file).fill(0xff, size >> 1, (size >> 1) + 4096))
+  expect(run()).toBe(expected)
+  expect(statSync(file).ino).not.toBe(ino)
+})

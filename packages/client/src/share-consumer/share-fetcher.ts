@@ -1,5 +1,5 @@
 /** Fetches records from the leaders of a member's partitions and sends acknowledgments to them. */
-import assert from 'node:assert'
+import { assert } from '@kavka/kernel'
 import { ErrorCode, errorName, errorRow } from '@kavka/protocol'
 import type { ShareFetchResponse, TopicPartition, Uuid } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
