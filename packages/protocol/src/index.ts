@@ -97,6 +97,8 @@ export { batchFault, computeBatchCrc, sealBatchCrc, setMaxTimestamp, verifyBatch
 export { crc32c } from './records/crc32c.ts'
 export { batchesIn, batchStep, nextBatchBytes } from './records/batch-walk.ts'
 export type { BatchStep } from './records/batch-walk.ts'
+export { BatchBuilder } from './records/batch-builder.ts'
+export type { RecordRanges } from './records/batch-builder.ts'
 export { buildBatch } from './records/build-batch.ts'
 export type { BatchOptions, RecordToWrite } from './records/build-batch.ts'
 export {

@@ -57,6 +57,11 @@ export class BufferMemory {
     if (this.#first === waiting) this.#watchDeadline()
   }
 
+  /** Reserves the bytes even if they do not fit. The caller waits for room before its next record. */
+  take(bytes: number): void {
+    this.#usedBytes += bytes
+  }
+
   release(bytes: number): void {
     this.#usedBytes -= bytes
     this.#wakeCallers()

@@ -36,7 +36,10 @@ export function verdictOf(
 ): Verdict {
   const { errorCode, errorMessage } = outcome
   if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.DUPLICATE_SEQUENCE_NUMBER) return { kind: 'written' }
-  if (errorCode === ErrorCode.MESSAGE_TOO_LARGE && batch.entries.length > 1) return { kind: 'split' }
+  if (errorCode === ErrorCode.MESSAGE_TOO_LARGE && batch.count > 1) return { kind: 'split' }
+  // A stream's large batch can exceed `segment.bytes`.
+  if (errorCode === ErrorCode.RECORD_LIST_TOO_LARGE && batch.packed !== null && batch.count > 1)
+    return { kind: 'split' }
   if (RECORD_CODES.includes(errorCode) && batch.hasSeveralCalls) return { kind: 'split' }
   const failed: Verdict = { kind: 'failed', error: new BrokerError(errorCode, errorMessage) }
   if (batch.failures >= options.retries) return failed

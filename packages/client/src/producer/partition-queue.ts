@@ -3,8 +3,10 @@
  * must be retried, the queue first waits for the later batches to complete, and then resends that batch alone. This
  * preserves record order under any failure.
  */
+import type { Scheduler } from '@kavka/kernel'
 import { sequenceAfter } from '@kavka/protocol'
 import type { RecordToWrite, TopicPartition } from '@kavka/protocol'
+import type { PackedRecords, PackSource } from './packed-records.ts'
 import { isSameOptions } from './producer-options.ts'
 import type { SendOptions } from './producer-options.ts'
 import { RecordBatch, recordBytes } from './record-batch.ts'
@@ -108,7 +110,7 @@ export class PartitionQueue {
     let batch = this.#batchFor(totalBytes, nowMs, options)
     for (const record of records) {
       const bytes = recordBytes(record)
-      if (batch.entries.length > 0) batch = this.#batchFor(bytes, nowMs, options)
+      if (batch.count > 0) batch = this.#batchFor(bytes, nowMs, options)
       batch.add(record, bytes, delivered)
       this.#recordCount++
     }
@@ -123,10 +125,32 @@ export class PartitionQueue {
     if (batch.bytes > this.#batchBytesMax && records.length > 1) batch.size = 'large'
   }
 
+  /** Makes room for one record of a stream. The caller must append the record to the result. */
+  packFor(bytes: number, source: PackSource, clock: Pick<Scheduler, 'monotonicMs'>): PackedRecords {
+    let batch = this.#waiting.at(-1)
+    if (batch?.packed?.source !== source || !this.#isOpenFor(batch, bytes)) {
+      // A batch that follows a full one is likely to fill too.
+      const expectedBytes = batch?.attempts === 0 ? Math.min(batch.bytes, this.#batchBytesMax) : bytes
+      batch = this.#newBatch(clock.monotonicMs(), null)
+      batch.packed = source.open(this.partition.partition, expectedBytes)
+    }
+    batch.bytes += bytes
+    this.#recordCount++
+    return batch.packed!
+  }
+
   #batchFor(bytes: number, nowMs: number, options: SendOptions | null): RecordBatch {
     const last = this.#waiting.at(-1)
-    const isOpen = last?.attempts === 0 && last.failures === 0 && isSameOptions(last.options, options)
-    if (isOpen && last.call === null && last.bytes + bytes <= this.#batchBytesMax) return last
+    const isOpen = last?.packed === null && isSameOptions(last.options, options) && this.#isOpenFor(last, bytes)
+    return isOpen ? last : this.#newBatch(nowMs, options)
+  }
+
+  #isOpenFor(batch: RecordBatch, bytes: number): boolean {
+    const isUnsent = batch.attempts === 0 && batch.failures === 0
+    return isUnsent && batch.call === null && batch.bytes + bytes <= this.#batchBytesMax
+  }
+
+  #newBatch(nowMs: number, options: SendOptions | null): RecordBatch {
     const batch = new RecordBatch({ createdMs: nowMs, position: this.#recordCount, options })
     this.#waiting.push(batch)
     return batch
@@ -180,7 +204,7 @@ export class PartitionQueue {
 
   #assignSequence(batch: RecordBatch): void {
     batch.baseSequence = this.#nextSequence
-    this.#nextSequence = sequenceAfter(this.#nextSequence, batch.entries.length)
+    this.#nextSequence = sequenceAfter(this.#nextSequence, batch.count)
   }
 
   /** Whether no earlier batch is in flight or awaiting a retry. */

@@ -3,6 +3,7 @@
  * (KIP-794).
  */
 import type { Random } from '@kavka/kernel'
+import type { RecordRanges } from '@kavka/protocol'
 import type { PartitionView } from '../cluster/cluster-view.ts'
 import { partitionOfKey } from './murmur2.ts'
 
@@ -25,6 +26,15 @@ export class Partitioner {
 
   pick(topic: string, key: Buffer | null, bytes: number, partitions: readonly PartitionView[]): number {
     if (key !== null && !this.#ignoresKeys) return partitionOfKey(key, partitions.length)
+    return this.#stick(topic, bytes, partitions)
+  }
+
+  pickFor(topic: string, record: RecordRanges, bytes: number, partitions: readonly PartitionView[]): number {
+    if (record.key === null || this.#ignoresKeys) return this.#stick(topic, bytes, partitions)
+    return partitionOfKey(record.key, partitions.length, record.keyStart, record.keyEnd)
+  }
+
+  #stick(topic: string, bytes: number, partitions: readonly PartitionView[]): number {
     let sticky = this.#sticky.get(topic)
     if (sticky === undefined || sticky.bytes >= this.#stickyBytes || sticky.partition >= partitions.length) {
       sticky = { partition: this.#next(partitions, sticky?.partition), bytes: 0 }

@@ -1,10 +1,11 @@
 /** Sends one Produce request to a broker and extracts the outcome of each batch. */
-import { buildBatch, ErrorCode } from '@kavka/protocol'
+import { ErrorCode } from '@kavka/protocol'
 import type { BatchOptions, CompressionCodec, ProduceResponse, Uuid } from '@kavka/protocol'
 import type { BrokerConnection } from '../connection/broker-connection.ts'
+import type { BatchResult } from './batch-result.ts'
 import type { PartitionQueue } from './partition-queue.ts'
 import type { ProducerConfig } from './producer-keys.ts'
-import type { BatchResult, RecordBatch } from './record-batch.ts'
+import type { RecordBatch } from './record-batch.ts'
 
 /**
  * An in-flight batch and its queue. The topic ID is captured because the topic may be deleted or recreated before the
@@ -57,10 +58,8 @@ export async function produce(
     const { topic, partition } = queue.partition
     const ofTopic = topics.get(topic) ?? { topicId, partitionData: [] }
     const header = { ...batchOptions, ...(batch.isPlain ? null : queue.identity), baseSequence: batch.baseSequence }
-    const built = buildBatch(batch.records, header)
-    const plain = config.compressionOnlyIfSmaller
-      ? buildBatch(batch.records, { ...header, compression: 'none' })
-      : built
+    const built = batch.build(header)
+    const plain = config.compressionOnlyIfSmaller ? batch.build({ ...header, compression: 'none' }) : built
     const records = plain.length < built.length ? plain : built
     ofTopic.partitionData.push({ index: partition, records })
     topics.set(topic, ofTopic)

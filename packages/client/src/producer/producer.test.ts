@@ -10,6 +10,8 @@ import {
 import type { MetadataResponse, ProduceRequest, Uuid } from '@kavka/protocol'
 import { metadataOf, MockBroker } from '../testing/mock-broker.ts'
 import { Producer } from './producer.ts'
+import { RecordSlice } from './record-slice.ts'
+import type { StreamBatch } from './record-stream.ts'
 
 let broker: MockBroker
 let producer: Producer
@@ -333,5 +335,51 @@ describe('buffer.memory', () => {
     await expect(producer.send({ ...sized(2 ** 25), topic: 'none' })).rejects.toMatchObject({
       errorName: 'INVALID_TOPIC_EXCEPTION',
     })
+  })
+})
+
+describe('a stream', () => {
+  async function stream(): Promise<StreamBatch[]> {
+    const batches: StreamBatch[] = []
+    const records = await producer.openStream('t', (batch) => batches.push(batch))
+    const slice = new RecordSlice()
+    for (const [id, value] of values.entries()) {
+      if (records.isFull) await records.room()
+      const bytes = Buffer.from(`<${value}>`)
+      slice.setValue(bytes, 1, bytes.length - 1)
+      expect(records.write(slice, id)).toBeNull()
+      bytes.fill(0)
+    }
+    await producer.flush()
+    return batches
+  }
+  const offsetsOf = (batches: readonly StreamBatch[]): (readonly [number, number])[] =>
+    batches.flatMap(({ ids, outcome }) =>
+      'baseOffset' in outcome ? ids.map((id, index) => [id, outcome.baseOffset + index] as const) : [],
+    )
+
+  test.each([
+    [[ErrorCode.NONE, ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.NOT_LEADER_OR_FOLLOWER]],
+    [[ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.RECORD_LIST_TOO_LARGE]],
+    [[ErrorCode.NONE, ErrorCode.INVALID_PRODUCER_EPOCH]],
+  ])('keeps its order and reports each offset after the errors %j', async (codes) => {
+    injectedErrors = [...codes]
+    expect(offsetsOf(await stream())).toEqual(values.map((_value, index) => [index, index]))
+    expect(written.flatMap((batch) => batch.values)).toEqual(values)
+  })
+
+  test('reports exactly the records of a failed batch', async () => {
+    injectedErrors = [ErrorCode.NONE, ErrorCode.INVALID_RECORD]
+    const failed = (await stream()).flatMap(({ ids, outcome }) => ('baseOffset' in outcome ? [] : ids))
+    expect(failed.length).toBeGreaterThan(0)
+    expect(written.flatMap((batch) => batch.values)).toEqual(values.filter((_value, id) => !failed.includes(id)))
+  })
+
+  test('waits for buffer.memory, also when a batch is split', async () => {
+    producer.abort()
+    producer = new Producer({ 'bootstrap.servers': broker.address, 'buffer.memory': 100, 'linger.ms': 60_000 })
+    injectedErrors = [ErrorCode.MESSAGE_TOO_LARGE]
+    expect(Math.max(...(await stream()).map(({ ids }) => ids.length))).toBe(4)
+    expect(written.flatMap((batch) => batch.values)).toEqual(values)
   })
 })

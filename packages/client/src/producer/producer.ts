@@ -19,6 +19,8 @@ import { recordBytes } from './record-batch.ts'
 import type { Delivered, RecordMetadata } from './record-batch.ts'
 import { RecordSets, UnknownPartitionError } from './record-sets.ts'
 import type { PartitionResult, TopicRecords } from './record-sets.ts'
+import { RecordStream } from './record-stream.ts'
+import type { StreamBatch, StreamDeps } from './record-stream.ts'
 import { Sender } from './sender.ts'
 import { TopicFinder } from './topic-finder.ts'
 import { Transactions } from './transactions.ts'
@@ -94,10 +96,8 @@ export class Producer {
     const invalid = recordError(record)
     if (invalid !== null) return this.#reject(invalid, delivered)
     const bytes = recordBytes(record)
-    if (bytes > this.config.maxRequestSize)
-      return this.#reject(tooLarge(bytes, this.config.maxRequestSize, 'max.request.size'), delivered)
-    if (bytes > this.#bufferedRecordBytesMax)
-      return this.#reject(tooLarge(bytes, this.#bufferedRecordBytesMax, 'buffer.memory'), delivered)
+    const sizeError = this.#sizeError(bytes)
+    if (sizeError !== null) return this.#reject(sizeError, delivered)
     const { topic, partition } = record
     const toWrite = copyOf(record, this.client.scheduler.wallMs())
     const flushGroup = this.#undelivered.add()
@@ -147,6 +147,29 @@ export class Producer {
       })
       if (this.#memory.isExhausted) this.#sender.hurry(true)
     })
+  }
+
+  /** For large inputs. Waits for the topic's metadata. `onBatch` is called when a batch is written or has failed. */
+  async openStream(topic: string, onBatch: (batch: StreamBatch) => void): Promise<RecordStream> {
+    while (!this.#topics.isKnown(topic)) await this.#topics.find(topic)
+    const deps: StreamDeps = {
+      client: this.client,
+      partitioner: this.#partitioner,
+      sender: this.#sender,
+      memory: this.#memory,
+      errorFor: (bytes) => this.#sendError ?? this.#sizeError(bytes),
+      onFailure: (error) => this.#transactions?.fail(error),
+      track: () => {
+        const flushGroup = this.#undelivered.add()
+        return (bytes) => this.#release(bytes, flushGroup)
+      },
+    }
+    return new RecordStream(topic, deps, onBatch)
+  }
+
+  #sizeError(bytes: number): Error | null {
+    if (bytes > this.config.maxRequestSize) return tooLarge(bytes, this.config.maxRequestSize, 'max.request.size')
+    return bytes > this.#bufferedRecordBytesMax ? tooLarge(bytes, this.#bufferedRecordBytesMax, 'buffer.memory') : null
   }
 
   get #sendError(): Error | null {

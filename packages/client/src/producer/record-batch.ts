@@ -1,6 +1,8 @@
 /** The records of one partition that are sent together, with their delivery callbacks. */
-import { BATCH_HEADER_BYTES, sequenceAfter } from '@kavka/protocol'
-import type { RecordToWrite } from '@kavka/protocol'
+import { BATCH_HEADER_BYTES, buildBatch, sequenceAfter } from '@kavka/protocol'
+import type { BatchOptions, RecordToWrite } from '@kavka/protocol'
+import type { BatchResult } from './batch-result.ts'
+import type { PackedRecords } from './packed-records.ts'
 import type { SendOptions } from './producer-options.ts'
 import type { ProducerRecord } from './producer-record.ts'
 
@@ -11,13 +13,6 @@ export interface RecordMetadata {
   /** -1 if unknown, as with acks=0. */
   readonly offset: number
   readonly timestamp: number
-}
-
-/** The broker's result for a batch that it has written. Unknown values are -1. */
-export interface BatchResult {
-  readonly baseOffset: number
-  readonly logAppendTimeMs: number
-  readonly logStartOffset: number
 }
 
 export type Delivered = (error: Error | null, metadata: RecordMetadata | null, batch?: BatchResult) => void
@@ -32,7 +27,12 @@ const RECORD_OVERHEAD_BYTES = 21
 const HEADER_OVERHEAD_BYTES = 10
 
 export function recordBytes({ key, value, headers = [] }: Omit<ProducerRecord<Uint8Array>, 'topic'>): number {
-  let bytes = RECORD_OVERHEAD_BYTES + (key?.length ?? 0) + (value?.length ?? 0)
+  return overheadBytes(headers) + (key?.length ?? 0) + (value?.length ?? 0)
+}
+
+/** The part of `recordBytes` that is not the key or the value. */
+export function overheadBytes(headers: NonNullable<ProducerRecord<Uint8Array>['headers']>): number {
+  let bytes = RECORD_OVERHEAD_BYTES
   for (const header of headers) bytes += HEADER_OVERHEAD_BYTES + header.key.length * 3 + (header.value?.length ?? 0)
   return bytes
 }
@@ -57,7 +57,9 @@ export class RecordBatch {
   readonly createdMs: number
   readonly position: number
   readonly options: SendOptions | null
-  readonly entries: Entry[] = []
+  /** Invariant: empty if the batch has `packed` records. */
+  readonly #entries: Entry[] = []
+  packed: PackedRecords | null = null
   bytes = BATCH_HEADER_BYTES
   /** Assigned on the first attempt and kept for retries, so that the broker can deduplicate. */
   baseSequence = -1
@@ -80,25 +82,34 @@ export class RecordBatch {
   }
 
   add(record: RecordToWrite, bytes: number, delivered: Delivered): void {
-    this.entries.push({ record, delivered })
+    this.#entries.push({ record, delivered })
     this.bytes += bytes
   }
 
+  get count(): number {
+    return this.packed?.ids.length ?? this.#entries.length
+  }
+
+  build(options: BatchOptions): Buffer {
+    return this.packed?.builder.build(options) ?? buildBatch(this.records, options)
+  }
+
+  /** Empty if the records are packed. */
   get records(): readonly RecordToWrite[] {
-    return this.entries.map(({ record }) => record)
+    return this.#entries.map(({ record }) => record)
   }
 
   /** Whether the batch has records of several `sendAll` calls. The records of one call share a callback. */
   get hasSeveralCalls(): boolean {
-    return this.options !== null && this.entries[0]!.delivered !== this.entries.at(-1)!.delivered
+    return this.options !== null && this.#entries[0]!.delivered !== this.#entries.at(-1)!.delivered
   }
 
   /** The index at which to split. The records of a call stay together if possible. */
   get #middle(): number {
-    const middle = Math.ceil(this.entries.length / 2)
+    const middle = Math.ceil(this.count / 2)
     if (!this.hasSeveralCalls) return middle
-    const isOfMiddleCall = ({ delivered }: Entry): boolean => delivered === this.entries[middle]!.delivered
-    return this.entries.findIndex(isOfMiddleCall) || this.entries.findLastIndex(isOfMiddleCall) + 1
+    const isOfMiddleCall = ({ delivered }: Entry): boolean => delivered === this.#entries[middle]!.delivered
+    return this.#entries.findIndex(isOfMiddleCall) || this.#entries.findLastIndex(isOfMiddleCall) + 1
   }
 
   /** Splits a batch that the broker has rejected into two, preserving record order and sequence numbers. */
@@ -109,10 +120,13 @@ export class RecordBatch {
   /** `starts` has the index of the first record of each part. */
   split(starts: readonly number[]): readonly RecordBatch[] {
     const { createdMs, position, options } = this
+    const packs = this.packed?.split(starts)
     return starts.map((start, index) => {
       const part = new RecordBatch({ createdMs, position: position + start, options })
-      for (const { record, delivered } of this.entries.slice(start, starts[index + 1]))
+      for (const { record, delivered } of this.#entries.slice(start, starts[index + 1]))
         part.add(record, recordBytes(record), delivered)
+      part.packed = packs?.[index] ?? null
+      if (part.packed !== null) part.bytes = part.packed.builder.bytes
       part.sendIndex = this.sendIndex
       part.isPlain = this.isPlain
       part.attempts = this.attempts
@@ -124,9 +138,10 @@ export class RecordBatch {
   }
 
   succeed(topic: string, partition: number, result: BatchResult): void {
+    this.packed?.settle(result)
     const { baseOffset, logAppendTimeMs } = result
-    if (this.call !== null) this.call.writtenCount += this.entries.length
-    for (const [index, { record, delivered }] of this.entries.entries()) {
+    if (this.call !== null) this.call.writtenCount += this.#entries.length
+    for (const [index, { record, delivered }] of this.#entries.entries()) {
       const metadata = {
         topic,
         partition,
@@ -138,7 +153,8 @@ export class RecordBatch {
   }
 
   fail(error: Error): void {
+    this.packed?.settle(error)
     if (this.call !== null) this.call.failure ??= error
-    for (const { delivered } of this.entries) delivered(error, null)
+    for (const { delivered } of this.#entries) delivered(error, null)
   }
 }

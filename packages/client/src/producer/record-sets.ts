@@ -2,12 +2,13 @@
  * Partitions the records of one `sendAll` call and collects their results. A call that waits for metadata delays only
  * later calls that have one of its topics, so each topic keeps the order of the calls.
  */
-import type { RecordToWrite } from '@kavka/protocol'
+import type { RecordToWrite, TopicPartition } from '@kavka/protocol'
 import type { ClusterView, PartitionView } from '../cluster/cluster-view.ts'
 import { BrokerError, ClientError } from '../errors.ts'
+import type { BatchResult } from './batch-result.ts'
 import type { LeaderGate } from './leader-gate.ts'
 import type { SendOptions } from './producer-options.ts'
-import type { BatchResult, Delivered } from './record-batch.ts'
+import type { Delivered } from './record-batch.ts'
 import type { Sender } from './sender.ts'
 import type { TopicFinder } from './topic-finder.ts'
 
@@ -35,7 +36,7 @@ interface RecordSet {
 interface PartitionRecords {
   readonly topic: string
   readonly partition: number
-  readonly records: RecordToWrite[]
+  readonly records: readonly RecordToWrite[]
 }
 
 export class UnknownPartitionError extends ClientError {
@@ -103,11 +104,13 @@ export class RecordSets {
     let pending = parts.reduce((sum, { records }) => sum + records.length, 0)
     const results: PartitionResult[] = []
     let failure: Error | null = null
-    for (const [index, { topic, partition, records }] of parts.entries()) {
-      let [settled, written] = [0, 0]
+    for (let index = 0; index < parts.length; index++) {
+      const { topic, partition, records } = parts[index]!
+      let settled = 0
+      let written = 0
       const delivered: Delivered = (error, metadata, batch) => {
         if (error !== null) failure ??= error
-        else if (results[index] === undefined || metadata!.offset < results[index].baseOffset) {
+        else if (results[index] === undefined || metadata!.offset < results[index]!.baseOffset) {
           const { logAppendTimeMs, logStartOffset } = batch!
           results[index] = { topic, partition, baseOffset: metadata!.offset, logAppendTimeMs, logStartOffset }
         }
@@ -126,16 +129,22 @@ export class RecordSets {
     const { topic, records } = ofTopic
     const partitions = this.#cluster.topic(topic)?.partitions
     if (partitions === undefined) throw new BrokerError(this.#cluster.errorOf(topic))
-    const byPartition = new Map<number, PartitionRecords>()
+    if (records.length === 1) return void parts.push({ topic, partition: partitionOf(ofTopic, 0, partitions), records })
+    const byPartition = new Map<number, TopicPartition & { readonly records: RecordToWrite[] }>()
     for (let index = 0; index < records.length; index++) {
-      const partition = ofTopic.partitionOf(index, partitions)
-      if (partitions[partition] === undefined) throw new UnknownPartitionError(topic, partition, partitions.length)
+      const partition = partitionOf(ofTopic, index, partitions)
       const part = byPartition.get(partition)
       if (part === undefined) byPartition.set(partition, { topic, partition, records: [records[index]!] })
       else part.records.push(records[index]!)
     }
     for (const part of [...byPartition.values()].sort((a, b) => a.partition - b.partition)) parts.push(part)
   }
+}
+
+function partitionOf(ofTopic: TopicRecords, index: number, partitions: readonly PartitionView[]): number {
+  const partition = ofTopic.partitionOf(index, partitions)
+  if (partitions[partition] === undefined) throw new UnknownPartitionError(ofTopic.topic, partition, partitions.length)
+  return partition
 }
 
 /** Not retriable, because another attempt would duplicate the written records. */

@@ -12,6 +12,7 @@ import { BrokerError, ClientClosedError, ClientError } from '../errors.ts'
 import { CallSplitter } from './call-splitter.ts'
 import { rejectsIdempotence, verdictOf } from './delivery.ts'
 import { Lookups } from './lookups.ts'
+import type { PackedRecords, PackSource } from './packed-records.ts'
 import { PartitionQueue } from './partition-queue.ts'
 import { produce } from './produce-request.ts'
 import type { Outcome, Sent } from './produce-request.ts'
@@ -34,6 +35,8 @@ export class Sender {
   /** Null unless the producer keeps its calls whole. */
   readonly #splitter: CallSplitter | null
   readonly #queues = new Map<string, PartitionQueue>()
+  /** The same queues by topic and partition, so that finding one for a record builds no string. */
+  readonly #queuesByTopic = new Map<string, PartitionQueue[]>()
   /** The number of in-flight requests per broker. */
   readonly #inFlightCounts = new Map<number, number>()
   /**
@@ -63,7 +66,12 @@ export class Sender {
 
   add(partition: TopicPartition, record: RecordToWrite, bytes: number, delivered: Delivered): void {
     if (this.#closed) return delivered(new ClientClosedError(), null)
-    this.#queueOf(partition).add(record, bytes, this.#client.scheduler.monotonicMs(), delivered)
+    this.#queueOf(partition.topic, partition.partition).add(
+      record,
+      bytes,
+      this.#client.scheduler.monotonicMs(),
+      delivered,
+    )
     this.#scheduleDrain()
   }
 
@@ -76,25 +84,31 @@ export class Sender {
   ): void {
     if (this.#closed) return records.forEach(() => delivered(new ClientClosedError(), null))
     const nowMs = this.#client.scheduler.monotonicMs()
-    if (this.#splitter === null) this.#queueOf(partition).addAll(records, options, nowMs, delivered)
-    else this.#queueOf(partition).addWhole(records, options, nowMs, delivered)
+    if (this.#splitter === null)
+      this.#queueOf(partition.topic, partition.partition).addAll(records, options, nowMs, delivered)
+    else this.#queueOf(partition.topic, partition.partition).addWhole(records, options, nowMs, delivered)
     this.#scheduleDrain()
   }
 
-  #queueOf(partition: TopicPartition): PartitionQueue {
-    const key = `${partition.topic}-${partition.partition}`
-    let queue = this.#queues.get(key)
-    if (queue === undefined) {
-      queue = new PartitionQueue(partition, {
-        batchBytesMax: Math.min(
-          this.#config.batchSize,
-          this.#requestRoomBytes - partitionOverheadBytes(partition.topic),
-        ),
-        isIdempotent: this.#config.enableIdempotence,
-        isSerial: this.#isSerial,
-      })
-      this.#queues.set(key, queue)
+  /** See `PartitionQueue.packFor`. The sender must be open. */
+  packFor(topic: string, partition: number, bytes: number, source: PackSource): PackedRecords {
+    this.#scheduleDrain()
+    return this.#queueOf(topic, partition).packFor(bytes, source, this.#client.scheduler)
+  }
+
+  #queueOf(topic: string, partition: number): PartitionQueue {
+    return this.#queuesByTopic.get(topic)?.[partition] ?? this.#newQueue({ topic, partition })
+  }
+
+  #newQueue({ topic, partition }: TopicPartition): PartitionQueue {
+    const options = {
+      batchBytesMax: Math.min(this.#config.batchSize, this.#requestRoomBytes - partitionOverheadBytes(topic)),
+      isIdempotent: this.#config.enableIdempotence,
+      isSerial: this.#isSerial,
     }
+    const queue = new PartitionQueue({ topic, partition }, options)
+    this.#queues.set(`${topic}-${partition}`, queue)
+    this.#queuesByTopic.getOrInsert(topic, [])[partition] = queue
     return queue
   }
 
@@ -167,7 +181,7 @@ export class Sender {
       batch.fail(
         retriesEndedError(this.#client, batch) ??
           new ClientError(
-            `Expiring ${batch.entries.length} record(s) for ${topic}-${partition}:${Math.round(nowMs - batch.createdMs)} ms has passed since batch creation${cause}`,
+            `Expiring ${batch.count} record(s) for ${topic}-${partition}:${Math.round(nowMs - batch.createdMs)} ms has passed since batch creation${cause}`,
           ),
       )
     }

@@ -55,20 +55,42 @@ export interface BatchOptions {
 export function buildBatch(records: readonly RecordToWrite[], options: BatchOptions = {}): Buffer {
   assert(records.length > 0 || options.lastOffsetDelta !== undefined, 'an empty batch needs its last offset delta')
   const baseTimestamp = options.deleteHorizonMs ?? baseTimestampOf(records[0])
-  const codec = options.compression ?? 'none'
-  const batch = codec === 'none' ? plainBatch(records, baseTimestamp) : compressedBatch(records, baseTimestamp, options)
+  const summary = {
+    recordCount: records.length,
+    lastOffsetDelta: deltaOf(records, records.length - 1),
+    baseTimestamp,
+    maxTimestamp: maxTimestampOf(records),
+  }
+  return finishBatch(plainBatch(records, baseTimestamp), summary, options)
+}
+
+/** The fields of a batch header that follow from the records. */
+interface RecordsSummary {
+  readonly recordCount: number
+  readonly lastOffsetDelta: number
+  readonly baseTimestamp: number
+  readonly maxTimestamp: number
+}
+
+/** Compresses the records and writes the header. `plain` has room for the header before its records. */
+export function finishBatch(plain: Buffer, summary: RecordsSummary, options: BatchOptions): Buffer {
+  const { compression = 'none', compressionLevel } = options
+  const batch =
+    compression === 'none'
+      ? plain
+      : Buffer.concat([NO_HEADER_BYTES, compress(compression, plain.subarray(BATCH_HEADER_BYTES), compressionLevel)])
   writeBatchHeader(batch, 0, {
     baseOffset: options.baseOffset ?? 0,
     batchLength: batch.length - LOG_OVERHEAD_BYTES,
     partitionLeaderEpoch: options.partitionLeaderEpoch ?? -1,
     attributes: attributesOf(options),
-    lastOffsetDelta: options.lastOffsetDelta ?? deltaOf(records, records.length - 1),
-    baseTimestamp,
-    maxTimestamp: options.logAppendTime ?? options.maxTimestamp ?? maxTimestampOf(records),
+    lastOffsetDelta: options.lastOffsetDelta ?? summary.lastOffsetDelta,
+    baseTimestamp: summary.baseTimestamp,
+    maxTimestamp: options.logAppendTime ?? options.maxTimestamp ?? summary.maxTimestamp,
     producerId: options.producerId ?? -1,
     producerEpoch: options.producerEpoch ?? -1,
     baseSequence: options.baseSequence ?? -1,
-    recordCount: records.length,
+    recordCount: summary.recordCount,
   })
   sealBatchCrc(batch, 0)
   return batch
@@ -87,11 +109,6 @@ function plainBatch(records: readonly RecordToWrite[], baseTimestamp: number): B
   }
   assert(at === size, 'records do not have their computed size', { at, size })
   return batch
-}
-
-function compressedBatch(records: readonly RecordToWrite[], baseTimestamp: number, options: BatchOptions): Buffer {
-  const plain = plainBatch(records, baseTimestamp).subarray(BATCH_HEADER_BYTES)
-  return Buffer.concat([NO_HEADER_BYTES, compress(options.compression ?? 'none', plain, options.compressionLevel)])
 }
 
 function attributesOf(options: BatchOptions): number {
@@ -124,8 +141,12 @@ function maxTimestampOf(records: readonly RecordToWrite[]): number {
 /** Returns the size of a record, excluding its length prefix. */
 function bodyBytes(record: RecordToWrite, offsetDelta: number, timestampDelta: number | bigint): number {
   const { key, value, headers = NO_HEADERS } = record
-  let bytes = 1 + varlongBytes(timestampDelta) + varintBytes(offsetDelta) + varintBytes(headers.length)
-  bytes += sizedBytes(key) + sizedBytes(value)
+  const prefixBytes = 1 + varlongBytes(timestampDelta) + varintBytes(offsetDelta)
+  return prefixBytes + sizedBytes(key) + sizedBytes(value) + headersBytes(headers)
+}
+
+export function headersBytes(headers: readonly RecordHeader[]): number {
+  let bytes = varintBytes(headers.length)
   for (const header of headers) {
     const keyBytes = Buffer.byteLength(header.key)
     bytes += varintBytes(keyBytes) + keyBytes + sizedBytes(header.value)
@@ -150,7 +171,11 @@ function putRecord(
   at = putVarint(batch, at, offsetDelta)
   at = putSized(batch, at, key)
   at = putSized(batch, at, value)
-  at = putVarint(batch, at, headers.length)
+  return putHeaders(batch, at, headers)
+}
+
+export function putHeaders(batch: Buffer, from: number, headers: readonly RecordHeader[]): number {
+  let at = putVarint(batch, from, headers.length)
   for (const header of headers) {
     at = putVarint(batch, at, Buffer.byteLength(header.key))
     at += batch.write(header.key, at)
