@@ -1,23 +1,26 @@
+import { createReadStream, fstatSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { buffer } from 'node:stream/consumers'
 import { Option } from 'commander'
 import type { Command } from 'commander'
-import { ClientError, Producer } from '@kavka/client'
-import type { KafkaClient, ProducerRecord, RecordMetadata } from '@kavka/client'
-import { linesOf, recordTextOf, TextEncodingError } from '@kavka/kernel'
-import { existingTopics, throwIfRestoreRequired } from '@kavka/operations'
-import { ErrorCode } from '@kavka/protocol'
+import { Producer } from '@kavka/client'
+import type { ClientProperties, KafkaClient } from '@kavka/client'
 import type { EncodeOptions } from '../registry/record-codecs.ts'
 import { appended, clientCommand, wholeNumber } from '../session/client-options.ts'
 import { clientPropertiesOf } from '../session/client-properties.ts'
-import { asUsageError, errorMessageOf } from '../session/failures.ts'
+import { asUsageError } from '../session/failures.ts'
 import { reach } from '../session/reach.ts'
 import { addRegistryOption } from '../session/registry-options.ts'
 import { RETRY_NOTICES } from '../session/retry-notices.ts'
 import { UsageError } from '../usage-error.ts'
-import { InvalidInput, recordParser } from './record-input.ts'
+import { checkDestination, createIfMissing } from './produce/destination.ts'
+import { lineConverter } from './produce/line-records.ts'
+import type { Transform } from './produce/line-records.ts'
+import { writeAll } from './produce/line-writer.ts'
+import type { Input } from './produce/line-writer.ts'
+import { jsonOf, produceError, textOf } from './produce/report.ts'
+import { InvalidInput } from './record-input.ts'
 import type { InputOptions } from './record-input.ts'
-import { waitForLeaders } from './wait-for-leaders.ts'
 
 interface ProduceOptions extends EncodeOptions, InputOptions {
   readonly file?: readonly string[]
@@ -27,8 +30,11 @@ interface ProduceOptions extends EncodeOptions, InputOptions {
   readonly keepSchemaIds?: true
 }
 
-/** The offsets written, by partition. */
-type Written = Map<number, { first: number; last: number; records: number }>
+/** The default `batch.size`. Each batch has a fixed cost for the broker, and `linger.ms` still limits the delay. */
+const BATCH_BYTES = 1_000_000
+/** Records without a key change partitions as often as with the Java producer's default `batch.size`. */
+const STICKY_BYTES = 16 * 1024
+const FILE_CHUNK_BYTES = 1024 * 1024
 
 /** `kavka produce TOPIC VALUE…`. Without values, each line of standard input is a record. */
 export function addProduceCommand(program: Command): void {
@@ -69,22 +75,16 @@ export function addProduceCommand(program: Command): void {
         ...clientPropertiesOf(options),
         ...(options.compression === undefined ? {} : { 'compression.type': options.compression }),
       }
-      const encode = await encoderOf(topic, options)
+      const transform = await encoderOf(topic, options)
       const producer = producerOf(properties)
       try {
         await reach(producer.client, properties)
         if (options.create === undefined) await checkDestination(producer.client, topic, options.partition)
-        else if ((await producer.client.refresh([topic])).topics[0]?.errorCode === ErrorCode.LEADER_NOT_AVAILABLE)
-          await throwIfRestoreRequired(producer.client, topic)
+        else await createIfMissing(producer.client, topic)
         const partitionCount = (): number | null => producer.client.cluster.topic(topic)?.partitions.length ?? null
-        const inputs =
-          options.inputFormat === 'json'
-            ? linesOfInput(await jsonInput(producer.client, topic, values, options))
-            : files.length > 0
-              ? files
-              : await inputsOf(values, options)
-        const parse = recordParser(topic, options, partitionCount)
-        const outcome = await writeAll(producer, (line) => encode(parse(line)), inputs)
+        const input = files.length > 0 ? { values: files } : await inputOf(producer.client, topic, values, options)
+        const convert = lineConverter(options, { topic, partitionCount, transform })
+        const outcome = await writeAll(producer, topic, input, convert)
         if (outcome.failure !== null) throw produceError(topic, outcome, outcome.failure)
         const { written } = outcome
         process.stdout.write(
@@ -110,14 +110,11 @@ function addSchemaOptions(command: Command): Command {
     .option('--logical-types', 'read Avro decimals as numbers, and dates and times in ISO 8601')
 }
 
-type Parsed = ProducerRecord | InvalidInput | null
-
-async function encoderOf(topic: string, options: ProduceOptions): Promise<(parsed: Parsed) => Parsed> {
-  if (options.keySchema === undefined && options.valueSchema === undefined) return (parsed) => parsed
+async function encoderOf(topic: string, options: ProduceOptions): Promise<Transform | null> {
+  if (options.keySchema === undefined && options.valueSchema === undefined) return null
   const encode = await (await import('../registry/record-codecs.ts')).recordEncoder(topic, options)
-  return (parsed) => {
-    if (parsed === null || parsed instanceof InvalidInput) return parsed
-    const encoded = encode(parsed)
+  return (record) => {
+    const encoded = encode(record)
     return encoded.ok ? encoded.value : new InvalidInput(encoded.error)
   }
 }
@@ -141,135 +138,38 @@ function contentOf(path: string): Promise<Buffer> {
   })
 }
 
-async function jsonInput(
+async function inputOf(
   client: KafkaClient,
   topic: string,
   values: readonly string[],
   options: ProduceOptions,
-): Promise<AsyncIterable<Buffer>> {
-  const { linesOfArguments, translatedJson } = await import('./transfer/json-input.ts')
-  return translatedJson(client, topic, options, values.length > 0 ? linesOfArguments(values) : process.stdin)
+): Promise<Input> {
+  if (options.inputFormat === 'json') {
+    const { linesOfArguments, translatedJson } = await import('./transfer/json-input.ts')
+    const chunks = await translatedJson(
+      client,
+      topic,
+      options,
+      values.length > 0 ? linesOfArguments(values) : standardInput(),
+    )
+    return { chunks: () => chunks }
+  }
+  if (values.length > 0) return { values: values.map((value) => Buffer.from(value)) }
+  if (options.tombstone === true && options.key !== undefined) return { values: [Buffer.from(options.key)] }
+  return options.raw === true ? { values: [await buffer(process.stdin)] } : { chunks: standardInput }
 }
 
-async function inputsOf(
-  values: readonly string[],
-  options: ProduceOptions,
-): Promise<Iterable<Buffer> | AsyncIterable<Buffer | InvalidInput>> {
-  if (values.length > 0) return values.map((value) => Buffer.from(value))
-  if (options.tombstone === true && options.key !== undefined) return [Buffer.from(options.key)]
-  return options.raw === true ? [await buffer(process.stdin)] : linesOfInput()
+function standardInput(): AsyncIterable<Buffer> {
+  if (fstatSync(0).isFile()) return createReadStream('', { fd: 0, autoClose: false, highWaterMark: FILE_CHUNK_BYTES })
+  if (process.stdin.isTTY) process.stderr.write('Enter one record per line. Press Ctrl-D to finish.\n')
+  return process.stdin
 }
 
-/**
- * Fails if the topic does not exist, or if the only possible partition is offline. The records would otherwise wait for
- * minutes.
- */
-async function checkDestination(client: KafkaClient, topic: string, wanted: number | undefined): Promise<void> {
-  const [view] = await existingTopics(client, [topic])
-  const partition = wanted ?? (view!.partitions.length === 1 ? 0 : undefined)
-  if (partition !== undefined) await waitForLeaders(client, [{ topic, partition }])
-}
-
-function producerOf(properties: ConstructorParameters<typeof Producer>[0]): Producer {
+function producerOf(properties: ClientProperties): Producer {
+  const stickyBytes = properties['batch.size'] === undefined ? STICKY_BYTES : undefined
   try {
-    return new Producer(properties, RETRY_NOTICES)
+    return new Producer({ 'batch.size': BATCH_BYTES, ...properties }, RETRY_NOTICES, stickyBytes)
   } catch (error) {
     throw asUsageError(error)
   }
-}
-
-/** Yields raw bytes, because lines need not be text. */
-async function* linesOfInput(input: AsyncIterable<Uint8Array> = process.stdin): AsyncIterable<Buffer | InvalidInput> {
-  if (process.stdin.isTTY) process.stderr.write('Enter one record per line. Press Ctrl-D to finish.\n')
-  try {
-    yield* linesOf(recordTextOf(input, 'the input'))
-  } catch (error) {
-    if (!(error instanceof TextEncodingError || error instanceof InvalidInput)) throw error
-    yield new InvalidInput(error.message)
-  }
-}
-
-interface Outcome {
-  readonly written: Written
-  /** The number of records sent before stopping. */
-  readonly records: number
-  /** The first record that failed. */
-  readonly failure: { readonly record: number; readonly error: Error } | null
-}
-
-/** Sends records concurrently and stops at the first failure. */
-async function writeAll(
-  producer: Producer,
-  recordOf: (line: Buffer) => Parsed,
-  lines: Iterable<Buffer> | AsyncIterable<Buffer | InvalidInput>,
-): Promise<Outcome> {
-  const written: Written = new Map()
-  const failures: { readonly record: number; readonly error: Error }[] = []
-  let records = 0
-  for await (const line of lines) {
-    if (failures.length > 0) break
-    const parsed = line instanceof InvalidInput ? line : recordOf(line)
-    if (parsed === null) continue
-    if (!(parsed instanceof InvalidInput) && !producer.hasRoomFor(parsed)) {
-      await producer.roomFor(parsed)
-      if (failures.length > 0) break
-    }
-    const record = ++records
-    if (parsed instanceof InvalidInput) {
-      failures.push({ record, error: parsed })
-      break
-    }
-    producer.deliver(parsed, (error, metadata) =>
-      error === null ? note(written, metadata!) : void failures.push({ record, error }),
-    )
-  }
-  await producer.flush()
-  return { written, records, failure: failures[0] ?? null }
-}
-
-/** With several records, reports which one failed and how many were written, so that the user can avoid duplicates. */
-function produceError(
-  topic: string,
-  { written, records }: Outcome,
-  { record, error }: NonNullable<Outcome['failure']>,
-): Error {
-  if (!(error instanceof InvalidInput) && (records === 1 || !(error instanceof ClientError))) return error
-  const reason = errorMessageOf(error).replace(/\.$/, '')
-  return new UsageError(
-    `kavka: ${topic}: record ${record}: ${reason}; ${countOf(written)} of the first ${records} records were written`,
-  )
-}
-
-function note(written: Written, { partition, offset }: RecordMetadata): void {
-  const before = written.get(partition) ?? { first: offset, last: offset, records: 0 }
-  written.set(partition, {
-    first: Math.min(before.first, offset),
-    last: Math.max(before.last, offset),
-    records: before.records + 1,
-  })
-}
-
-function countOf(written: Written): number {
-  return [...written.values()].reduce((sum, { records }) => sum + records, 0)
-}
-
-function jsonOf(topic: string, written: Written): unknown {
-  return {
-    topic,
-    partitions: Array.from(written, ([partition, offsets]) => ({ partition, ...offsets })).toSorted(
-      (a, b) => a.partition - b.partition,
-    ),
-  }
-}
-
-function textOf(topic: string, written: Written): string {
-  const partitions = [...written].toSorted(([a], [b]) => a - b)
-  const records = countOf(written)
-  const places = partitions.map(
-    ([partition, { first, last }]) =>
-      `partition ${partition}, offset ${first === last ? first : `${first} to ${last}`}`,
-  )
-  return records === 0
-    ? 'No records to write.\n'
-    : `Wrote ${records} ${records === 1 ? 'record' : 'records'} to ${topic}: ${places.join('; ')}.\n`
 }

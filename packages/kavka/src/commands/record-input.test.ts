@@ -35,8 +35,3 @@ test('options override the partition of the input', () => {
   expect(parse(line, { inputFormat: 'json', repartition: true })).not.toHaveProperty('partition')
   expect(parse(line, { inputFormat: 'json', partition: 0 })).toHaveProperty('partition', 0)
 })
-
-test('an empty value is null only with --empty-as-null', () => {
-  expect(parse('a:', { keySeparator: ':' })).toHaveProperty('value', Buffer.alloc(0))
-  expect(parse('a:', { keySeparator: ':', emptyAsNull: true })).toHaveProperty('value', null)
-})

@@ -1,4 +1,4 @@
-/** Converts the input of `kavka produce` to records. */
+/** Converts the JSON lines and the tombstone keys of `kavka produce` to records. */
 import type { ProducerRecord } from '@kavka/client'
 import { InvalidInput, readJsonLine } from '@kavka/records'
 import { pairsOf } from '../session/client-options.ts'
@@ -27,11 +27,8 @@ export function recordParser(
   options: InputOptions,
   partitionCount: () => number | null,
 ): (line: Buffer) => ProducerRecord | InvalidInput | null {
-  // Parse headers individually, because keys may repeat.
-  const headers = (options.header ?? [])
-    .flatMap((one) => Object.entries(pairsOf([one], '--header')))
-    .map(([key, value]) => ({ key, value: Buffer.from(value) }))
-  const fieldsOf = options.inputFormat === 'json' ? jsonFields : textFields(options)
+  const headers = headersOf(options)
+  const fieldsOf = options.inputFormat === 'json' ? jsonFields : tombstoneFields
   const partitionOf = (source: number | undefined): number | undefined => {
     if (options.partition !== undefined || options.repartition === true || source === undefined)
       return options.partition
@@ -59,16 +56,15 @@ export function recordParser(
   }
 }
 
-function textFields({ key, keySeparator, tombstone }: InputOptions): (line: Buffer) => Fields {
-  if (tombstone === true) return (line) => ({ key: line, value: null })
-  const separator = keySeparator === undefined ? null : Buffer.from(keySeparator)
-  const sharedKey = key === undefined ? null : Buffer.from(key)
-  return (line) => {
-    const at = separator === null ? -1 : line.indexOf(separator)
-    return at < 0
-      ? { key: sharedKey, value: line }
-      : { key: line.subarray(0, at), value: line.subarray(at + separator!.length) }
-  }
+export function headersOf({ header = [] }: InputOptions): readonly { key: string; value: Buffer }[] {
+  // Parse headers individually, because keys may repeat.
+  return header
+    .flatMap((one) => Object.entries(pairsOf([one], '--header')))
+    .map(([key, value]) => ({ key, value: Buffer.from(value) }))
+}
+
+function tombstoneFields(line: Buffer): Fields {
+  return { key: line, value: null }
 }
 
 function jsonFields(bytes: Buffer): Fields | null {
