@@ -14,7 +14,7 @@ export const BATCH_BYTES = 256 * 1024
 export async function sendIndependently(records: readonly ProducerRecord[], send: Send): Promise<Outcomes> {
   const outcomes: Outcomes[] = []
   for (const group of groupsOf(records)) outcomes.push(await bisect(group, send))
-  return outcomes.flat()
+  return outcomes.length === 1 ? outcomes[0]! : outcomes.flat()
 }
 
 /** Each group fits into one batch. Otherwise, a later batch could be written before a resent record. */
@@ -22,7 +22,7 @@ function groupsOf(records: readonly ProducerRecord[]): readonly (readonly Produc
   const groups: ProducerRecord[][] = []
   let freeBytes = 0
   for (const record of records) {
-    const bytes = recordBytes({ key: null, timestamp: 0, ...record })
+    const bytes = recordBytes(record)
     if (bytes > freeBytes) {
       groups.push([])
       freeBytes = BATCH_BYTES - BATCH_HEADER_BYTES
@@ -35,7 +35,7 @@ function groupsOf(records: readonly ProducerRecord[]): readonly (readonly Produc
 
 async function bisect(records: readonly ProducerRecord[], send: Send): Promise<Outcomes> {
   const outcomes = [...(await send(records))]
-  if (records.length === 1) return outcomes
+  if (records.length === 1 || outcomes.every(({ ok }) => ok)) return outcomes
   const rejected = outcomes.flatMap((one, index) => (!one.ok && isInvalidRecord(one.error) ? [index] : []))
   const middle = Math.ceil(rejected.length / 2)
   for (const indexes of [rejected.slice(0, middle), rejected.slice(middle)]) {

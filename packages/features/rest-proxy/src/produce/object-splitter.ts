@@ -26,23 +26,41 @@ export class ObjectSplitter {
   push(chunk: Buffer): readonly Buffer[] {
     const objects: Buffer[] = []
     let start = 0
-    for (let index = 0; index < chunk.length && this.fault === null; index++) {
-      const byte = chunk[index]!
+    for (let index = 0; index < chunk.length && this.fault === null;) {
       if (this.#depth === 0) {
+        const byte = chunk[index]!
         if (byte === OPEN_OBJECT) [start, this.#depth] = [index, 1]
         else if (byte > SPACE! && !BYTE_ORDER_MARK.includes(byte)) this.fault = 'not-an-object'
-      } else if (this.#isEscaped) this.#isEscaped = false
-      else if (byte === QUOTE) this.#isInString = !this.#isInString
-      else if (this.#isInString) this.#isEscaped = byte === BACKSLASH
-      else if (byte === OPEN_OBJECT) this.#depth++
-      else if (byte === CLOSE_OBJECT && --this.#depth === 0) {
-        this.#hold(chunk.subarray(start, index + 1))
-        if (this.fault === null) objects.push(Buffer.concat(this.#held))
-        ;[this.#held, this.#heldBytes] = [[], 0]
+        index++
+        continue
       }
+      index = this.#skipObject(chunk, index)
+      if (this.#depth > 0) break
+      this.#hold(chunk.subarray(start, index))
+      if (this.fault === null) objects.push(this.#held.length === 1 ? this.#held[0]! : Buffer.concat(this.#held))
+      this.#held = []
+      this.#heldBytes = 0
     }
     if (this.#depth > 0 && this.fault === null) this.#hold(chunk.subarray(start))
     return objects
+  }
+
+  /** Returns the position after the current object, or the end of the chunk. */
+  #skipObject(chunk: Buffer, from: number): number {
+    let depth = this.#depth
+    let isInString = this.#isInString
+    let index = this.#isEscaped ? from + 1 : from
+    while (index < chunk.length) {
+      const byte = chunk[index++]
+      if (byte === QUOTE) isInString = !isInString
+      else if (isInString) index += byte === BACKSLASH ? 1 : 0
+      else if (byte === OPEN_OBJECT) depth++
+      else if (byte === CLOSE_OBJECT && --depth === 0) break
+    }
+    this.#depth = depth
+    this.#isInString = isInString
+    this.#isEscaped = index > chunk.length
+    return Math.min(index, chunk.length)
   }
 
   #hold(bytes: Buffer): void {

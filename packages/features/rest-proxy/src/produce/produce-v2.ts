@@ -3,30 +3,25 @@ import type { HttpAnswer, ServiceContext, ServiceRoute } from '@kavka/http'
 import { inSlices } from '@kavka/kernel'
 import type { RecordPart } from '@kavka/schemas'
 import * as z from 'zod'
-import { encode, encodeHeaders, headersSchema } from '../formats/encode.ts'
+import { encodeHeaders, headersSchema } from '../formats/encode.ts'
 import type { Encoding } from '../formats/encode.ts'
 import { FORMATS, formatsIn, mediaTypeOf, schemaTypeOf } from '../formats/format.ts'
 import type { Format } from '../formats/format.ts'
-import { membersOf, partsOf } from '../formats/json-text.ts'
 import { registerSchema, schemaWithId } from '../formats/schema-access.ts'
 import { findPartition, findTopic } from '../requests/find-topic.ts'
 import { authorize, clientOf } from '../requests/proxy-node.ts'
 import type { ProxyDeps } from '../requests/proxy-node.ts'
-import {
-  checked,
-  integer,
-  jsonAnswer,
-  parseBody,
-  partitionNumber,
-  schemaId,
-  V2_TYPE,
-} from '../requests/request-fields.ts'
+import { checked, integer, jsonAnswer, partitionNumber, schemaId, V2_TYPE } from '../requests/request-fields.ts'
 import { errorBodyOf, isTransient, RestCode, RestError } from '../requests/rest-error.ts'
+import { ProduceBody } from './produce-body.ts'
 import type { LentProducer, ProducerPool } from './producer-pool.ts'
 
 export const RECORDS_PER_REQUEST_MAX = 10_000
 /** Confluent's codes for the error of one record. */
 const [KAFKA_ERROR, KAFKA_RETRIABLE_ERROR] = [50002, 50003]
+const KEYS_AND_VALUES = { depth: 3, names: [Buffer.from('key'), Buffer.from('value')] }
+/** Reading the clock for each record would cost as much as checking it. */
+const RECORDS_PER_STEP = 8
 
 // Unknown fields of a record are rejected, because a misspelled `value` would produce a tombstone.
 const recordSchema = z.strictObject({
@@ -61,8 +56,8 @@ async function produce(context: ServiceContext, deps: ProxyDeps, pool: ProducerP
   }
   authorize(deps, clientOf(context), 'Write', 'Topic', context.params['topic']!)
   pool.reserve(context)
-  const { text, value } = parseBody(await context.readBody())
-  const body = checked(bodySchema, value, 'body')
+  const data = new ProduceBody(await context.readBody(), KEYS_AND_VALUES)
+  const body = checked(bodySchema, JSON.parse(data.envelope), 'body')
   const fields = await inSlices(
     deps.scheduler,
     mapped(body.records, (record, index) => checked(recordSchema, record, `records.${index}`)),
@@ -72,17 +67,15 @@ async function produce(context: ServiceContext, deps: ProxyDeps, pool: ProducerP
   const encodingOf = (part: RecordPart): Promise<Encoding> =>
     encodingFor({ format, part, body, isUsed: fields.some((record) => record[part] != null) }, context, deps)
   const [keys, values] = [await encodingOf('key'), await encodingOf('value')]
-  const steps = mapped(partsOf(membersOf(text).get('records')!), (json, index) => {
-    const members = membersOf(json)
-    const { timestamp, headers } = fields[index]!
-    const partition = context.params['partition'] ?? fields[index]!.partition
+  const steps = mapped(fields, ({ key, value, timestamp, headers, partition: own }, index) => {
+    const partition = context.params['partition'] ?? own
     return {
       topic: topic.name,
-      key: encode(members.get('key'), keys, `records.${index}.key`),
-      value: encode(members.get('value'), values, `records.${index}.value`),
+      key: data.encode(key, keys, `records.${index}.key`),
+      value: data.encode(value, values, `records.${index}.value`),
       headers: encodeHeaders(headers, `records.${index}.headers`),
-      ...(partition == null ? {} : { partition: findPartition(topic, partition).partition }),
-      ...(timestamp == null ? {} : { timestamp }),
+      ...(partition == null ? null : { partition: findPartition(topic, partition).partition }),
+      ...(timestamp == null ? null : { timestamp }),
     }
   })
   const records = await inSlices(deps.scheduler, steps)
@@ -97,7 +90,7 @@ function* mapped<Item, Value>(
   const values: Value[] = []
   for (const item of items) {
     values.push(map(item, values.length))
-    yield
+    if (values.length % RECORDS_PER_STEP === 0) yield
   }
   return values
 }
@@ -139,7 +132,7 @@ function answerOf(outcomes: Awaited<ReturnType<LentProducer['send']>>, schemaIds
     const code = isTransient(outcome.error) ? KAFKA_RETRIABLE_ERROR : KAFKA_ERROR
     return { partition: null, offset: null, error_code: code, error: outcome.error.message }
   })
-  const errors = outcomes.flatMap((outcome) => (outcome.ok ? [] : [outcome.error]))
+  const errors = outcomes.filter((outcome) => !outcome.ok).map(({ error }) => error)
   if (errors[0] === undefined) return jsonAnswer({ offsets, ...schemaIds })
   const message = `${errors.length} of ${outcomes.length} records failed: ${errors[0].message}`
   return jsonAnswer({ ...errorBodyOf(errors[0]), message, offsets, ...schemaIds }, V2_TYPE, errors[0].status)

@@ -1,4 +1,5 @@
 /** `POST /v3/clusters/C/topics/T/records`, for one record or a stream of them. */
+import type { ProducerRecord } from '@kavka/client'
 import type { HttpAnswer, HttpError, HttpRequest, ServiceContext, ServiceRoute } from '@kavka/http'
 import { sleep } from '@kavka/kernel'
 import { checkCluster, findTopic } from '../requests/find-topic.ts'
@@ -92,8 +93,19 @@ async function produce(objects: readonly Buffer[], { context, producer, deps }: 
     const topic = await findTopic(producer.client, context.params['topic']!, true)
     const reader = new RecordReaderV3(topic, clientOf(context), deps)
     const items: (RecordV3 | Report)[] = []
-    for (const object of objects) items.push(await reader.read(object).catch((error) => failed(context.errorOf(error))))
-    const outcomes = await producer.sendIndependently(items.flatMap((item) => ('record' in item ? [item.record] : [])))
+    const records: ProducerRecord[] = []
+    for (const object of objects) {
+      try {
+        const read = reader.read(object)
+        const item = 'record' in read ? read : await read
+        items.push(item)
+        records.push(item.record)
+      } catch (error) {
+        items.push(failed(context.errorOf(error)))
+      }
+    }
+    const outcomes = await producer.sendIndependently(records)
+    const times = new Map<number, string>()
     let index = 0
     return items.map((item) => {
       if (!('record' in item)) return item
@@ -106,14 +118,19 @@ async function produce(objects: readonly Buffer[], { context, producer, deps }: 
         topic_name: topic.name,
         partition_id: partition,
         offset,
-        timestamp: new Date(timestamp).toISOString(),
-        ...item.described,
+        timestamp: times.getOrInsertComputed(timestamp, isoTimeOf),
+        key: item.key,
+        value: item.value,
       }
     })
   } catch (error) {
     const report = failed(context.errorOf(error))
     return objects.map(() => report)
   }
+}
+
+function isoTimeOf(timestamp: number): string {
+  return new Date(timestamp).toISOString()
 }
 
 function failed({ status, message }: HttpError): Report & { readonly message: string } {

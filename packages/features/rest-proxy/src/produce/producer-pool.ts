@@ -6,16 +6,17 @@ import { Producer } from '@kavka/client'
 import type { ProducerRecord } from '@kavka/client'
 import { tooManyRequests } from '@kavka/http'
 import type { HttpClient, ServiceContext } from '@kavka/http'
-import { every, failure, success } from '@kavka/kernel'
+import { every } from '@kavka/kernel'
 import type { TimerHandle } from '@kavka/kernel'
 import { clientKeyOf, clientOf } from '../requests/proxy-node.ts'
 import type { ProxyDeps } from '../requests/proxy-node.ts'
 import { BATCH_BYTES, sendIndependently } from './independent-records.ts'
 import type { Outcomes } from './independent-records.ts'
+import { sendRecords } from './send-records.ts'
 
 export interface LentProducer {
   readonly client: Producer['client']
-  /** Resolves with the outcome of each record. Success means that all in-sync replicas have the record. */
+  /** The records must have one topic. Success means that all in-sync replicas have the record. */
   send(records: readonly ProducerRecord[]): Promise<Outcomes>
   /** Like `send`, but an invalid record does not fail the other records of its batch. */
   sendIndependently(records: readonly ProducerRecord[]): Promise<Outcomes>
@@ -70,11 +71,7 @@ export class ProducerPool {
       context.signal.throwIfAborted()
       const wasReusable = isReusable
       isReusable = false
-      const sends = records.map((record) => producer.send(record))
-      void producer.flush()
-      const outcomes = (await Promise.allSettled(sends)).map((sent) =>
-        sent.status === 'fulfilled' ? success(sent.value) : failure(context.errorOf(sent.reason)),
-      )
+      const outcomes = await sendRecords(producer, records, (error) => context.errorOf(error))
       isReusable = wasReusable && outcomes.every(({ ok }) => ok)
       return outcomes
     }

@@ -4,16 +4,17 @@ import type { HttpClient } from '@kavka/http'
 import { parseSchema, parseSubjectNameStrategy, subjectName } from '@kavka/schemas'
 import type { RecordPart, Schema, SchemaType, SubjectNameStrategy } from '@kavka/schemas'
 import * as z from 'zod'
-import { encode, encodeHeaders, headersSchema } from '../formats/encode.ts'
+import { encodeHeaders, headersSchema } from '../formats/encode.ts'
 import type { Encoding } from '../formats/encode.ts'
-import { membersOf } from '../formats/json-text.ts'
 import { registerSchema, registryFor, schemaWithId, writerSchemaOf } from '../formats/schema-access.ts'
 import type { WriterSchema } from '../formats/schema-access.ts'
 import { findPartition } from '../requests/find-topic.ts'
 import type { ProxyDeps } from '../requests/proxy-node.ts'
-import { checked, integer, parseBody, partitionNumber, schemaId, time } from '../requests/request-fields.ts'
+import { checked, integer, partitionNumber, schemaId, time } from '../requests/request-fields.ts'
 import { RestCode, RestError } from '../requests/rest-error.ts'
+import { ProduceBody } from './produce-body.ts'
 
+const DATA = { depth: 2, names: [Buffer.from('data')] }
 const PLAIN_TYPES = { BINARY: 'binary', JSON: 'json', STRING: 'text' } as const
 const SUBJECT_NOT_FOUND = 40401
 const SCHEMA_TYPES = { AVRO: 'AVRO', PROTOBUF: 'PROTOBUF', JSONSCHEMA: 'JSON' } as const
@@ -42,7 +43,23 @@ type Selection = Omit<z.infer<typeof partSchema>, 'data'>
 export interface RecordV3 {
   readonly record: ProducerRecord
   /** The `key` and `value` of the response. */
-  readonly described: object
+  readonly key: object | undefined
+  readonly value: object | undefined
+}
+
+interface PartPlan {
+  /** The placeholder in the envelope. */
+  readonly data: unknown
+  readonly encoding: Encoding
+  /** The part of the response, by the size of the data. */
+  readonly reports: Map<number, object>
+}
+
+/** Everything that objects with the same envelope share. */
+interface Plan {
+  readonly key: PartPlan | null
+  readonly value: PartPlan | null
+  readonly fields: Omit<ProducerRecord, 'key' | 'value'>
 }
 
 /** Use a reader for one batch of objects only: it caches schemas, including the latest version of a subject. */
@@ -51,6 +68,7 @@ export class RecordReaderV3 {
   readonly #client: HttpClient
   readonly #deps: ProxyDeps
   readonly #encodings = new Map<string, Promise<Encoding>>()
+  readonly #plans = new Map<string, Plan>()
 
   constructor(topic: TopicView, client: HttpClient, deps: ProxyDeps) {
     this.#topic = topic
@@ -58,29 +76,36 @@ export class RecordReaderV3 {
     this.#deps = deps
   }
 
-  async read(bytes: Buffer): Promise<RecordV3> {
-    const { text, value: parsed } = parseBody(bytes)
-    const { partition_id: partition, timestamp, headers, ...parts } = checked(recordSchema, parsed, 'record')
-    const members = membersOf(text)
-    const encoded = async (part: RecordPart): Promise<readonly [Buffer | null, object | undefined]> => {
-      if (parts[part] == null) return [null, undefined]
-      const { data: _data, ...selection } = parts[part]
-      const cacheKey = JSON.stringify([part, selection])
-      if (!this.#encodings.has(cacheKey)) this.#encodings.set(cacheKey, this.#encodingOf(selection, part))
-      const encoding = await this.#encodings.get(cacheKey)!
-      const data = encode(membersOf(members.get(part)!).get('data'), encoding, `${part}.data`)
-      return [data, { ...describe(encoding), size: data?.length ?? 0 }]
-    }
-    const [[key, ofKey], [value, ofValue]] = [await encoded('key'), await encoded('value')]
-    const record = {
+  /** Returns a promise only for the first object with its envelope. */
+  read(bytes: Buffer): RecordV3 | Promise<RecordV3> {
+    const body = new ProduceBody(bytes, DATA)
+    const plan = this.#plans.get(body.envelope)
+    if (plan === undefined) return this.#readAndPlan(body)
+    return recordOf(plan, dataOf(body, plan.key, 'key.data'), dataOf(body, plan.value, 'value.data'))
+  }
+
+  async #readAndPlan(body: ProduceBody): Promise<RecordV3> {
+    const parsed = checked(recordSchema, JSON.parse(body.envelope), 'record')
+    const { partition_id: partition, timestamp, headers } = parsed
+    const keyPlan = parsed.key == null ? null : await this.#planOf(parsed.key, 'key')
+    const key = dataOf(body, keyPlan, 'key.data')
+    const valuePlan = parsed.value == null ? null : await this.#planOf(parsed.value, 'value')
+    const value = dataOf(body, valuePlan, 'value.data')
+    const fields = {
       topic: this.#topic.name,
-      key,
-      value,
       headers: encodeHeaders(headers, 'headers'),
       ...(partition == null ? {} : { partition: findPartition(this.#topic, partition).partition }),
       ...(timestamp == null ? {} : { timestamp }),
     }
-    return { record, described: { key: ofKey, value: ofValue } }
+    const plan = { key: keyPlan, value: valuePlan, fields }
+    this.#plans.set(body.envelope, plan)
+    return recordOf(plan, key, value)
+  }
+
+  async #planOf({ data, ...selection }: z.infer<typeof partSchema>, part: RecordPart): Promise<PartPlan> {
+    const cacheKey = JSON.stringify([part, selection])
+    const encoding = await this.#encodings.getOrInsertComputed(cacheKey, () => this.#encodingOf(selection, part))
+    return { data, encoding, reports: new Map() }
   }
 
   async #encodingOf({ type, ...selection }: Selection, part: RecordPart): Promise<Encoding> {
@@ -135,6 +160,18 @@ export class RecordReaderV3 {
       `${part}: ${selection.subject_name_strategy} requires a schema with a record name; set subject instead`,
     )
   }
+}
+
+function dataOf(body: ProduceBody, plan: PartPlan | null, field: string): Buffer | null {
+  return plan === null ? null : body.encode(plan.data, plan.encoding, field)
+}
+
+function recordOf(plan: Plan, key: Buffer | null, value: Buffer | null): RecordV3 {
+  return { record: { key, value, ...plan.fields }, key: reportOf(plan.key, key), value: reportOf(plan.value, value) }
+}
+
+function reportOf(plan: PartPlan | null, data: Buffer | null): object | undefined {
+  return plan?.reports.getOrInsertComputed(data?.length ?? 0, (size) => ({ ...describe(plan.encoding), size }))
 }
 
 function strategyOf({ subject_name_strategy: name }: Selection, part: RecordPart): SubjectNameStrategy | undefined {

@@ -43,17 +43,6 @@ export function utf8Of(bytes: Uint8Array): string | null {
   }
 }
 
-/** `text` is for values that must stay exact. A byte order mark is ignored. */
-export function parseBody(bytes: Buffer): { readonly text: string; readonly value: unknown } {
-  const text = utf8Of(bytes)?.replace(/^\uFEFF/, '')
-  if (text === undefined) throw new RestError(RestCode.BAD_REQUEST, 'The body is not valid UTF-8')
-  try {
-    return { text, value: JSON.parse(text) }
-  } catch (error) {
-    throw new RestError(RestCode.BAD_REQUEST, `The body is not valid JSON: ${(error as Error).message}`)
-  }
-}
-
 /** Throws a 422 error that names the field. */
 export function checked<Value>(schema: z.ZodType<Value>, value: unknown, part: string): Value {
   try {
