@@ -14,6 +14,7 @@ import {
 import { protocolError, translateError } from '../errors/translate-error.ts'
 import type { Message, RecordMetadata, Sender, SendOptions, TopicMessages } from '../types/producer.ts'
 import { describeValue, integerOf, recordOf } from './messages.ts'
+import type { MessageRecord } from './messages.ts'
 import type { Partitioning } from './partitioning.ts'
 import { INT32_MAX } from './settings.ts'
 
@@ -53,8 +54,9 @@ function sendAll(target: SendTarget, list: readonly TopicMessages[], call: SendO
   const nowMs = systemScheduler.wallMs()
   const topics: TopicRecords[] = []
   for (const [topic, messages] of messagesByTopic(list)) {
-    // `Array.from` also visits the holes of a sparse array.
-    const records = Array.from(messages, (message, index) => recordOf(message, topic, index, nowMs))
+    // Unlike `map`, the loop also visits the holes of a sparse array.
+    const records: MessageRecord[] = []
+    for (let index = 0; index < messages.length; index++) records.push(recordOf(messages[index]!, topic, index, nowMs))
     if (target.recordBytesMax < Infinity) checkSizes(topic, records, target.recordBytesMax)
     if (records.length > 0) topics.push(target.partitioning.topicRecords(topic, messages, records, signal))
   }
