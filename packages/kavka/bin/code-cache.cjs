@@ -9,6 +9,7 @@ const { Script } = require('node:vm')
 
 const HEAD = '(function (exports, require, module, __filename, __dirname) {'
 const TAIL = '\n})'
+const HELP = ['-h', '--help']
 /** A multiple of 8, because V8 copies a cache that is not aligned. */
 const STAMP_BYTES = 64
 
@@ -24,7 +25,7 @@ exports.requireCached = (file, command) => {
   const cachedData = readCache(cacheFile, stamp)
   const script = new Script(source, { filename: file, cachedData })
   // A command that fails or prints its help has compiled little of its code.
-  if ((cachedData === undefined || script.cachedDataRejected) && !process.argv.includes('--help'))
+  if ((cachedData === undefined || script.cachedDataRejected) && !process.argv.some((word) => HELP.includes(word)))
     process.once('exit', (code) => {
       if (code === 0) writeCache(cacheFile, Buffer.concat([stamp, script.createCachedData()]))
     })

@@ -34,7 +34,7 @@ function loadCommand(file, word) {
   require('node:net')
   require('node:os')
   void performance.now()
-  void process.stdout
+  require('node:tty')
   // The cache is written after the change, so it must also be read after it.
   disableMaglevOsr()
   return requireCached(file, word)

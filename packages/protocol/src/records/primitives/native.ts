@@ -10,9 +10,10 @@ import type { Primitives } from './primitives.ts'
 /** lz4-napi writes and expects the uncompressed size before each raw block. */
 const SIZE_PREFIX_BYTES = 4
 
+/** Each import is read only in a call, so that a command loads just the modules that it uses. */
 export const primitives: Primitives = {
-  crc32,
-  crc32c,
+  crc32: (bytes) => crc32(bytes),
+  crc32c: (bytes) => crc32c(bytes),
   compressSnappy: (plain) => snappyCompress(plain),
   decompressSnappy: (block) => snappyUncompress(block, { asBuffer: true }) as Buffer,
   compressLz4: (plain) => lz4Compress(plain).subarray(SIZE_PREFIX_BYTES),
