@@ -11,9 +11,9 @@ const record = fc.record({
 })
 const padded = (data: Buffer | null): Buffer | null => data && Buffer.concat([Buffer.of(1), data, Buffer.of(2)])
 
-test('builds the same bytes as buildBatch', () => {
+test('builds the same bytes as buildBatch', async () => {
   const compressions = fc.constantFrom('none' as const, 'lz4' as const)
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(record, { minLength: 1, maxLength: 80, size: 'max' }),
       compressions,

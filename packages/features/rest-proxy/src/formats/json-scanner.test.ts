@@ -19,14 +19,14 @@ test('accepts deep nesting', () => {
   expect(found(`{"a":${'['.repeat(100_000)}${']'.repeat(100_000)}}`)).toHaveLength(1)
 })
 
-test('agrees with JSON.parse after any edit of a text', () => {
+test('agrees with JSON.parse after any edit of a text', async () => {
   const valid = '{"a":[-0.5e+10,0,{},[],{"b":true,"a":"\\u00e9\\n\\\\\\""},null,false,12E3]}'
   const edit = fc.tuple(
     fc.nat(valid.length),
     fc.nat(2),
     fc.constantFrom('', ...'{}[],:"\\-+.019eEun \n\t\f\0é'.split('')),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(edit, { maxLength: 3 }), (edits) => {
       const text = edits.reduce((all, [at, count, added]) => all.slice(0, at) + added + all.slice(at + count), valid)
       const members = found(text)
