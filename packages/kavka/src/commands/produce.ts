@@ -146,7 +146,7 @@ async function inputOf(
 ): Promise<Input> {
   if (options.inputFormat === 'json') {
     const { linesOfArguments, translatedJson } = await import('./transfer/json-input.ts')
-    const chunks = await translatedJson(
+    const chunks = translatedJson(
       client,
       topic,
       options,
