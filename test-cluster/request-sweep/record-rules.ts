@@ -17,6 +17,7 @@ export const recordRules: ApiRules = {
   DescribeTopicPartitions: { values: () => ({ cursor: null }), isListing: ['topics'] },
   DescribeLogDirs: { all: ['topics'], isListing: ['', 'topics', 'topics.partitions'] },
   AlterReplicaLogDirs: { values: () => ({ path: '/data' }) },
+  CompactLogs: { values: () => ({ endOffset: 1 }) },
   ReadReplicaBatches: { values: () => ({ endOffset: 1 }) },
   InitProducerId: { values: ({ name }) => ({ transactionalId: name, transactionTimeoutMs: SESSION_MS }) },
   AddPartitionsToTxn: {

@@ -5,6 +5,7 @@ import { backupFeature } from '../features/backup/backup-feature.ts'
 import type { Feature, FeatureHost } from '../features/feature.ts'
 import { linkFeature } from '../features/link/link-feature.ts'
 import type { LinkDependencies } from '../features/link/link-feature.ts'
+import { compactionFeature } from '../features/compaction-feature.ts'
 import { scrubFeature } from '../features/scrub-feature.ts'
 import { tieringFeature } from '../features/tiering/tiering-feature.ts'
 import type { TieringDependencies } from '../features/tiering/tiering-feature.ts'
@@ -38,6 +39,13 @@ export function createFeatures(
   const backup = backupFeature(host, tiering.service, transactions)
   const link = linkFeature(host, tiering.service, layout, deps)
   // The features receive each image in this order, and stop in the reverse order.
-  const features: readonly Feature[] = [tiering, backup, link, trashFeature(host, incarnation), scrubFeature(host)]
+  const features: readonly Feature[] = [
+    tiering,
+    backup,
+    link,
+    trashFeature(host, incarnation),
+    scrubFeature(host),
+    compactionFeature(host),
+  ]
   return { features, tiering: tiering.service, backup: backup.service }
 }

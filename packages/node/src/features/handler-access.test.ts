@@ -1,6 +1,7 @@
 import { ApiKey } from '@kavka/protocol'
 import { backupHandlers } from './backup/backup-handlers.ts'
 import { checkBucketHandler } from './backup/check-bucket.ts'
+import { compactLogsHandler } from './compaction-feature.ts'
 import { linkHandlers } from './link/link-handlers.ts'
 import { scrubLogsHandler } from './scrub-feature.ts'
 
@@ -10,6 +11,7 @@ const handlers = [
   ...backupHandlers(unused),
   ...linkHandlers(unused),
   scrubLogsHandler(unused),
+  compactLogsHandler(unused),
 ]
 
 test('CheckBucket needs Alter on the cluster to delete orphans or adopt, and Describe on a topic that it names', () => {
@@ -28,6 +30,7 @@ test.each([
   [ApiKey.ScrubLogs, { start: false, skipUnreadable: '' }, 'Describe Cluster'],
   [ApiKey.ScrubLogs, { start: true }, 'Alter Cluster'],
   [ApiKey.ScrubLogs, { start: false, skipUnreadable: 'orders-0' }, 'Alter Cluster'],
+  [ApiKey.CompactLogs, { topic: 'orders' }, 'Delete Topic'],
   [ApiKey.DescribeLinks, {}, 'Describe Cluster'],
   [ApiKey.CopyOffsets, {}, 'ClusterAction Cluster'],
   [ApiKey.ExportUsers, {}, 'Alter Cluster'],

@@ -78,6 +78,8 @@ import {
   checkBucketResponseCodec,
   commitTierRequestCodec,
   commitTierResponseCodec,
+  compactLogsRequestCodec,
+  compactLogsResponseCodec,
   copyOffsetsRequestCodec,
   copyOffsetsResponseCodec,
   createRestorePointRequestCodec,
@@ -388,6 +390,7 @@ export const ApiKey = {
   ReserveSchemaIds: 10030,
   ScrubLogs: 10035,
   VerifyReplicas: 10036,
+  CompactLogs: 10037,
 } as const
 
 /** Kavka's own APIs have the keys from this one on. */
@@ -423,6 +426,7 @@ export type ExtensionApiName =
   | 'ReserveSchemaIds'
   | 'ScrubLogs'
   | 'VerifyReplicas'
+  | 'CompactLogs'
 
 /** One row an API that still has versions: its facts and its two codecs. */
 export const apiRows = [
@@ -1625,5 +1629,15 @@ export const apiRows = [
     latestVersionUnstable: false,
     requestCodec: verifyReplicasRequestCodec,
     responseCodec: verifyReplicasResponseCodec,
+  },
+  {
+    key: 10037,
+    name: 'CompactLogs',
+    listeners: ['broker'],
+    clusterAction: false,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: compactLogsRequestCodec,
+    responseCodec: compactLogsResponseCodec,
   },
 ] as const

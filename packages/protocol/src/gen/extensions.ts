@@ -11,6 +11,8 @@
 //   schema/extensions/check-bucket-response.kschema
 //   schema/extensions/commit-tier-request.kschema
 //   schema/extensions/commit-tier-response.kschema
+//   schema/extensions/compact-logs-request.kschema
+//   schema/extensions/compact-logs-response.kschema
 //   schema/extensions/copy-offsets-request.kschema
 //   schema/extensions/copy-offsets-response.kschema
 //   schema/extensions/create-restore-point-request.kschema
@@ -2274,6 +2276,169 @@ export const commitTierResponseCodec: MessageCodec<CommitTierResponse> = defineC
     }
 
     return { read: readCommitTierResponse, write: writeCommitTierResponse, defaults: defaultCommitTierResponse }
+  },
+})
+
+export interface CompactLogsRequest {
+  readonly topic: string
+  readonly partitions: readonly CompactLogsRequestPartition[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface CompactLogsRequestPartition {
+  readonly partitionIndex: number
+  readonly endOffset: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const compactLogsRequestCodec: MessageCodec<CompactLogsRequest> = defineCodec({
+  name: 'CompactLogsRequest',
+  apiKey: 10037,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultCompactLogsRequest(): CompactLogsRequest {
+      return {
+        topic: '',
+        partitions: [],
+      }
+    }
+
+    function readCompactLogsRequest(r: Reader, v: number): CompactLogsRequest {
+      const topic: string = r.compactString()
+      const partitions: readonly CompactLogsRequestPartition[] = readCompactLogsRequestPartitionList(r, v, r.compactArrayCount(13))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topic, partitions, unknownTags }
+      }
+      return { topic, partitions }
+    }
+
+    function writeCompactLogsRequest(w: Writer, x: Encodable<CompactLogsRequest>, v: number): void {
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partitions = x.partitions ?? []
+      w.unsignedVarint(partitions.length + 1)
+      writeCompactLogsRequestPartitionList(w, partitions, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readCompactLogsRequestPartition(r: Reader, _v: number): CompactLogsRequestPartition {
+      const partitionIndex: number = r.int32()
+      const endOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { partitionIndex, endOffset, unknownTags }
+      }
+      return { partitionIndex, endOffset }
+    }
+
+    function readCompactLogsRequestPartitionList(r: Reader, v: number, count: number): CompactLogsRequestPartition[] {
+      const list: CompactLogsRequestPartition[] = []
+      for (let i = 0; i < count; i++) list.push(readCompactLogsRequestPartition(r, v))
+      return list
+    }
+
+    function writeCompactLogsRequestPartition(w: Writer, x: Encodable<CompactLogsRequestPartition>, _v: number): void {
+      const partitionIndex = x.partitionIndex ?? 0
+      w.int32(partitionIndex)
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeCompactLogsRequestPartitionList(w: Writer, list: readonly Encodable<CompactLogsRequestPartition>[], v: number): void {
+      for (const item of list) writeCompactLogsRequestPartition(w, item, v)
+    }
+
+    return { read: readCompactLogsRequest, write: writeCompactLogsRequest, defaults: defaultCompactLogsRequest }
+  },
+})
+
+export interface CompactLogsResponse {
+  readonly throttleTimeMs: number
+  readonly errorCode: number
+  readonly pending: readonly CompactLogsResponsePending[]
+  readonly keptPaths: readonly string[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface CompactLogsResponsePending {
+  readonly partitionIndex: number
+  readonly reason: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const compactLogsResponseCodec: MessageCodec<CompactLogsResponse> = defineCodec({
+  name: 'CompactLogsResponse',
+  apiKey: 10037,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultCompactLogsResponse(): CompactLogsResponse {
+      return {
+        throttleTimeMs: 0,
+        errorCode: 0,
+        pending: [],
+        keptPaths: [],
+      }
+    }
+
+    function readCompactLogsResponse(r: Reader, v: number): CompactLogsResponse {
+      const throttleTimeMs: number = r.int32()
+      const errorCode: number = r.int16()
+      const pending: readonly CompactLogsResponsePending[] = readCompactLogsResponsePendingList(r, v, r.compactArrayCount(6))
+      const keptPaths: readonly string[] = r.compactStrings(r.compactArrayCount(1))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { throttleTimeMs, errorCode, pending, keptPaths, unknownTags }
+      }
+      return { throttleTimeMs, errorCode, pending, keptPaths }
+    }
+
+    function writeCompactLogsResponse(w: Writer, x: Encodable<CompactLogsResponse>, v: number): void {
+      const throttleTimeMs = x.throttleTimeMs ?? 0
+      w.int32(throttleTimeMs)
+      const errorCode = x.errorCode ?? 0
+      w.int16(errorCode)
+      const pending = x.pending ?? []
+      w.unsignedVarint(pending.length + 1)
+      writeCompactLogsResponsePendingList(w, pending, v)
+      const keptPaths = x.keptPaths ?? []
+      w.unsignedVarint(keptPaths.length + 1)
+      w.compactStrings(keptPaths)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readCompactLogsResponsePending(r: Reader, _v: number): CompactLogsResponsePending {
+      const partitionIndex: number = r.int32()
+      const reason: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { partitionIndex, reason, unknownTags }
+      }
+      return { partitionIndex, reason }
+    }
+
+    function readCompactLogsResponsePendingList(r: Reader, v: number, count: number): CompactLogsResponsePending[] {
+      const list: CompactLogsResponsePending[] = []
+      for (let i = 0; i < count; i++) list.push(readCompactLogsResponsePending(r, v))
+      return list
+    }
+
+    function writeCompactLogsResponsePending(w: Writer, x: Encodable<CompactLogsResponsePending>, _v: number): void {
+      const partitionIndex = x.partitionIndex ?? 0
+      w.int32(partitionIndex)
+      const reason = x.reason ?? ''
+      w.compactString(reason)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeCompactLogsResponsePendingList(w: Writer, list: readonly Encodable<CompactLogsResponsePending>[], v: number): void {
+      for (const item of list) writeCompactLogsResponsePending(w, item, v)
+    }
+
+    return { read: readCompactLogsResponse, write: writeCompactLogsResponse, defaults: defaultCompactLogsResponse }
   },
 })
 

@@ -26,6 +26,13 @@ export function parsePartitionDirectory(name: string): PartitionDirectory | null
   return { kind: 'partition', topicPartition: { topic: present[1]!, partition } }
 }
 
+/** The partition of `topic` from which a directory with a suffix comes, or null. */
+export function leavingPartitionOf(name: string, topic: string): number | null {
+  const [, start, partition] = LEAVING.exec(name) ?? []
+  const isShortened = start !== undefined && name.length === NAME_BYTES_MAX && topic.startsWith(start)
+  return start === topic || isShortened ? Number(partition) : null
+}
+
 /** Shortens the topic name to fit the file name limit. `uniqueHex` keeps shortened names distinct. */
 export function leavingDirectoryName(
   topicPartition: TopicPartition,

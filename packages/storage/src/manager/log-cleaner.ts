@@ -83,6 +83,12 @@ export class LogCleaner {
     this.#rest()
   }
 
+  /** Ends the backoff. Returns false if the cleaner is disabled. */
+  start(): boolean {
+    if (this.#isRunning) void this.clean()
+    return this.#isRunning
+  }
+
   /** Compacts all logs that are due. */
   clean(): Promise<void> {
     this.#timer?.cancel()
@@ -142,7 +148,7 @@ export class LogCleaner {
     return !this.#isStopped && this.#dependencies.settings().isEnabled
   }
 
-  /** Makes the records that exceed `max.compaction.lag.ms` cleanable. Thousands of logs can be due at once. */
+  /** Makes the overdue and the requested records cleanable. Thousands of logs can be due at once. */
   async #sealOverdue(store: LogDirectoryStore): Promise<void> {
     const waiting: DiskLog[] = []
     await forEachInSlices(this.#dependencies.scheduler, store.logs, (log) => {

@@ -44,6 +44,7 @@ import type { LogStartupError, OpenedLogDirectories } from './open-log-directori
 import type { PartitionLog } from '../partition-log.ts'
 import { PartitionLogs } from './partition-logs.ts'
 import type { StorageError } from './partition-logs.ts'
+import { RequestedCompactions } from './requested-compactions.ts'
 import { RetentionRounds } from './retention-rounds.ts'
 import { removeUnfinishedCopies, setAsideBytes } from './set-aside-directories.ts'
 import type { ScrubberDependencies } from './scrub/directory-scrubber.ts'
@@ -102,6 +103,7 @@ export class LogManager {
   readonly #memory: RecordMemory
   /** The moves between log directories. */
   readonly moves: LogMoves
+  readonly compactions: RequestedCompactions
 
   private constructor(
     { stores, unusable }: OpenedLogDirectories,
@@ -160,6 +162,13 @@ export class LogManager {
       scheduler,
       logs: () => this.#allLogs(),
       deleteSome: (log) => this.#deleteOldSegments(log),
+    })
+    this.compactions = new RequestedCompactions({
+      fs,
+      stores,
+      removals: this.#removals,
+      find: (topicPartition) => this.#logs.get(topicPartition),
+      startCleaner: () => this.cleaner.start(),
     })
     for (const store of stores) store.directory.onFailed((cause) => this.#onStoreFailed(store, cause))
   }

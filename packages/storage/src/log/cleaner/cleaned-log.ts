@@ -39,6 +39,7 @@ export class CleanedLog implements LogCompaction {
   #passConfig = { minCompactionLagMs: 0, deleteRetentionMs: 0 }
   #setAside: { readonly problem: string; readonly untilMs: number } | null = null
   #heldOffset: number | null = null
+  #requestedEndOffset = 0
   /** Of the compacted part. Null until a pass has read it. */
   #tombstones: TombstoneExpiry | null = null
   readonly #loadedMs: number
@@ -143,16 +144,26 @@ export class CleanedLog implements LogCompaction {
     return log.segments.active.baseOffset > log.recovery.recorded
   }
 
+  /** Makes the log due until it is compacted below `endOffset`, whatever its dirty ratio. A restart forgets this. */
+  request(endOffset: number): void {
+    this.#requestedEndOffset = Math.max(this.#requestedEndOffset, Math.min(endOffset, this.#log.highWatermark))
+  }
+
   /**
-   * Rolls an active segment that has exceeded `max.compaction.lag.ms`, because no append may come to roll it. Returns
-   * true if overdue records are waiting for a recovery point checkpoint.
+   * Rolls an active segment that has requested records or has exceeded `max.compaction.lag.ms`, because no append may
+   * come to roll it. Returns true if such records are waiting for a recovery point checkpoint.
    */
   sealOverdue(): boolean {
     const log = this.#log
-    if (this.delayMs() === 0 || !log.ports.logDirectory.space.hasSpareRoom) return false
+    const requested = Math.min(this.#requestedEndOffset, log.logEndOffset)
+    const isRequested =
+      requested > (this.cleanedEndOffset ?? 0) && log.corruption === null && log.unavailable() === null
+    if ((!isRequested && this.delayMs() === 0) || !log.ports.logDirectory.space.hasSpareRoom) return false
     log.guarded(() => {
-      const isOverdue = overdueMsOf([log.segments.active], log.config, expiryTimeMs(log.ports.scheduler)) > 0
-      if (isOverdue && log.writer.write()) rollSegment(log, log.logEndOffset)
+      const { active } = log.segments
+      const isDue =
+        active.baseOffset < requested || overdueMsOf([active], log.config, expiryTimeMs(log.ports.scheduler)) > 0
+      if (isDue && log.writer.write()) rollSegment(log, log.logEndOffset)
     })
     return log.segments.active.baseOffset > log.recovery.recorded
   }
@@ -183,6 +194,7 @@ export class CleanedLog implements LogCompaction {
       // Batches above the recovery point are not compacted, because recovery validates them in their original form.
       stableEndOffset: Math.min(log.lastStableOffset, log.recovery.recorded, log.pins.lowest('stableOffset')),
       cleanedEndOffset: log.compaction.cleanedEndOffset,
+      requestedEndOffset: this.#requestedEndOffset,
       hasRemovableTombstones:
         this.#tombstones === null
           ? nowMs >= this.#loadedMs + TOMBSTONE_SEARCH_DELAY_MS

@@ -32,6 +32,10 @@ export interface JournalFile {
   readonly file: File
   /** The last frame that was written to it, or -1. */
   lastFrame: number
+  /** The first frame of its latest use. */
+  firstFrame: number
+  /** The oldest frame of which it may still have bytes, also stale ones. `oldestFrame <= firstFrame` */
+  oldestFrame: number
   /** The end of the frames of its latest use. It returns to `JOURNAL_ID_BYTES` when they are to be erased. */
   framesEnd: number
   /** The file has only zeros from here on. `JOURNAL_ID_BYTES <= framesEnd <= usedEnd <= fileBytes` */
@@ -99,6 +103,12 @@ export class JournalFiles {
     return this.#nextFrame
   }
 
+  /** No file has bytes of an earlier frame. */
+  get oldestFrame(): number {
+    const used = this.#all.filter(({ usedEnd }) => usedEnd > JOURNAL_ID_BYTES)
+    return used.reduce((oldest, { oldestFrame }) => Math.min(oldest, oldestFrame), this.#nextFrame)
+  }
+
   get sizeBytes(): number {
     return this.count * this.#size.fileBytes
   }
@@ -139,8 +149,9 @@ export class JournalFiles {
     assert(current !== null && frameBytes === this.#reservedBytes, 'a frame has the size of its reserved room')
     assert(current.framesEnd + frameBytes <= this.#size.fileBytes, 'a frame never extends its file')
     current.file.writevSync(this.#padded(frame, current.framesEnd, frameBytes), current.framesEnd)
+    if (current.framesEnd === JOURNAL_ID_BYTES) current.firstFrame = this.#nextFrame
     current.framesEnd += frameBytes
-    current.usedEnd = Math.max(current.usedEnd, current.framesEnd)
+    setUsedEnd(current, Math.max(current.usedEnd, current.framesEnd))
     current.lastFrame = this.#nextFrame++
     this.#reservedBytes = 0
     if (this.#isLeaving) this.#leaveCurrent()
@@ -192,7 +203,14 @@ export class JournalFiles {
       file?.close()
       throw error
     }
-    const created = { file, lastFrame: -1, framesEnd: JOURNAL_ID_BYTES, usedEnd: JOURNAL_ID_BYTES }
+    const created = {
+      file,
+      firstFrame: 0,
+      oldestFrame: 0,
+      lastFrame: -1,
+      framesEnd: JOURNAL_ID_BYTES,
+      usedEnd: JOURNAL_ID_BYTES,
+    }
     this.#all.push(created)
     return created
   }
@@ -250,7 +268,12 @@ export class JournalFiles {
 function eraseFrom(one: JournalFile, position: number): void {
   assert(one.framesEnd <= position && position <= one.usedEnd, 'only stale bytes are erased')
   writeZeros(one.file, position, one.usedEnd)
+  setUsedEnd(one, position)
+}
+
+function setUsedEnd(one: JournalFile, position: number): void {
   one.usedEnd = position
+  if (position === one.framesEnd) one.oldestFrame = one.firstFrame
 }
 
 function writeZeros(file: File, start: number, end: number): void {

@@ -110,6 +110,11 @@ export class Journal implements WriterJournal, SyncedLog {
     return { sizeBytes: this.#space.files.sizeBytes, ...this.#counts }
   }
 
+  /** The files may have bytes of the frames from `oldest` to before `next`. */
+  get frames(): { readonly oldest: number; readonly next: number } {
+    return { oldest: this.#space.files.oldestFrame, next: this.#space.files.nextFrame }
+  }
+
   append(log: LogAddress, run: StagedRun, writer: JournaledWriter): boolean {
     const space = this.#space
     if (this.#isSoleWriter(writer) || run.sizeBytes > this.#options.writeBytesMax) return false

@@ -26,6 +26,8 @@ export interface CleanableLog {
   readonly stableEndOffset: number
   /** The offset up to which the log is compacted, or null if unknown. */
   readonly cleanedEndOffset: number | null
+  /** An operator waits for the compaction of the records below this offset. */
+  readonly requestedEndOffset?: number
   /** True if the compacted part may have tombstones that can be removed now. */
   readonly hasRemovableTombstones: boolean
 }
@@ -97,7 +99,8 @@ function dirtyRange(log: CleanableLog, limits: CleaningLimits, nowMs: number): C
     endOffset,
     dirtyRatio,
     overdueMs,
-    isDue: overdueMs > 0 || dirtyRatio > limits.minCleanableDirtyRatio,
+    isDue:
+      overdueMs > 0 || dirtyRatio > limits.minCleanableDirtyRatio || firstDirtyOffset < (log.requestedEndOffset ?? 0),
   }
 }
 
