@@ -15,7 +15,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, () => Promise<AddC
   },
   'Produce and consume:': {
     produce: async () => (await import('./commands/produce.ts')).addProduceCommand,
-    consume: async () => (await import('./commands/consume.ts')).addConsumeCommand,
+    consume: async () => (await import('./commands/consume/index.ts')).addConsumeCommand,
   },
   'Manage a cluster:': {
     apply: async () => (await import('./commands/apply.ts')).addApplyCommand,

@@ -1,5 +1,5 @@
 import type { ConsumerRecord } from '@kavka/client'
-import { formatterOf } from '../output/record-format.ts'
+import { jsonLineOf } from '@kavka/records'
 import { InvalidInput, recordParser } from './record-input.ts'
 import type { InputOptions } from './record-input.ts'
 
@@ -10,7 +10,7 @@ test.each([null, Buffer.alloc(0), Buffer.from([0xff, 0, 10]), Buffer.from('\uFEF
   'JSON output is read back exactly: %j',
   (bytes) => {
     const fields = { partition: 1, timestamp: 5, key: bytes, value: bytes, headers: [{ key: 'h', value: bytes }] }
-    const line = formatterOf('json')({ ...fields, topic: 'source', offset: 9 } as unknown as ConsumerRecord)
+    const line = Buffer.from(jsonLineOf({ ...fields, topic: 'source', offset: 9 } as unknown as ConsumerRecord))
     expect(parse(line)).toEqual({ ...fields, topic: 'copy' })
   },
 )

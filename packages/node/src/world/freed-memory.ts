@@ -3,8 +3,7 @@
  * that heap only from its end. A node would therefore keep the resident size of its largest burst, such as the catch-up
  * of a follower, and a container would count it against its limit.
  */
-import type * as Ffi from 'node:ffi'
-import { every } from '@kavka/kernel'
+import { every, loadFfi } from '@kavka/kernel'
 import type { Scheduler, TimerHandle } from '@kavka/kernel'
 
 /** A trim blocks the event loop for about 0.2 ms per returned MB. */
@@ -22,16 +21,5 @@ export function returnFreedMemory(scheduler: Scheduler): TimerHandle | null {
     return every(scheduler, TRIM_MS, () => void functions.malloc_trim(0n))
   } catch {
     return null
-  }
-}
-
-/** The module's ExperimentalWarning would break the JSON log. */
-function loadFfi(): typeof Ffi | undefined {
-  const original = Object.getOwnPropertyDescriptor(process, 'emitWarning')!
-  process.emitWarning = () => {}
-  try {
-    return process.getBuiltinModule('node:ffi')
-  } finally {
-    Object.defineProperty(process, 'emitWarning', original)
   }
 }

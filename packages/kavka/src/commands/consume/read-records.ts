@@ -2,10 +2,13 @@ import type { Consumer, ConsumerRecord, Position, Restart } from '@kavka/client'
 import { chosenPartitions, existingTopics } from '@kavka/operations'
 import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
-import { warnOnce } from '../session/warn-once.ts'
-import { offsetsOf, parsePosition } from './positions.ts'
+import { warnOnce } from '../../session/warn-once.ts'
+import { offsetsOf, parsePosition } from '../positions.ts'
+import { OpenTransactions } from './open-transactions.ts'
 import { PrintedRecords, READER_EXIT_MS } from './printed-records.ts'
-import { matchingTopics, topicPattern } from './topic/topic-pattern.ts'
+import type { RecordOutput } from './record-outputs.ts'
+import type { Selection } from './record-selection.ts'
+import { matchingTopics, topicPattern } from '../topic/topic-pattern.ts'
 
 export interface ReadOptions {
   readonly topics: readonly string[]
@@ -21,8 +24,8 @@ export interface ReadOptions {
   readonly num: number
   /** Stop at the end offsets that the partitions had when reading began. */
   readonly end?: true
-  /** The output goes to another process. */
-  readonly isPiped: boolean
+  /** The records that are printed, and that `num` counts. */
+  readonly select: Selection
   readonly signal: AbortSignal
   /** Called once the partitions and start positions are set. After that, the caller stops reading with `wakeup`. */
   readonly begun: () => void
@@ -30,15 +33,8 @@ export interface ReadOptions {
 
 const POLL_MS = 1_000
 
-/**
- * Passes records to `print` until the limit is reached or the output is closed. With a group, commits the printed
- * records.
- */
-export async function readRecords(
-  consumer: Consumer,
-  options: ReadOptions,
-  print: (records: readonly ConsumerRecord[]) => Promise<boolean>,
-): Promise<void> {
+/** Writes records until the limit is reached or the output is closed. With a group, commits those that were taken. */
+export async function readRecords(consumer: Consumer, options: ReadOptions, output: RecordOutput): Promise<void> {
   const { client } = consumer
   const partitions = await partitionsOf(consumer, options)
   const nowMs = client.scheduler.wallMs()
@@ -61,30 +57,32 @@ export async function readRecords(
   options.begun()
   const isAtEnd = (): boolean => ends !== null && hasRead(consumer, ends)
   const hasGroup = options.group !== undefined
-  const printed = new PrintedRecords(
-    { confirmsReader: hasGroup && options.isPiped },
-    {
-      print,
-      commit: async () => {
-        if (hasGroup) await consumer.commit()
-      },
-      monotonicMs: () => client.scheduler.monotonicMs(),
-      pause: (delayMs) => client.pause(delayMs),
+  const printed = new PrintedRecords({
+    output,
+    commit: async () => {
+      if (hasGroup) await consumer.commit()
     },
-  )
+    monotonicMs: () => client.scheduler.monotonicMs(),
+    pause: (delayMs) => client.pause(delayMs),
+  })
+  const transactions = new OpenTransactions(consumer, partitions)
   let hasRecords = false
-  for (let left = options.num; left > 0 && !options.signal.aborted && !isAtEnd();) {
+  let left = options.num
+  while (left > 0 && !options.signal.aborted && !isAtEnd()) {
     const polled = await consumer.poll(printed.isHolding ? READER_EXIT_MS : POLL_MS)
-    const records =
-      options.until === undefined ? polled : polled.filter((one) => one.offset < ends!.get(topicPartitionName(one))!)
-    seekBack(consumer, records.slice(left))
-    if (!(await (records.length === 0 ? printed.flush() : printed.add(records.slice(0, left))))) return
-    hasRecords ||= records.length > 0
-    left -= records.length
+    const isBeforeEnd = (record: ConsumerRecord): boolean => record.offset < ends!.get(topicPartitionName(record))!
+    const selected = await options.select(options.until === undefined ? polled : polled.filter(isBeforeEnd))
+    seekBack(consumer, selected.slice(left))
+    const wanted = selected.length > left ? selected.slice(0, left) : selected
+    if (!(await (polled.length === 0 ? printed.flush() : printed.add(wanted)))) return
+    if (polled.length === 0) await transactions.reportLasting()
+    hasRecords ||= polled.length > 0
+    left -= wanted.length
   }
   if (!(await printed.flush())) return
   // Commit the start position even if nothing was read, so that the next member resumes there.
   if (hasGroup && !hasRecords) await consumer.commit()
+  if (left > 0 && !options.signal.aborted && ends !== null) await transactions.reportAt(ends)
 }
 
 async function partitionsOf(

@@ -1,5 +1,12 @@
 import type { ConsumerRecord } from '@kavka/client'
-import { formatterOf } from './record-format.ts'
+import { RecordPrinter } from './record-printer.ts'
+
+function formatterOf(template: string | null, nullText?: string): (record: ConsumerRecord) => Buffer {
+  if (template === 'json') return (one) => RecordPrinter.ofJsonLines().print([one])
+  const printer = RecordPrinter.ofTemplate(template, nullText)
+  if (!printer.ok) throw new Error(printer.error)
+  return (one) => printer.value.print([one])
+}
 
 const record: ConsumerRecord = {
   topic: 'orders',
@@ -55,4 +62,11 @@ test('the null text distinguishes null from empty', () => {
   expect(formatterOf('%k|%v|%h', '<null>')(tombstone).toString()).toBe('|<null>|h=<null>\n')
   expect(formatterOf(null, '<null>')(tombstone).toString()).toBe('\t<null>\n')
   expect(formatterOf(null)(tombstone).toString()).toBe('\t\n')
+})
+
+test('output that outgrows the buffer keeps all bytes and characters', () => {
+  const printer = RecordPrinter.ofTemplate('%t€%v')
+  const records = Array.from({ length: 50 }, (_, index) => ({ ...record, value: Buffer.alloc(9_000, 65 + index) }))
+  const expected = records.map(({ value }) => `orders€${value.toString()}\n`).join('')
+  expect(printer.ok && printer.value.print(records).toString()).toBe(expected)
 })

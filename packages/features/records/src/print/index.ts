@@ -1,0 +1,1 @@
+export { RecordPrinter } from './record-printer.ts'
