@@ -2,6 +2,7 @@
 import { BrokerError } from '@kavka/client'
 import type { RouteContext } from '@kavka/http'
 import { ErrorCode } from '@kavka/protocol'
+import { TombstoneRouter } from '@kavka/records'
 import { partitionsOf, rejectInternalTopic, WRITE_TIMEOUT } from '../admin/partitions.ts'
 import { withoutSchemaHeader } from '@kavka/records'
 import type { ConsoleNode } from '../console-node.ts'
@@ -39,10 +40,19 @@ export async function produce(
     return encodeWithSchema(access, part, payload)
   }
   const [key, value] = [await encode('key'), await encode('value')]
+  const isUnplacedTombstone = key !== null && value === null && partition === undefined
+  const router = isUnplacedTombstone ? await TombstoneRouter.open(context.openClient(), topic, [key], context) : null
+  const targets = router?.partitionsOf(key!) ?? [partition]
   try {
-    const record = { topic, key, value, headers, ...(partition === undefined ? {} : { partition }) }
-    const written = await context.openProducer(PRODUCER_PROPERTIES).send(record)
-    return { partition: written.partition, offset: written.offset }
+    const producer = context.openProducer(PRODUCER_PROPERTIES)
+    const positions = await Promise.all(
+      targets.map(async (target) => {
+        const record = { topic, key, value, headers, ...(target === undefined ? {} : { partition: target }) }
+        const written = await producer.send(record)
+        return { partition: written.partition, offset: written.offset }
+      }),
+    )
+    return { ...positions[0]!, ...(positions.length > 1 && { positions }) }
   } catch (error) {
     if (!(error instanceof BrokerError) || error.code !== ErrorCode.MESSAGE_TOO_LARGE) throw error
     const size = `key and value of ${(key?.length ?? 0) + (value?.length ?? 0)} bytes`

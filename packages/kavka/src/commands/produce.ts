@@ -5,6 +5,7 @@ import { Option } from 'commander'
 import type { Command } from 'commander'
 import { Producer } from '@kavka/client'
 import type { ClientProperties, KafkaClient } from '@kavka/client'
+import { TombstoneRouter } from '@kavka/records'
 import type { EncodeOptions } from '../registry/record-codecs.ts'
 import { appended, clientCommand, wholeNumber } from '../session/client-options.ts'
 import { clientPropertiesOf } from '../session/client-properties.ts'
@@ -15,7 +16,7 @@ import { RETRY_NOTICES } from '../session/retry-notices.ts'
 import { UsageError } from '../usage-error.ts'
 import { checkDestination, createIfMissing } from './produce/destination.ts'
 import { lineConverter } from './produce/line-records.ts'
-import type { Transform } from './produce/line-records.ts'
+import type { LineConverter, Transform } from './produce/line-records.ts'
 import { writeAll } from './produce/line-writer.ts'
 import type { Input } from './produce/line-writer.ts'
 import { jsonOf, produceError, textOf } from './produce/report.ts'
@@ -84,7 +85,9 @@ export function addProduceCommand(program: Command): void {
         const partitionCount = (): number | null => producer.client.cluster.topic(topic)?.partitions.length ?? null
         const input = files.length > 0 ? { values: files } : await inputOf(producer.client, topic, values, options)
         const convert = lineConverter(options, { topic, partitionCount, transform })
-        const outcome = await writeAll(producer, topic, input, convert)
+        const keys = options.tombstone === true && 'values' in input ? keysOf(input.values, convert) : null
+        const openRouter = () => TombstoneRouter.open(producer.client, topic, keys)
+        const outcome = await writeAll(producer, topic, input, convert, openRouter)
         if (outcome.failure !== null) throw produceError(topic, outcome, outcome.failure)
         const { written } = outcome
         process.stdout.write(
@@ -157,6 +160,13 @@ async function inputOf(
   if (values.length > 0) return { values: values.map((value) => Buffer.from(value)) }
   if (options.tombstone === true && options.key !== undefined) return { values: [Buffer.from(options.key)] }
   return options.raw === true ? { values: [await buffer(process.stdin)] } : { chunks: standardInput }
+}
+
+function keysOf(tombstones: readonly Buffer[], convert: LineConverter): Buffer[] {
+  return tombstones.flatMap((text) => {
+    const record = convert(text, 0, text.length)
+    return record instanceof InvalidInput || !record?.key ? [] : record.key.subarray(record.keyStart, record.keyEnd)
+  })
 }
 
 function standardInput(): AsyncIterable<Buffer> {

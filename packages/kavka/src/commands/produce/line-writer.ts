@@ -1,6 +1,9 @@
 /** Sends the input of `kavka produce`, and stops at the first failure. */
-import type { Producer, RecordStream, StreamBatch } from '@kavka/client'
+import { ClientError } from '@kavka/client'
+import type { RecordSlice, Producer, RecordStream, StreamBatch } from '@kavka/client'
 import { LineCursor, recordTextOf, TextEncodingError } from '@kavka/kernel'
+import type { TombstoneRouter } from '@kavka/records'
+import { warnOnce } from '../../session/warn-once.ts'
 import { InvalidInput } from '../record-input.ts'
 import type { LineConverter } from './line-records.ts'
 
@@ -18,15 +21,19 @@ export interface Outcome {
 /** Each value is one record, whatever it contains. Chunks are split into lines, and are read on demand. */
 export type Input = { readonly values: readonly Buffer[] } | { readonly chunks: () => AsyncIterable<Uint8Array> }
 
+/** Called at the first tombstone that has no partition. */
+export type OpenRouter = () => Promise<TombstoneRouter | null>
+
 export async function writeAll(
   producer: Producer,
   topic: string,
   input: Input,
   convert: LineConverter,
+  openRouter: OpenRouter,
 ): Promise<Outcome> {
   const outcome: Outcome = { written: new Map(), records: 0, failure: null }
   const stream = await producer.openStream(topic, (batch) => note(outcome, batch))
-  const writer = new LineWriter(stream, convert, outcome)
+  const writer = new LineWriter(stream, convert, outcome, openRouter)
   await ('values' in input ? writer.writeValues(input.values) : writer.writeLines(input.chunks()))
   await producer.flush()
   return outcome
@@ -49,8 +56,13 @@ class LineWriter {
   readonly #stream: RecordStream
   readonly #convert: LineConverter
   readonly #outcome: Outcome
+  readonly #openRouter: OpenRouter
+  #router: TombstoneRouter | null | undefined
+  /** The first tombstone, which waits for the router. */
+  #waiting: RecordSlice | null = null
 
-  constructor(stream: RecordStream, convert: LineConverter, outcome: Outcome) {
+  constructor(stream: RecordStream, convert: LineConverter, outcome: Outcome, openRouter: OpenRouter) {
+    this.#openRouter = openRouter
     this.#stream = stream
     this.#convert = convert
     this.#outcome = outcome
@@ -61,6 +73,7 @@ class LineWriter {
       if (this.#stream.isFull) await this.#stream.room()
       if (this.#outcome.failure !== null) return
       this.#write(value, 0, value.length)
+      if (this.#waiting !== null) await this.#resume()
     }
   }
 
@@ -69,21 +82,34 @@ class LineWriter {
     try {
       for await (const chunk of recordTextOf(chunks, 'the input')) {
         lines.push(chunk)
-        while (this.#writeUntilFull(lines)) await this.#stream.room()
+        while (this.#writeUntilFull(lines)) await this.#resume()
         if (this.#outcome.failure !== null) return
       }
       lines.finish()
-      while (this.#writeUntilFull(lines)) await this.#stream.room()
+      while (this.#writeUntilFull(lines)) await this.#resume()
     } catch (error) {
       if (!(error instanceof TextEncodingError || error instanceof InvalidInput)) throw error
       this.#outcome.failure ??= { record: ++this.#outcome.records, error: new InvalidInput(error.message) }
     }
   }
 
-  /** Returns true if it must be called again when the stream has room. */
+  async #resume(): Promise<void> {
+    const tombstone = this.#waiting
+    if (tombstone === null) return this.#stream.room()
+    this.#waiting = null
+    try {
+      this.#router = await this.#openRouter()
+      this.#writeTombstone(tombstone)
+    } catch (error) {
+      if (!(error instanceof ClientError)) throw error
+      this.#outcome.failure ??= { record: ++this.#outcome.records, error }
+    }
+  }
+
+  /** Returns true if it must be called again after `#resume`. */
   #writeUntilFull(lines: LineCursor): boolean {
     while (this.#outcome.failure === null) {
-      if (this.#stream.isFull) return true
+      if (this.#stream.isFull || this.#waiting !== null) return true
       if (!lines.next()) break
       this.#write(lines.bytes, lines.start, lines.end)
     }
@@ -93,8 +119,28 @@ class LineWriter {
   #write(bytes: Buffer, start: number, end: number): void {
     const converted = this.#convert(bytes, start, end)
     if (converted === null) return
+    if (converted instanceof InvalidInput) this.#outcome.failure = { record: ++this.#outcome.records, error: converted }
+    else if (converted.value !== null || converted.key === null || converted.partition !== undefined)
+      this.#send(converted)
+    else if (this.#router === undefined) this.#waiting = converted
+    else this.#writeTombstone(converted)
+  }
+
+  #writeTombstone(tombstone: RecordSlice): void {
+    if (!this.#router) return this.#send(tombstone)
+    const key = tombstone.key!.subarray(tombstone.keyStart, tombstone.keyEnd)
+    if (!this.#router.mayHold(key))
+      warnOnce(`no record has the key ${key.toString()}, so its tombstone deletes nothing`)
+    for (const partition of this.#router.partitionsOf(key)) {
+      tombstone.partition = partition
+      this.#send(tombstone)
+    }
+    tombstone.partition = undefined
+  }
+
+  #send(slice: RecordSlice): void {
     const record = ++this.#outcome.records
-    const error = converted instanceof InvalidInput ? converted : this.#stream.write(converted, record)
-    if (error !== null) this.#outcome.failure = { record, error }
+    const error = this.#stream.write(slice, record)
+    if (error !== null) this.#outcome.failure ??= { record, error }
   }
 }

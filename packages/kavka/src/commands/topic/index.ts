@@ -4,6 +4,7 @@ import { addAlterTopicCommand } from './alter.ts'
 import { addCreateTopicCommand } from './create.ts'
 import { addDeleteTopicCommand } from './delete.ts'
 import { addDescribeTopicCommand } from './describe.ts'
+import { addEraseKeysCommand } from './erase/index.ts'
 import { addExportTopicCommand } from './export.ts'
 import { addCopyTopicCommand, addImportTopicCommand } from './import.ts'
 import { addListTopicsCommand } from './list.ts'
@@ -23,6 +24,7 @@ export function addTopicCommands(program: Command): void {
   addExportTopicCommand(topic)
   addImportTopicCommand(topic)
   addCopyTopicCommand(topic)
+  addEraseKeysCommand(topic)
   addDeleteTopicCommand(topic)
   addTrashCommand(topic)
   addRestoreTopicCommand(topic)

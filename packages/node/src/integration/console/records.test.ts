@@ -148,6 +148,17 @@ test('a tiered topic is readable when its records are only in the bucket', async
   await expectReadable(admin, 'tiered', () => admin.send('POST', '/topics/tiered/records', { value: 'new' }))
 })
 
+test('a tombstone without a partition goes to each partition that holds its key', async () => {
+  await createTopics(kafka, [
+    { name: 'customers', numPartitions: 4, configs: [{ name: 'cleanup.policy', value: 'compact' }] },
+  ])
+  const producer = producerOf(properties)
+  for (const partition of [1, 3])
+    await producer.send({ topic: 'customers', partition, key: Buffer.from('alice'), value: Buffer.from('address') })
+  const { positions } = await admin.post<Api.ProducedRecord>('/topics/customers/records', { key: 'alice', value: null })
+  expect(positions!.map(({ partition }) => partition).toSorted((a, b) => a - b)).toEqual([1, 3])
+})
+
 test('aborted and pending records are hidden by default, and marked on request', async () => {
   await admin.send('POST', '/topics', { name: 'payments', partitions: 1 })
   const producer = producerOf({ ...properties, 'transactional.id': 'till' })
