@@ -28,6 +28,10 @@ export class BitnamiVariables {
     return this.names.length > 0 || Object.keys(this.#environment).some((variable) => variable.startsWith('KAFKA_CFG_'))
   }
 
+  get defineUsers(): boolean {
+    return this.names.some((name) => /^KAFKA_(CLIENT|BROKER|INTER_BROKER|CONTROLLER)_PASSWORD/.test(name))
+  }
+
   /** The script variables that are set. */
   get names(): readonly string[] {
     return Object.keys(this.#environment).filter((variable) => SCRIPT_VARIABLE.test(variable))

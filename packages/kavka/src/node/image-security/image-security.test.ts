@@ -118,3 +118,12 @@ test('a key that names a listener exactly is not moved to a listener with a simi
     null,
   ])
 })
+
+test("the JAAS file that Bitnami's image generates is not needed if variables define the users", () => {
+  const naming = (path: string) => ({ KAFKA_OPTS: `-Djava.security.auth.login.config=${path}` })
+  const generated = naming('/opt/bitnami/kafka/config/kafka_jaas.conf')
+  for (const option of [generated, naming('/opt/bitnami/kafka/conf/kafka_jaas.conf')])
+    expect(start({ ...USERS, ...option }).of('SASL_SSL', 'PLAIN').saslJaasConfig).toContain('user_ada="first"')
+  expect(() => start(generated)).toThrow('cannot read the JAAS file')
+  expect(() => start({ ...USERS, ...naming(join(root, 'own.conf')) })).toThrow('cannot read the JAAS file')
+})

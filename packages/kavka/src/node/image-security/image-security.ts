@@ -25,6 +25,9 @@ export function withImageSecurity(
   rejectTlsRestrictions(system, listeners)
   const mounted = withMountedSecrets(bitnami.removedFrom(given), join(root, SECRETS))
   const named = withListenerNamesRestored(mounted, listeners)
-  const { properties, warnings } = withJaasFile(named, listeners, system, bitnami.configFile('kafka_jaas.conf'))
+  const { properties, warnings } = withJaasFile(named, listeners, system, {
+    defaultPath: bitnami.configFile('kafka_jaas.conf'),
+    hasUserVariables: bitnami.defineUsers,
+  })
   return { properties: withBitnamiSasl(withBitnamiTls(properties, listeners, bitnami), listeners, bitnami), warnings }
 }

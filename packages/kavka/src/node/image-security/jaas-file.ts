@@ -11,6 +11,15 @@ export interface TranslatedProperties {
   readonly warnings: readonly string[]
 }
 
+interface JaasContext {
+  /** The file to read if no system property names one. */
+  readonly defaultPath: string | null
+  /** Whether Bitnami's variables define users. */
+  readonly hasUserVariables: boolean
+}
+
+/** The start script of Bitnami's image generates this file from its variables. */
+const GENERATED_BY_BITNAMI = /^(file:\/*)?\/opt\/bitnami\/kafka\/conf(ig)?\/kafka_jaas\.conf$/
 const JAAS_CONFIG = 'sasl.jaas.config'
 const SECTION = 'KafkaServer'
 
@@ -22,7 +31,7 @@ export function withJaasFile(
   given: ReadonlyMap<string, string>,
   listeners: readonly DeclaredListener[],
   system: ReadonlyMap<string, string>,
-  defaultPath: string | null,
+  { defaultPath, hasUserVariables }: JaasContext,
 ): TranslatedProperties {
   // Java reads a second `=` as "use only this file".
   const location = system.get('java.security.auth.login.config')?.replace(/^=/, '') ?? defaultPath
@@ -32,6 +41,8 @@ export function withJaasFile(
   try {
     text = readTextFile(location.startsWith('file:') ? fileURLToPath(location) : location)
   } catch (error) {
+    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT'
+    if (isMissing && hasUserVariables && GENERATED_BY_BITNAMI.test(location)) return { properties: given, warnings: [] }
     const problem = `cannot read the JAAS file ${location} (java.security.auth.login.config): ${(error as Error).message}`
     // Kafka does not open the file when the settings define the users.
     if (given.keys().some((key) => key.endsWith(JAAS_CONFIG))) return { properties: given, warnings: [problem] }
