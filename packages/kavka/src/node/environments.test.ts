@@ -103,3 +103,26 @@ test('older images and Kubernetes: an advertised host name only, and service var
   expect(inPod.node).toBe('3 broker+controller')
   expect(inPod.warnings).toHaveLength(1)
 })
+
+test.each([
+  [{ NODE_ID: '2' }, '2 broker+controller'],
+  [{ NODE_ID: '2', NODE_ROLE: 'controller', KAFKA_LISTENERS: 'CONTROLLER://:9093' }, '2 controller'],
+  [{ NODE_ID: '4', NODE_ROLE: 'broker', KAFKA_LISTENERS: 'PLAINTEXT://:9092' }, '4 broker'],
+  [{ NODE_ID: 'worker-7', NODE_ROLE: 'worker', KAFKA_BROKER_ID: '3' }, '3 broker+controller'],
+])('Debezium image: %j starts node %s', (variables, expected) => {
+  const shared = { KAFKA_CONTROLLER_QUORUM_VOTERS: THREE, KAFKA_LISTENERS: 'PLAINTEXT://:9092,CONTROLLER://:9093' }
+  const environment = { KAVKA_IMAGE: '1', ...shared, ...variables }
+  const { config } = readNodeSettings({ file: null, environment, overrides: [] })
+  expect(`${config.nodeId} ${config.processRoles.toSorted().join('+')}`).toBe(expected)
+})
+
+test("ZooKeeper's authorizers enable authorization, and other classes are rejected", () => {
+  const read = (name: string) =>
+    readNodeSettings({ file: null, environment: { KAFKA_AUTHORIZER_CLASS_NAME: name }, overrides: [] })
+  for (const name of ['kafka.security.authorizer.AclAuthorizer', 'kafka.security.auth.SimpleAclAuthorizer']) {
+    const { config, warnings } = read(name)
+    expect(config.authorizerClassName).toBe('org.apache.kafka.metadata.authorizer.StandardAuthorizer')
+    expect(warnings).toContainEqual(expect.stringContaining('ACLs in ZooKeeper are not read'))
+  }
+  expect(() => read('com.example.AclAuthorizer')).toThrow('Custom authorizer classes are not supported')
+})

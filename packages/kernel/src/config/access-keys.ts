@@ -1,7 +1,7 @@
 import { failure, success } from '../result.ts'
 import { boolean, key } from './config-key.ts'
 
-const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+export const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 
 /** Authorization settings. */
 export const accessKeys = {
@@ -17,8 +17,6 @@ export const accessKeys = {
     (text) => {
       const name = text.trim()
       if (name === '' || name === STANDARD_AUTHORIZER) return success(name)
-      if (name.endsWith('.AclAuthorizer') || name.endsWith('.SimpleAclAuthorizer'))
-        return failure('This authorizer stores ACLs in ZooKeeper and is not supported')
       return failure(
         'Custom authorizer classes are not supported, and ignoring this one would leave the cluster without authorization',
       )

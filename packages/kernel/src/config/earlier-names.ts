@@ -1,4 +1,5 @@
 /** Translates keys that older Kafka versions named differently, and keys that Kafka derives from other keys. */
+import { STANDARD_AUTHORIZER } from './access-keys.ts'
 import { DEFAULT_BIND_HOST } from './listeners.ts'
 
 /** The properties with derived values added, and notes for the operator about them. */
@@ -18,6 +19,7 @@ export function withCurrentNames(given: ReadonlyMap<string, string>): Completed 
   const notes: string[] = []
   fillInNodeId(properties)
   fillInAddresses(properties, notes)
+  replaceAuthorizer(properties, notes)
   const difference = properties.get(TIMESTAMP_DIFFERENCE)
   if (difference !== undefined) {
     for (const end of ['before', 'after']) properties.getOrInsert(`log.message.timestamp.${end}.max.ms`, difference)
@@ -27,6 +29,16 @@ export function withCurrentNames(given: ReadonlyMap<string, string>): Completed 
     )
   }
   return { properties, notes }
+}
+
+/** The authorizers of ZooKeeper clusters apply ACLs by the same rules. */
+function replaceAuthorizer(properties: Map<string, string>, notes: string[]): void {
+  const name = properties.get('authorizer.class.name')?.trim() ?? ''
+  if (!/^kafka\.security\.(authorizer\.|auth\.Simple)AclAuthorizer$/.test(name)) return
+  properties.set('authorizer.class.name', STANDARD_AUTHORIZER)
+  notes.push(
+    `${name} was removed from Kafka; using ${STANDARD_AUTHORIZER}. ACLs in ZooKeeper are not read: create them again`,
+  )
 }
 
 /** `broker.id` is an alias of `node.id`. With ZooKeeper, -1 requested a generated ID. */
@@ -43,7 +55,7 @@ function fillInAddresses(properties: Map<string, string>, notes: string[]): void
   for (const key of used) properties.delete(key)
   const isBound = properties.has('listeners')
   properties.getOrInsert('listeners', `PLAINTEXT://${host ?? DEFAULT_BIND_HOST}:${port ?? DEFAULT_PORT}`)
-  const advertised = advertisedHost ?? (advertisedPort === undefined || host === '' ? undefined : host)
+  const advertised = advertisedHost ?? (advertisedPort === undefined ? undefined : host)
   if (advertised !== undefined && !isBound) {
     properties.getOrInsert(
       'advertised.listeners',

@@ -41,7 +41,7 @@ export function propertyNameOfVariable(variable: string): string {
 
 /** The properties that the environment sets, by name; `CLUSTER_ID` becomes `kavka.cluster.id`. */
 export function propertiesOfEnvironment(environment: Environment): ReadonlyMap<string, string> {
-  const properties = new Map<string, string>()
+  const properties = new Map(propertiesOfDebezium(environment))
   for (const variable of variablesOfProperties(environment))
     properties.set(propertyNameOfVariable(variable), environment[variable]!)
   for (const variable of CLUSTER_ID_VARIABLES)
@@ -50,6 +50,17 @@ export function propertiesOfEnvironment(environment: Environment): ReadonlyMap<s
   if (controllers !== null && !properties.has('controller.quorum.voters'))
     properties.set('controller.quorum.voters', controllers)
   return properties
+}
+
+/** Debezium's image takes the ID and the roles from variables whose names other programs use too. */
+function propertiesOfDebezium(environment: Environment): readonly (readonly [string, string])[] {
+  const { NODE_ID: id, NODE_ROLE: role = 'combined', KAFKA_CONTROLLER_QUORUM_VOTERS: voters } = environment
+  const hasOwnId = variablesOfProperties(environment).some((name) => /^KAFKA_(CFG_)?(NODE|BROKER)_ID$/.test(name))
+  if (!environment['KAVKA_IMAGE'] || !id || !voters || hasOwnId) return []
+  return [
+    ['node.id', id],
+    ['process.roles', role === 'combined' ? 'broker,controller' : role],
+  ]
 }
 
 /** Names of the variables that set properties. */
