@@ -26,6 +26,7 @@ import { kafkajsSuite } from './kafkajs/suite.ts'
 import { kcatSuite } from './kcat/suite.ts'
 import { kubernetesSuite } from './kubernetes/suite.ts'
 import { layoutsSuite } from './layouts/suite.ts'
+import { listenersSuite } from './listeners/suite.ts'
 import { logDirectoriesSuite } from './log-directories/suite.ts'
 import { monitoringSuite } from './monitoring/suite.ts'
 import { prometheusSuite } from './prometheus/suite.ts'
@@ -48,6 +49,7 @@ const suites: readonly CompatSuite[] = [
   javaSuite,
   toolsSuite,
   layoutsSuite,
+  listenersSuite,
   kcatSuite,
   debianKafkaPythonSuite,
   newestKafkaPythonSuite,

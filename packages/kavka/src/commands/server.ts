@@ -1,7 +1,8 @@
 import { Option } from 'commander'
 import type { Command } from 'commander'
+import { withAdvertisedHost } from '../node/advertised-host.ts'
 import { applyAfterStart, applyOption } from '../node/apply-option.ts'
-import type { ApplyOptions } from '../node/apply-option.ts'
+import type { AfterStart, ApplyOptions } from '../node/apply-option.ts'
 import { refuseUnreachableNode } from '../node/default-listeners.ts'
 import { withLastingData } from '../node/lasting-data.ts'
 import { readNodeSettings } from '../node/node-settings.ts'
@@ -27,12 +28,22 @@ export function addServerCommand(program: Command): void {
     .action(async (file: string | undefined, options: ApplyOptions & { override: string[]; check?: true }) => {
       if (process.env[CHILD_VARIABLE] !== undefined && process.send !== undefined)
         return (await import('../processes/run-child.ts')).runChild()
-      const settings = withLastingData(
+      const given = withLastingData(
         readNodeSettings({ file: file ?? null, environment: process.env, overrides: options.override }),
       )
-      refuseUnreachableNode(settings.layout, settings.givenKeys)
-      const afterStart = await applyAfterStart(options, settings, 'server')
+      refuseUnreachableNode(given.layout, given.givenKeys)
+      const { settings, store } = await withAdvertisedHost(given)
+      const apply = await applyAfterStart(options, settings, 'server')
+      const afterStart: AfterStart | undefined =
+        store === null
+          ? apply
+          : async (node, signal) => {
+              store()
+              await apply?.(node, signal)
+            }
       if (options.check) return check(settings)
+      // A new node that stops while it waits for its quorum must not look like an upgraded one at its next start.
+      if (store !== null) process.once('exit', store)
       const { runNode, withNewClusterWarning } = await import('../node/run-node.ts')
       if (settings.config.kavkaProcesses === 1 && furtherDirectoriesOf(settings).length === 0)
         return runNode(withNewClusterWarning(settings), null, afterStart)

@@ -19,6 +19,7 @@ import { withImageSecurity } from './image-security/image-security.ts'
 import { nodeVariablesIn, overridden } from './left-over-variables.ts'
 import { checkDataPaths, clusterIdOnDisk, storedClusterId } from './data-paths.ts'
 import { readPropertiesFile, readSettingsFile } from './properties-files.ts'
+import { storedHostOf } from './stored-host.ts'
 
 /** The validated settings of a node and any warnings about them. */
 export interface LoadedNodeSettings extends NodeSettings {
@@ -87,7 +88,9 @@ export function settingsOf(
   if (!loaded.ok) throw configUsageError(loaded.error, file)
   const { config, explicit, warnings } = loaded.value
   const localHostName = hostname()
-  const layout = layoutOf(config, localHostName)
+  const plain = layoutOf(config, localHostName)
+  const stored = plain.ok ? storedHostOf(plain.value) : null
+  const layout = stored?.hostName === localHostName ? layoutOf(config, localHostName, stored.advertised) : plain
   if (!layout.ok) throw configUsageError(layout.error, file)
   const places = checkDataPaths(config)
   if (places.errors.length > 0) throw configUsageError(places.errors, file)

@@ -24,22 +24,41 @@ export interface QuorumVoter {
 
 export const LOOPBACK_HOST = /^(localhost|127\.[\d.]+|::1)$/i
 
-/** Parses `NAME://HOST:PORT`. The host is optional, and an IPv6 address is enclosed in brackets. */
+/** An IPv6 address may have a zone. As in Kafka, its brackets are optional. */
+const IPV6 = String.raw`[\da-f]*:[\da-f]*:[\da-f:.]*(?:%[\w.-]+)?`
+const HOST = String.raw`\[${IPV6}\]|${IPV6}|[\p{L}\w.-]+`
+const LISTENER = new RegExp(String.raw`^([\w.-]+)://(${HOST}|):(-?\d+)$`, 'iu')
+const VOTER = new RegExp(String.raw`^(\d+)@(?:[\w.-]+://)?(${HOST}):(\d+)$`, 'iu')
+
+/** Parses `NAME://HOST:PORT`. The host is optional. */
 export function parseListener(text: string): Result<ListenerAddress, string> {
-  const match = /^([A-Za-z0-9_.-]+):\/\/(\[[0-9a-fA-F:.%]+\]|[^:/\s]*):(-?\d+)$/.exec(text.trim())
-  if (match === null) return failure(`'${text}' must look like NAME://HOST:PORT`)
+  const match = LISTENER.exec(text.trim())
+  if (match === null) return failure(`'${text}' must look like NAME://HOST:PORT${placeholderHint(text)}`)
   const [, name, host, port] = match as unknown as [string, string, string, string]
   if (Number(port) < 0 || Number(port) > 65535) return failure(`'${text}' has a port outside 0 to 65535`)
-  return success({ name: name.toUpperCase(), host: host.replace(/^\[(.*)\]$/, '$1'), port: Number(port) })
+  return success({ name: name.toUpperCase(), host: hostOf(host), port: Number(port) })
 }
 
-/** Parses `ID@HOST:PORT`. Port 0 (any free port) is valid for a single controller. */
+/**
+ * Parses `ID@HOST:PORT`. As in Kafka, `NAME://` before the host is ignored. Port 0 (any free port) is valid for a
+ * single controller.
+ */
 export function parseVoter(text: string): Result<QuorumVoter, string> {
-  const match = /^(\d+)@(\[[0-9a-fA-F:.]+\]|[^:/\s]+):(\d+)$/.exec(text.trim())
-  if (match === null) return failure(`'${text}' must look like ID@HOST:PORT`)
+  const match = VOTER.exec(text.trim())
+  if (match === null) return failure(`'${text}' must look like ID@HOST:PORT${placeholderHint(text)}`)
   const [, id, host, port] = match as unknown as [string, string, string, string]
   if (Number(port) > 65535) return failure(`'${text}' has a port outside 1 to 65535`)
-  return success({ nodeId: Number(id), host: host.replace(/^\[(.*)\]$/, '$1'), port: Number(port) })
+  return success({ nodeId: Number(id), host: hostOf(host), port: Number(port) })
+}
+
+/** Removes the brackets, and gives the IPv6 wildcard address a single spelling. */
+function hostOf(text: string): string {
+  const host = text.replace(/^\[(.*)\]$/, '$1')
+  return host.includes(':') && /^[0:]+$/.test(host) ? '::' : host
+}
+
+function placeholderHint(text: string): string {
+  return /[${]/.test(text) ? '. Replace the placeholder with its value, because no start script expands it' : ''
 }
 
 export interface HostAndPort {
@@ -49,7 +68,7 @@ export interface HostAndPort {
 
 /** Parses `HOST:PORT`. As in Kafka, a leading `NAME://` is ignored. Returns null for other text. */
 export function parseAddress(text: string): HostAndPort | null {
-  const parsed = parseVoter(`0@${text.trim().replace(/^\w+:\/\//, '')}`)
+  const parsed = parseVoter(`0@${text.trim()}`)
   return parsed.ok ? { host: parsed.value.host, port: parsed.value.port } : null
 }
 

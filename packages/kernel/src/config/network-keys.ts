@@ -9,13 +9,13 @@ export const networkKeys = {
     default: [DEFAULT_LISTENER],
     importance: 'HIGH',
     nonEmpty: true,
-    doc: 'The addresses that this node binds, as NAME://HOST:PORT. An empty host or 0.0.0.0 binds all interfaces. Port 0 selects a free port.',
+    doc: 'The addresses that this node binds, as NAME://HOST:PORT. An empty host or [::] binds all interfaces, and 0.0.0.0 their IPv4 addresses. Port 0 selects a free port.',
   }),
   advertisedListeners: list('advertised.listeners', {
     default: [],
     nonEmpty: true,
     importance: 'HIGH',
-    doc: 'The addresses that clients and other brokers connect to, if they differ from listeners. 0.0.0.0 is not allowed.',
+    doc: 'The addresses that clients and other brokers connect to, if they differ from listeners. An empty host stands for the fully qualified host name. 0.0.0.0 is not allowed.',
   }),
   listenerSecurityProtocolMap: string('listener.security.protocol.map', {
     default: 'SASL_SSL:SASL_SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL',

@@ -52,8 +52,15 @@ export const UNKNOWN_CLUSTER_ID = ''
 const ANY_HOSTS = new Set(['', '0.0.0.0', '::'])
 const HTTP_PORTS_BELOW = 1000
 
-/** Derives the layout; every contradiction is reported with its key. */
-export function layoutOf(config: BrokerConfig, localHostName: string): Result<NodeLayout, readonly ConfigError[]> {
+/**
+ * Derives the layout; every contradiction is reported with its key. A listener advertises `defaultHost` if the settings
+ * name no host for it.
+ */
+export function layoutOf(
+  config: BrokerConfig,
+  localHostName: string,
+  defaultHost = localHostName,
+): Result<NodeLayout, readonly ConfigError[]> {
   const errors: ConfigError[] = []
   const report = (key: string, value: string | null, problem: string): void => {
     errors.push({ key, value, problem })
@@ -75,10 +82,11 @@ export function layoutOf(config: BrokerConfig, localHostName: string): Result<No
       advertised.find((one) => one.name === address.name),
       names,
       protocols.value,
-      localHostName,
+      defaultHost,
     ),
   )
   checkAdvertised(advertised, bound, names, report)
+  checkProtocols(config, listeners, protocols.value, report)
   checkRoles(config, listeners, interBrokerListener, voters, report)
   const dataDirectories = dataDirectoriesOf(config)
   const cordonProblem = problemOfCordons(config.cordonedLogDirs, dataDirectories)
@@ -196,15 +204,15 @@ function listenerLayout(
   advertised: ListenerAddress | undefined,
   controllers: readonly string[],
   protocols: ReadonlyMap<string, SecurityProtocol>,
-  localHostName: string,
+  defaultHost: string,
 ): ListenerLayout {
   const role = controllers.includes(address.name) ? 'controller' : 'broker'
-  const fallback = ANY_HOSTS.has(address.host) ? localHostName : address.host
+  const { host } = advertised ?? address
   return {
     name: address.name,
     bindHost: address.host,
     bindPort: address.port,
-    advertisedHost: advertised?.host ?? fallback,
+    advertisedHost: ANY_HOSTS.has(host) ? defaultHost : host,
     advertisedPort: advertised?.port ?? address.port,
     securityProtocol: protocols.get(address.name) ?? 'PLAINTEXT',
     role,
@@ -219,17 +227,42 @@ function checkAdvertised(
 ): void {
   for (const { name, host, port } of advertised) {
     const text = `${name}://${host}:${port}`
-    if (ANY_HOSTS.has(host)) {
+    if (host !== '' && ANY_HOSTS.has(host)) {
       report(
         'advertised.listeners',
         text,
-        `clients cannot connect to ${host === '' ? 'an empty host' : host}; use the host name or address that they use to reach this ` +
+        `clients cannot connect to ${host}; use the host name or address that they use to reach this ` +
           `host, for example ${name}://${bound.find((one) => one.name === name)?.host === '127.0.0.1' ? '127.0.0.1' : 'broker1.example.com'}:${port}`,
       )
     }
     if (!bound.some((one) => one.name === name) && !controllers.includes(name)) {
       report('advertised.listeners', text, `listeners does not define a listener named ${name}`)
     }
+  }
+}
+
+/**
+ * Kafka rejects every listener that the protocol map omits. Here such a listener uses PLAINTEXT, unless its name or an
+ * unused entry of the map shows that it was meant to be secured.
+ */
+function checkProtocols(
+  config: BrokerConfig,
+  listeners: readonly ListenerLayout[],
+  protocols: ReadonlyMap<string, SecurityProtocol>,
+  report: Report,
+): void {
+  const used = new Set([...listeners.map(({ name }) => name), ...controllerNames(config)])
+  const hasUnusedEntry = protocols
+    .entries()
+    .some(([name, protocol]) => protocol !== 'PLAINTEXT' && name !== protocol && !used.has(name))
+  for (const { name, role } of listeners) {
+    if (protocols.has(name) || role === 'controller' || name === 'PLAINTEXT') continue
+    if (hasUnusedEntry || /^(SSL|SASL_SSL|SASL_PLAINTEXT)$/.test(name))
+      report(
+        'listener.security.protocol.map',
+        config.listenerSecurityProtocolMap,
+        `no security protocol defined for listener ${name}. Add ${name}:PROTOCOL, with PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL`,
+      )
   }
 }
 

@@ -114,7 +114,9 @@ export function withQuorumAddresses(
 ): ListenerLayout[] {
   const own = layout.voters.find(({ nodeId }) => nodeId === config.nodeId)
   const isListed = own !== undefined && own.port !== 0 && (layout.voters.length > 1 || !isLoopbackHost(own.host))
-  const advertised = config.advertisedListeners.map(parseListener).flatMap((one) => (one.ok ? [one.value.name] : []))
+  const advertised = config.advertisedListeners
+    .map(parseListener)
+    .flatMap((one) => (one.ok && !ANY_HOSTS.has(one.value.host) ? [one.value.name] : []))
   const brokerHost = listeners.find(({ name }) => name === layout.interBrokerListener)?.advertisedHost
   return listeners.map((listener) => {
     if (listener.role !== 'controller') return listener
