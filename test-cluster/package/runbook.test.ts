@@ -52,3 +52,8 @@ test('every aggregation and match by job also keeps the namespace', () => {
   const groupings = read('deploy/helm/kavka/monitoring/alerts.yaml').match(/\b(?:by|on) \([^)]*\bjob\b[^)]*\)/g)!
   expect(groupings.filter((labels) => !labels.includes('namespace'))).toEqual([])
 })
+
+test("the Compose file's Prometheus has the relabeling rules of the chart", () => {
+  const rulesIn = (path: string): string[] | null => read(path).match(/- \{source_labels.*/g)
+  expect(rulesIn('deploy/prometheus/prometheus.yaml')).toEqual(rulesIn('deploy/helm/kavka/monitoring/relabeling.yaml'))
+})

@@ -159,6 +159,8 @@ metrics:
   serviceMonitor:
     enabled: false
     interval: 15s
+    # The label `job`. Default: the release name. Confluent's dashboards need kafka-broker.
+    job: ""
     # Applies with kavka.http.tls. By default, Prometheus verifies the certificate only with `security`.
     tlsConfig: {}
     #  serverName: kafka-kavka

@@ -8,7 +8,7 @@ tests:
       - series: kavka_log_directory_total_bytes{job="kavka", instance="a:8080", directory="/data"}
         values: 1000x60
       - series: kavka_log_directory_usable_bytes{job="kavka", instance="a:8080", directory="/data"}
-        values: 500-20x24 100x36
+        values: 500x20 100x40
       - series: kafka_log_logmanager_offlinelogdirectorycount{job="kavka", instance="a:8080"}
         values: 0x30 1x30
       - series: kavka_certificate_expiry_timestamp_seconds{job="kavka", instance="a:8080", listener="CLIENTS"}
@@ -50,7 +50,7 @@ tests:
           - exp_labels: {job: kavka, instance: "a:8080", directory: /data, severity: warning}
             exp_annotations:
               summary: Log directory /data of a:8080 has 10% free space
-              description: A full disk accepts no records. Lower retention.ms of the largest topics, enlarge the disk, or reassign partitions.
+              description: The disk is 85% full, or was predicted within the last hour to be full in 45 minutes. A full disk accepts no records. Lower retention.ms of the largest topics, enlarge the disk, or reassign partitions.
               runbook: docs/runbook.md#kafkadiskfillsup
       - {alertname: KafkaLogDirectoryFailed, eval_time: 29m, exp_alerts: []}
       - alertname: KafkaLogDirectoryFailed
@@ -392,7 +392,7 @@ tests:
           - exp_labels: {job: kavka, instance: "a:8080", directory: /data, severity: warning}
             exp_annotations:
               summary: Log directory /data of a:8080 has 10% free space
-              description: A full disk accepts no records. Lower retention.ms of the largest topics, enlarge the disk, or reassign partitions.
+              description: The disk is 85% full, or was predicted within the last hour to be full in 45 minutes. A full disk accepts no records. Lower retention.ms of the largest topics, enlarge the disk, or reassign partitions.
               runbook: docs/runbook.md#kafkadiskfillsup
 
   - name: the verdicts decide where they exist

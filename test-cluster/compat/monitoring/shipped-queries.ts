@@ -2,12 +2,13 @@
 import { readFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { JOB } from './kafka-dashboards.ts'
 
 const monitoring = fileURLToPath(new URL('../../../deploy/helm/kavka/monitoring/', import.meta.url))
 /** Substitutions for Grafana's dashboard variables. */
 const VARIABLES: ReadonlyArray<readonly [string, string]> = [
   ['$__rate_interval', '1m'],
-  ['$job', 'kavka'],
+  ['$job', JOB],
   ['$namespace', ''],
   ['$instance', '.*'],
   ['$topic', '.*'],

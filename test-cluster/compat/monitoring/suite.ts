@@ -21,6 +21,8 @@ import { installPrometheus, PROMETHEUS_VERSIONS, promtool } from '../prometheus/
 import type { PrometheusVersion } from '../prometheus/prometheus-programs.ts'
 import type { PrometheusServer } from '../prometheus/prometheus-server.ts'
 import { withEveryPrometheus } from '../prometheus/prometheus-server.ts'
+import { testDiskAlert } from './disk-alert.ts'
+import { expectationsOf, JOB, writeKnownLoad } from './kafka-dashboards.ts'
 import { alertsFile, queriesOfDashboards, seriesOfAlerts } from './shipped-queries.ts'
 
 const scrapeConfig = fileURLToPath(new URL('../../../deploy/prometheus/prometheus.yaml', import.meta.url))
@@ -71,13 +73,17 @@ export const monitoringSuite: CompatSuite = {
   install: () => Promise.resolve(PROMETHEUS_VERSIONS.forEach(installPrometheus)),
   checks: [
     {
-      name: 'every dashboard and alert query returns data; alerts fire when brokers are killed and resolve when they restart',
+      name: 'every query returns data, and the dashboards for Kafka show the load; alerts fire when brokers are killed and resolve when they restart',
       run: watchCluster,
     },
     {
       name: "the Compose file's Prometheus configuration is valid",
       run: () => Promise.resolve(void succeeded(promtool(3, ['check', 'config', '--syntax-only', scrapeConfig]))),
     },
+    ...PROMETHEUS_VERSIONS.map((version) => ({
+      name: `the disk alert predicts a full disk and does not flap (promtool ${version} test rules)`,
+      run: () => Promise.resolve(testDiskAlert(version)),
+    })),
     ...PROMETHEUS_VERSIONS.map((version) => ({
       name: `every alert fires on recorded series (promtool ${version} test rules)`,
       run: () => Promise.resolve(testRules(version)),
@@ -118,10 +124,12 @@ async function watchCluster(): Promise<void> {
       replicationFactor: 3,
       configs: { 'remote.storage.enable': 'true' },
     })
+    await writeKnownLoad(load, cluster.bootstrap, administratorFileOf(cluster))
     const consumer = startConsumer(cluster)
     try {
       await withEveryPrometheus(directory, configFor(cluster, directory), async (servers) => {
         await everyQueryAnswers(servers, load)
+        await kafkaDashboardsShowLoad(servers, load)
         await checkDeclared(cluster, ABSENT_WHILE_HEALTHY)
         await fires(servers, [])
         await shows(servers, 'Health verdict', 0)
@@ -155,7 +163,7 @@ async function linkTopic(source: ProcessCluster, cluster: ProcessCluster): Promi
   }
 }
 
-/** The configuration and the rules that `kavka secure` wrote, with shorter intervals. */
+/** The configuration and the rules that `kavka secure` wrote, with shorter intervals and another job name. */
 function configFor(cluster: ProcessCluster, directory: string): string {
   const security = join(cluster.directory, 'security')
   const rules = readFileSync(join(security, 'alerts.yaml'), 'utf8')
@@ -166,6 +174,7 @@ function configFor(cluster: ProcessCluster, directory: string): string {
   copyFileSync(join(security, 'authority.pem'), join(directory, 'authority.pem'))
   // The interval is also the scrape timeout, and a broker without a quorum waits 500 ms for the other nodes.
   return readFileSync(join(security, 'prometheus.yaml'), 'utf8')
+    .replace('job_name: kavka', `job_name: ${JOB}`)
     .replace(/evaluation_interval: \d+s/, 'evaluation_interval: 500ms')
     .replace(/scrape_interval: \d+s/, 'scrape_interval: 2s')
 }
@@ -197,6 +206,17 @@ async function everyQueryAnswers(servers: readonly PrometheusServer[], load: Wri
       // Provoke an error response for the panel that counts errors.
       await load.client.metadata(['unknown-topic'])
       return (await server.query(expression)).length > 0
+    })
+  }
+}
+
+async function kafkaDashboardsShowLoad(servers: readonly PrometheusServer[], load: WriteLoad): Promise<void> {
+  for (const expectation of expectationsOf(load)) {
+    await onEach(servers, expectation.query, async (server) => {
+      const values = (await server.query(expectation.query)).map(({ value }) => Number(value[1]))
+      const [min, max] = expectation.range()
+      if (values.length === 1 && values[0]! >= min && values[0]! <= max) return true
+      throw new Error(`expected one value from ${min} to ${max}, got [${values.join(', ')}]`)
     })
   }
 }

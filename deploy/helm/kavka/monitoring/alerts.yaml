@@ -1,4 +1,4 @@
-# Prometheus alert rules. The labels `namespace` (on Kubernetes) and `job` identify a cluster, so every aggregation and
+# Prometheus rules. The labels `namespace` (on Kubernetes) and `job` identify a cluster, so every aggregation and
 # match must keep both. The annotation `runbook` is a path in the Kavka checkout or npm package.
 # `npm run compat -- monitoring` and `npm run scenario -- alerts` test the rules against a real cluster.
 #
@@ -155,14 +155,26 @@ groups:
           description: Its disk has run out of bytes or inodes, so it accepts no records. Remove other programs' files from the disk, delete a topic or its records, lower its retention, or enlarge the disk.
           runbook: docs/runbook.md#kafkalogdirectoryfull
 
+      - record: kavka:log_directory_free:ratio
+        expr: min without (process) (label_replace(kavka_log_directory_usable_bytes / kavka_log_directory_total_bytes, "directory", "$1", "directory", "(.*)/broker_[0-9]+"))
+
+      # Retention frees space in steps. The lowest value of a quarter of an hour falls only if the data grows.
+      - record: kavka:log_directory_free:min15m
+        expr: min_over_time(kavka:log_directory_free:ratio[15m])
+
+      # Exists while the disk would be full within 45 minutes: at the rate of each of the last two periods of two
+      # minutes, which a single burst does not reach, or at the rate of the last quarter of an hour.
+      - record: kavka:log_directory_filling:ratio
+        expr: (kavka:log_directory_free:ratio < 45 / 2 * (kavka:log_directory_free:ratio offset 2m - kavka:log_directory_free:ratio) < 45 / 2 * (kavka:log_directory_free:min15m offset 4m - kavka:log_directory_free:ratio offset 2m)) or kavka:log_directory_free:min15m < 45 / 15 * (kavka:log_directory_free:min15m offset 15m - kavka:log_directory_free:min15m)
+
+      # A prediction holds for an hour, so that the alert does not resolve each time retention deletes segments.
       - alert: KafkaDiskFillsUp
-        expr: min without (process) (label_replace(kavka_log_directory_usable_bytes / kavka_log_directory_total_bytes, "directory", "$1", "directory", "(.*)/broker_[0-9]+")) < 0.15
-        for: 10m
+        expr: kavka:log_directory_free:ratio and (max_over_time(kavka:log_directory_free:ratio[10m]) < 0.15 or last_over_time(kavka:log_directory_filling:ratio[1h]))
         labels:
           severity: warning
         annotations:
           summary: "Log directory {{ $labels.directory }} of {{ $labels.instance }} has {{ $value | humanizePercentage }} free space"
-          description: A full disk accepts no records. Lower retention.ms of the largest topics, enlarge the disk, or reassign partitions.
+          description: The disk is 85% full, or was predicted within the last hour to be full in 45 minutes. A full disk accepts no records. Lower retention.ms of the largest topics, enlarge the disk, or reassign partitions.
           runbook: docs/runbook.md#kafkadiskfillsup
 
       - alert: KafkaCertificateExpires
@@ -488,3 +500,48 @@ groups:
           summary: "Cluster link {{ $labels.link }} of {{ $labels.job }} fails"
           description: The brokers cannot copy some records, topics, committed offsets, ACLs or quotas, or the source has received records since a promotion. `kavka link status` shows the errors.
           runbook: docs/runbook.md#kafkalinkfailing
+
+  # The metric names of Confluent's dashboards. Those select the job kafka-broker, so other jobs get no copies. Their
+  # sums over instances need series without pod labels.
+  - name: kavka-confluent-names
+    rules:
+      - record: kafka_server_brokertopicmetrics_bytesinpersec
+        expr: sum without (kubernetes_pod_name, pod) (kafka_server_brokertopicmetrics_bytesin_total{job="kafka-broker"})
+      - record: kafka_server_brokertopicmetrics_bytesoutpersec
+        expr: sum without (kubernetes_pod_name, pod) (kafka_server_brokertopicmetrics_bytesout_total{job="kafka-broker"})
+      - record: kafka_server_brokertopicmetrics_messagesinpersec
+        expr: sum without (kubernetes_pod_name, pod) (kafka_server_brokertopicmetrics_messagesin_total{job="kafka-broker"})
+      - record: kafka_server_brokertopicmetrics_totalproducerequestspersec
+        expr: sum without (kubernetes_pod_name, pod) (kafka_server_brokertopicmetrics_totalproducerequests_total{job="kafka-broker"})
+      - record: kafka_server_brokertopicmetrics_totalfetchrequestspersec
+        expr: sum without (kubernetes_pod_name, pod) (kafka_server_brokertopicmetrics_totalfetchrequests_total{job="kafka-broker"})
+      - record: kafka_network_requestmetrics_requestspersec
+        expr: sum without (kubernetes_pod_name, pod) (kafka_network_requestmetrics_requests_total{job="kafka-broker"})
+      - record: kafka_network_requestmetrics_errorspersec
+        expr: sum without (kubernetes_pod_name, pod) (kafka_network_requestmetrics_errors_total{job="kafka-broker"})
+      - record: kafka_server_replicamanager_isrshrinkspersec
+        expr: sum without (kubernetes_pod_name, pod) (kafka_server_replicamanager_isrshrinks_total{job="kafka-broker"})
+      - record: kafka_server_replicamanager_isrexpandspersec
+        expr: sum without (kubernetes_pod_name, pod) (kafka_server_replicamanager_isrexpands_total{job="kafka-broker"})
+      - record: kafka_controller_controllerstats_uncleanleaderelectionspersec
+        expr: sum without (kubernetes_pod_name, pod) (kafka_controller_controllerstats_uncleanleaderelections_total{job="kafka-broker"})
+      - record: kafka_server_fetchsessioncache_incrementalfetchsessionevictionspersec
+        expr: sum without (kubernetes_pod_name, pod) (kafka_server_fetchsessioncache_incrementalfetchsessionevictions_total{job="kafka-broker"})
+      - record: kafka_network_socketserver_networkprocessoravgidlepercent
+        expr: sum without (kubernetes_pod_name, pod) (kafka_network_socketserver_networkprocessoravgidle_percent{job="kafka-broker"})
+      - record: kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_oneminuterate
+        expr: sum without (kubernetes_pod_name, pod) (kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{job="kafka-broker"})
+      - record: kafka_server_socketservermetrics_connection_count
+        expr: sum without (kubernetes_pod_name, pod) (kafka_server_socket_server_metrics_connection_count{job="kafka-broker"})
+      - record: kafka_server_socketservermetrics_connections
+        expr: sum without (kubernetes_pod_name, pod) (kafka_server_socket_server_metrics_connections_software{job="kafka-broker"})
+      - record: kafka_server_socketservermetrics_connection_creation_rate
+        expr: rate(kafka_server_socket_server_metrics_connection_creation_total{job="kafka-broker"}[5m])
+      - record: kafka_server_socketservermetrics_connection_close_rate
+        expr: rate(kafka_server_socket_server_metrics_connection_close_total{job="kafka-broker"}[5m])
+      - record: kafka_controller_kafkacontroller_globaltopiccount
+        expr: kafka_controller_kafkacontroller_globaltopiccount{job="kafka-broker"}
+        labels: {job: kafka-controller}
+      - record: kafka_controller_kafkacontroller_globalpartitioncount
+        expr: kafka_controller_kafkacontroller_globalpartitioncount{job="kafka-broker"}
+        labels: {job: kafka-controller}

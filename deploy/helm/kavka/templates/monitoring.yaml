@@ -36,6 +36,13 @@ spec:
       # The default `instance` is the pod's IP address, which changes with every restart.
       relabelings:
         - {action: replace, sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}
+        {{- with .Values.metrics.serviceMonitor.job }}
+        - {action: replace, replacement: {{ quote . }}, targetLabel: job}
+        {{- end }}
+      metricRelabelings:
+        {{- range .Files.Get "monitoring/relabeling.yaml" | replace "source_labels" "sourceLabels" | replace "target_label" "targetLabel" | fromYamlArray }}
+        - {{ set . "action" "replace" | toJson }}
+        {{- end }}
 {{- end }}
 {{- if .Values.metrics.alerts.enabled }}
 ---

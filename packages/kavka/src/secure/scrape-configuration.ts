@@ -16,7 +16,7 @@ import type { User } from './secured-lines.ts'
 const SCRAPE_FILE = 'prometheus.yaml'
 const ALERTS_FILE = 'alerts.yaml'
 const SCRAPER = 'kavka-prometheus'
-const ALERTS = fileURLToPath(new URL('../../../../deploy/helm/kavka/monitoring/alerts.yaml', import.meta.url))
+const MONITORING = fileURLToPath(new URL('../../../../deploy/helm/kavka/monitoring', import.meta.url))
 
 /** Returns the credential of earlier runs, or a new one. During a transition, only the Prometheus file has it. */
 export function scraperOf(nodes: readonly NodeSettings[], security: string): User {
@@ -60,9 +60,11 @@ scrape_configs:
     basic_auth:
       username: ${scraper.name}
       password: ${JSON.stringify(scraper.password)}
+    metric_relabel_configs:
+${readTextFile(join(MONITORING, 'relabeling.yaml')).trimEnd().replaceAll(/^/gm, '      ')}
     static_configs:
 ${groups.join('')}`
   writeSecret(file, text, access)
-  writeFileSync(join(security, ALERTS_FILE), readTextFile(ALERTS))
+  writeFileSync(join(security, ALERTS_FILE), readTextFile(join(MONITORING, ALERTS_FILE)))
   return file
 }

@@ -83,7 +83,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: kavka-0.8.0
   annotations:
-    checksum/values: a70b50adc65d5d1dd630255a19cf92e0021e0ecb2157f603b3b55c3ca8cb9bfc
+    checksum/values: 444ba9d0bba1d06edc25c4ba85377399c62d3e911c8684ff1897850efa04af09
 data:
   controllers: "3"
   server.properties: |
@@ -2481,7 +2481,7 @@ spec:
             - {name: PROCESSES, value: "1"}
             - {name: REPLICATION_FACTOR, value: "3"}
             - {name: BROKERS, value: "shop-kavka-0.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-1.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-2.shop-kavka-nodes.streams.svc.cluster.local:9092"}
-            - {name: VALUES_CHECKSUM, value: "a70b50adc65d5d1dd630255a19cf92e0021e0ecb2157f603b3b55c3ca8cb9bfc"}
+            - {name: VALUES_CHECKSUM, value: "444ba9d0bba1d06edc25c4ba85377399c62d3e911c8684ff1897850efa04af09"}
           volumeMounts:
             - {name: scale, mountPath: /etc/kavka/scale}
             - {name: tmp, mountPath: /tmp}

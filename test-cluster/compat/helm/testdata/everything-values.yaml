@@ -27,7 +27,7 @@ external:
   nodePorts: [30001, 30002, 30003, 30004, 30005]
   annotations: {example.com/owner: shop}
 metrics:
-  serviceMonitor: {enabled: true, labels: {release: prometheus}}
+  serviceMonitor: {enabled: true, job: kafka-broker, labels: {release: prometheus}}
   alerts: {enabled: true, labels: {release: prometheus}}
   dashboards: {enabled: true}
 podAnnotations: {example.com/team: streams}

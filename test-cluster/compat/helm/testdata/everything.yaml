@@ -102,7 +102,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: kavka-0.8.0
   annotations:
-    checksum/values: a919dc8ab6d34eb006a6b5f759db225d61c9865ac06b86e6e901f7d26c5e0f07
+    checksum/values: 26cfa3f7a03da299c648786e74d20b4d1a14874a71d1237ebf11f30cdc7db98f
 data:
   controllers: "3"
   server.properties: |
@@ -1350,6 +1350,14 @@ spec:
       # The default `instance` is the pod's IP address, which changes with every restart.
       relabelings:
         - {action: replace, sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}
+        - {action: replace, replacement: "kafka-broker", targetLabel: job}
+      metricRelabelings:
+        - {"action":"replace","regex":"(?:kafka|process)_.+;(.+)","sourceLabels":["__name__","job"],"targetLabel":"strimzi_io_cluster"}
+        - {"action":"replace","regex":"(.+);(.+)","replacement":"${1}-${2}","sourceLabels":["strimzi_io_cluster","instance"],"targetLabel":"kubernetes_pod_name"}
+        - {"action":"replace","regex":"kafka_server_raftmetrics_.+;(.+)","replacement":"${1}-kafka","sourceLabels":["__name__","job"],"targetLabel":"strimzi_io_name"}
+        - {"action":"replace","regex":";(.+)","sourceLabels":["env","strimzi_io_cluster"],"targetLabel":"env"}
+        - {"action":"replace","regex":"kafka_server_replicafetchermanager_.+;(.+)","sourceLabels":["__name__","clientId"],"targetLabel":"clientid"}
+        - {"action":"replace","regex":"kafka_(?:topic_partition[a-z_]+|consumergroup_(?:current_offset|lag))//?(.+)","separator":"/","sourceLabels":["__name__","namespace","job"],"targetLabel":"instance"}
 ---
 # Source: kavka/templates/rollout.yaml
 apiVersion: v1
@@ -3014,7 +3022,7 @@ spec:
             - {name: PROCESSES, value: "2"}
             - {name: REPLICATION_FACTOR, value: "3"}
             - {name: BROKERS, value: "shop-kavka-0.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-1.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-2.shop-kavka-nodes.streams.svc.cluster.local:9092"}
-            - {name: VALUES_CHECKSUM, value: "a919dc8ab6d34eb006a6b5f759db225d61c9865ac06b86e6e901f7d26c5e0f07"}
+            - {name: VALUES_CHECKSUM, value: "26cfa3f7a03da299c648786e74d20b4d1a14874a71d1237ebf11f30cdc7db98f"}
             - {name: CLIENT_CONFIG, value: "/etc/kavka/secrets/kafka-client/client.properties"}
           volumeMounts:
             - {name: scale, mountPath: /etc/kavka/scale}
