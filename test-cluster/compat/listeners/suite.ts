@@ -13,7 +13,7 @@ const oracle = fileURLToPath(new URL('ListenerOracle.java', import.meta.url))
 /** Checks Kafka's column of the table. `listener-table.test.ts` checks Kavka's. */
 export const listenersSuite: CompatSuite = {
   name: 'listener rules of Apache Kafka',
-  pace: 'long',
+  pace: 'quick',
   hasOwnClusters: true,
   install: () => Promise.resolve(void kafkaClasspath()),
   checks: [{ name: 'Kafka accepts, rejects and advertises as the table says', run: () => Promise.resolve(compare()) }],
