@@ -17,7 +17,7 @@ import type { LoadedLog } from './recovery/loaded-log.ts'
 import { LogWriter } from './sync/log-writer.ts'
 import type { LogWriterPorts } from './sync/log-writer.ts'
 import type { ProducerSnapshots } from './producers/producer-snapshots.ts'
-import type { ProducerState } from './producers/producer-state.ts'
+import type { ProducerLimit, ProducerState } from './producers/producer-state.ts'
 import type { ReadCache } from './read/read-cache.ts'
 import type { ReadMemory } from './read/read-memory.ts'
 import type { ReadAhead } from './recovery/read-ahead.ts'
@@ -56,6 +56,7 @@ export interface DiskLogPorts extends LogWriterPorts {
   readonly readMemory: ReadMemory
   readonly readCache: ReadCache
   readonly readAhead: ReadAhead
+  readonly producerLimit: ProducerLimit
   readonly batchWorkers?: BatchWorkers | undefined
   /** Creates a segment object for an existing or new file. */
   readonly segment: (options: SegmentOptions) => Segment

@@ -29,6 +29,7 @@ import { LogTrash } from './log-trash.ts'
 import { createRecordMemory } from './record-memory.ts'
 import type { RecordMemory } from './record-memory.ts'
 import { startUpkeep } from './log-upkeep.ts'
+import { nodeProducerLimit } from './producer-bound.ts'
 import type { BatchWorkers } from '../log/batch-workers/batch-workers.ts'
 import { InlineCleaningRunner } from '../log/cleaner/cleaning-runner.ts'
 import type { CleaningRunner } from '../log/cleaner/cleaning-runner.ts'
@@ -125,7 +126,8 @@ export class LogManager {
     this.readCache = new ReadCache(options.readCache, { scheduler })
     this.#memory = createRecordMemory(options)
     const gate = new DeletionGate({ fs, files: this.#files, random, logger })
-    const shared = { ...this.#memory, files: this.#files, readCache: this.readCache }
+    const producerLimit = nodeProducerLimit(() => this.#logs.all().map(({ log }) => log), options.producersMax)
+    const shared = { ...this.#memory, files: this.#files, readCache: this.readCache, producerLimit }
     const ports = createLogPorts(options, stores, { ...shared, gate, fs, scheduler, logger, tickEnd, batchWorkers })
     this.#syncQueues = [...ports].flatMap(([{ journal }, { syncQueue }]) => [syncQueue, journal.syncQueue])
     this.moves = new LogMoves({

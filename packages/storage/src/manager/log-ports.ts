@@ -10,6 +10,7 @@ import { NameSyncs } from '../log/sync/background-sync.ts'
 import type { BatchWorkers } from '../log/batch-workers/batch-workers.ts'
 import { IndexMemory } from '../log/index/index-memory.ts'
 import type { DiskLogPorts } from '../log/log-state.ts'
+import type { ProducerLimit } from '../log/producers/producer-state.ts'
 import type { ReadCache } from '../log/read/read-cache.ts'
 import type { ReadMemory } from '../log/read/read-memory.ts'
 import { ReadAhead } from '../log/recovery/read-ahead.ts'
@@ -30,6 +31,7 @@ export interface SharedPorts {
   readonly logger: Logger
   readonly tickEnd: TickEnd
   readonly gate: DeletionGate
+  readonly producerLimit: ProducerLimit
   readonly readCache: ReadCache
   readonly tailCache: TailCache
   readonly readMemory: ReadMemory

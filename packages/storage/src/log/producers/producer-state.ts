@@ -22,7 +22,22 @@ export interface CompletedTransaction {
   readonly outcome: 'commit' | 'abort'
 }
 
+/** The node's bound on producers. It applies to appends and to every replay, because both go through `apply`. */
+export interface ProducerLimit {
+  /** For all logs together. */
+  readonly countMax: number
+  /** May evict producers from any open log. */
+  onAdded(count: number): void
+}
+
+/** Each eviction scans all producers, so it waits for an excess of this share of the limit. */
+export const EXCESS_SHARE = 1 / 4
+const NO_LIMIT: ProducerLimit = { countMax: Infinity, onAdded: () => {} }
+
 export class ProducerState {
+  readonly #limit: ProducerLimit
+  /** The producers that were added since this state last enforced the limit. */
+  #addedCount = 0
   readonly #checks: ProducerChecks
   readonly #producers = new Map<number, ProducerEntry>()
   /**
@@ -47,7 +62,8 @@ export class ProducerState {
   #isBeforeFirstOffset = false
 
   /** `partition` only appears in messages. */
-  constructor(partition: string) {
+  constructor(partition: string, limit = NO_LIMIT) {
+    this.#limit = limit
     this.#checks = new ProducerChecks(partition)
   }
 
@@ -213,6 +229,7 @@ export class ProducerState {
     open.sort((a, b) => a.transactionStartOffset! - b.transactionStartOffset!)
     for (const entry of open) this.#openTransactions.set(entry.producerId, entry.transactionStartOffset!)
     if (this.#firstOffset > 0) this.forgetBelow(this.#firstOffset)
+    this.#enforceLimit(entries.length)
   }
 
   views(): ProducerStateView[] {
@@ -266,6 +283,7 @@ export class ProducerState {
   #entryOf(producerId: number): ProducerEntry {
     const known = this.#producers.get(producerId)
     if (known !== undefined) return known
+    this.#enforceLimit(1)
     const entry: ProducerEntry = {
       producerId,
       producerEpoch: NO_EPOCH,
@@ -277,6 +295,15 @@ export class ProducerState {
     }
     this.#producers.set(producerId, entry)
     return entry
+  }
+
+  /** A state that is being rebuilt belongs to no open log yet. No log can keep more than the limit of the node. */
+  #enforceLimit(addedCount: number): void {
+    const { countMax } = this.#limit
+    this.#limit.onAdded(addedCount)
+    if ((this.#addedCount += addedCount) <= countMax * EXCESS_SHARE) return
+    this.#addedCount = 0
+    if (this.count > countMax) this.keep(countMax)
   }
 
   #earliestOpenExcept(producerId: number | null): number | null {

@@ -41,15 +41,17 @@ function rebuildAborted(log: LogState, segment: Segment): readonly AbortedTransa
   ports.logger.warn({ partition: name, path: segment.path('.txnindex') }, 'Rebuilding a corrupt transaction index')
   // Write staged batches first, so that the replay sees them.
   log.writer.write()
-  const producers = new ProducerState(name)
+  const producers = new ProducerState(name, ports.producerLimit)
   const firstOffset = segments.first.baseOffset
   const isLoaded = segment.baseOffset > firstOffset && snapshots.peek(producers, segment.baseOffset, firstOffset)
   if (!isLoaded) producers.load([], firstOffset)
   const endOffset = segments.all.find((other) => other.baseOffset > segment.baseOffset)?.baseOffset ?? log.logEndOffset
   const found: AbortedTransactionEntry[] = []
-  const corruption = replayProducers(segments, ports.files, producers, endOffset, (completed, place) => {
-    if (completed.outcome !== 'abort' || place !== segment) return
-    found.push({ ...completed, lastStableOffset: producers.lastStableOffsetAfter(completed) })
+  const corruption = replayProducers(segments, ports.files, producers, endOffset, {
+    onCompleted: (completed, place) => {
+      if (completed.outcome !== 'abort' || place !== segment) return
+      found.push({ ...completed, lastStableOffset: producers.lastStableOffsetAfter(completed) })
+    },
   })
   segment.restoreAborted(found)
   if (corruption !== null) {

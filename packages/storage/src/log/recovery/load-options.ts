@@ -1,6 +1,7 @@
 /** Options for loading or creating a log. */
 import type { FileSystem, Logger } from '@kavka/kernel'
 import type { OpenFiles } from '../../files/open-files.ts'
+import type { ProducerLimit } from '../producers/producer-state.ts'
 import type { Segment, SegmentOptions } from '../segment/segment.ts'
 import type { ReadAhead } from './read-ahead.ts'
 import type { LogCheckpoints } from '../../files/log-checkpoints.ts'
@@ -34,4 +35,5 @@ export interface LoadPorts {
   readonly gate: DeletionGate
   readonly segment: (options: SegmentOptions) => Segment
   readonly readAhead: ReadAhead
+  readonly producerLimit: ProducerLimit
 }

@@ -85,7 +85,7 @@ class TailScan {
   readonly #ports: LoadPorts
 
   constructor(segments: SegmentList, noteEpoch: (batch: BatchView) => void, options: LoadOptions, ports: LoadPorts) {
-    this.verified = new VerifiedTail(ports.fs.directReads)
+    this.verified = new VerifiedTail(ports.fs.directReads, ports.producerLimit.countMax)
     this.#segments = segments
     this.#noteEpoch = noteEpoch
     this.#options = options

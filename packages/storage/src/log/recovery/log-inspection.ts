@@ -38,6 +38,9 @@ export interface InspectedLog {
   readonly problem: string | null
 }
 
+/** The result has only the open transactions, which are never evicted. */
+const ONLY_OPEN_TRANSACTIONS = { countMax: 10_000, onAdded: () => {} }
+
 export interface InspectionPorts {
   readonly fs: FileSystem
   readonly scheduler: Scheduler
@@ -68,7 +71,7 @@ class Inspection {
     this.#recoveryPoint = recoveryPoint
     this.#durableEnd = Math.max(recoveryPoint, highWatermark)
     this.#ports = ports
-    this.#producers = new ProducerState(directory)
+    this.#producers = new ProducerState(directory, ONLY_OPEN_TRANSACTIONS)
   }
 
   async run(): Promise<InspectedLog> {

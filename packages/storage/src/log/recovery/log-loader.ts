@@ -34,7 +34,7 @@ export function newLog(options: NewLogOptions, ports: LoadPorts): LoadedLog {
     segments: new SegmentList([createSegment(0, options, ports)]),
     listedSegments: [],
     epochs: new LeaderEpochs(),
-    producers: new ProducerState(options.partition),
+    producers: new ProducerState(options.partition, ports.producerLimit),
     snapshots: new ProducerSnapshots(options.directory, [], ports),
     lostOffsets: new LostOffsets(options.directory, [], ports),
     logStartOffset: 0,
@@ -84,8 +84,10 @@ function restoreState(plan: RecoveryPlan, evidence: LogEvidence, options: LoadOp
   const epochs = withEpochsFrom({ logStartOffset, logEndOffset }, known.epochs, segments, ports.files)
   epochs.truncateFromStart(logStartOffset as Offset)
   const snapshots = new ProducerSnapshots(options.directory, names, ports)
-  const producers = new ProducerState(options.partition)
-  const inReplay = loadProducers({ segments, snapshots, producers, logEndOffset, trustedBelow, verified }, ports)
+  const producers = new ProducerState(options.partition, ports.producerLimit)
+  const highWatermark = Math.min(options.highWatermark, logEndOffset)
+  const parts = { segments, snapshots, producers, logEndOffset, highWatermark, trustedBelow, verified }
+  const inReplay = loadProducers(parts, ports)
   const places = [...corrupt, ...(inReplay === null ? [] : [inReplay])].filter(({ segment }) => segments.has(segment))
   if (places.length > 0) producers.noteGap()
   const lostOffsets = new LostOffsets(options.directory, names, ports)
@@ -120,12 +122,13 @@ interface ProducerParts {
   readonly snapshots: ProducerSnapshots
   readonly producers: ProducerState
   readonly logEndOffset: number
+  readonly highWatermark: number
   readonly trustedBelow: number
   readonly verified: VerifiedTail
 }
 
 function loadProducers(parts: ProducerParts, ports: LoadPorts): CorruptPlace | null {
-  const { segments, snapshots, producers, logEndOffset, trustedBelow, verified } = parts
+  const { segments, snapshots, producers, logEndOffset, highWatermark, trustedBelow, verified } = parts
   const { baseOffset } = segments.first
   snapshots.removeAbove(logEndOffset)
   // Replay includes batches below the log start offset. The state of deleted segments is available only from the
@@ -136,7 +139,11 @@ function loadProducers(parts: ProducerParts, ports: LoadPorts): CorruptPlace | n
     if (completed.outcome !== 'abort' || completed.lastOffset < trustedBelow || segment.aborted === null) return
     segment.noteAborted({ ...completed, lastStableOffset: producers.lastStableOffsetAfter(completed) })
   }
-  const foundCorruption = replayProducers(segments, ports.files, producers, logEndOffset, onCompleted, verified)
+  const foundCorruption = replayProducers(segments, ports.files, producers, logEndOffset, {
+    highWatermark,
+    onCompleted,
+    verified,
+  })
   snapshots.removeStrays(new Set(segments.all.map((segment) => segment.baseOffset)))
   return foundCorruption === null
     ? null

@@ -105,7 +105,9 @@ export class LogTruncation {
   rebuildProducers(): void {
     const log = this.#log
     log.snapshots.load(log.producers, log.segments.first.baseOffset, log.logEndOffset)
-    const foundCorruption = replayProducers(log.segments, log.ports.files, log.producers, log.logEndOffset)
+    const foundCorruption = replayProducers(log.segments, log.ports.files, log.producers, log.logEndOffset, {
+      highWatermark: log.highWatermark,
+    })
     if (foundCorruption !== null)
       log.integrity.markCorrupt(
         foundCorruption.segment,

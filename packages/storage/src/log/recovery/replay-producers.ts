@@ -24,6 +24,13 @@ export interface ReplayCorruption {
   readonly message: string
 }
 
+interface ReplayOptions {
+  /** Transactions that ended below it are not kept. Omit it for a state that yields no last stable offset. */
+  readonly highWatermark?: number
+  readonly onCompleted?: (completed: CompletedTransaction, segment: Segment) => void
+  readonly verified?: VerifiedTail
+}
+
 /**
  * Applies the batches from the state's end offset to `endOffset`, which is a log or segment end. Returns the first
  * corruption found.
@@ -33,8 +40,7 @@ export function replayProducers(
   files: OpenFiles,
   producers: ProducerState,
   endOffset: number,
-  onCompleted: (completed: CompletedTransaction, segment: Segment) => void = () => {},
-  verified?: VerifiedTail,
+  { highWatermark = Infinity, onCompleted, verified }: ReplayOptions = {},
 ): ReplayCorruption | null {
   const fromOffset = producers.endOffset
   if (fromOffset >= endOffset) return null
@@ -43,7 +49,9 @@ export function replayProducers(
     if (segment.baseOffset >= endOffset) break
     const apply = ({ batch, marker }: ProducerInput): void => {
       const completed = batch.firstOffset < fromOffset ? null : producers.apply(batch, marker)
-      if (completed !== null) onCompleted(completed, segment)
+      if (completed === null) return
+      onCompleted?.(completed, segment)
+      producers.onHighWatermark(highWatermark)
     }
     const start = segment.indexes.offsets.positionFor(fromOffset)
     const inputs = verified?.producerInputs(segment, start) ?? null

@@ -36,9 +36,12 @@ interface VerifiedRange {
 export class VerifiedTail {
   readonly #directReads: DirectReads | undefined
   readonly #ranges = new Map<Segment, VerifiedRange>()
+  readonly #batchesMax: number
   #keptBatches = 0
 
-  constructor(directReads?: DirectReads) {
+  /** A node with a small heap keeps no more batches than producers. */
+  constructor(directReads?: DirectReads, producersMax = Infinity) {
+    this.#batchesMax = Math.min(KEPT_BATCHES_MAX, producersMax)
     this.#directReads = directReads
   }
 
@@ -72,7 +75,7 @@ export class VerifiedTail {
       const batch = new BatchView(bytes, at)
       at += batch.sizeBytes
       if (batch.producerId < 0) continue
-      if (++this.#keptBatches > KEPT_BATCHES_MAX) range.inputs = null
+      if (++this.#keptBatches > this.#batchesMax) range.inputs = null
       range.inputs?.push(producerInputOf(batch))
     }
     range.end += bytes.length

@@ -153,9 +153,12 @@ export class LogRepairer implements LogRepair {
     snapshots.load(producers, segments.first.baseOffset, logEndOffset)
     const replayed = segments.all.slice(segments.indexFor(producers.endOffset))
     for (const segment of replayed) segment.dropAbortedFrom(producers.endOffset)
-    const found = replayProducers(segments, ports.files, producers, logEndOffset, (completed, segment) => {
-      if (completed.outcome !== 'abort' || segment.aborted === null) return
-      segment.noteAborted({ ...completed, lastStableOffset: producers.lastStableOffsetAfter(completed) })
+    const found = replayProducers(segments, ports.files, producers, logEndOffset, {
+      highWatermark,
+      onCompleted: (completed, segment) => {
+        if (completed.outcome !== 'abort' || segment.aborted === null) return
+        segment.noteAborted({ ...completed, lastStableOffset: producers.lastStableOffsetAfter(completed) })
+      },
     })
     if (found !== null) integrity.markCorrupt(found.segment, found.position, found.offset, found.message)
     producers.onHighWatermark(highWatermark as Offset)

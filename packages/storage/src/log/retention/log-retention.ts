@@ -112,7 +112,7 @@ function limitsOf({ config, replica, ports }: LogState): RetentionLimits {
  * only local state. The snapshot from the segment roll may be unsynced, or a recovery may have removed it.
  */
 function storeProducersAt({ name, segments, snapshots, ports }: LogState, baseOffset: number): void {
-  const producers = new ProducerState(name)
+  const producers = new ProducerState(name, ports.producerLimit)
   if (!snapshots.peek(producers, baseOffset, segments.first.baseOffset)) producers.load([], segments.first.baseOffset)
   if (replayProducers(segments, ports.files, producers, baseOffset) === null)
     snapshots.store([...producers.entries], baseOffset)

@@ -104,7 +104,7 @@ export class SegmentSplit {
     const { name, segments, snapshots, ports } = this.#log
     const { baseOffset, sizeBytes: end, logPath, indexes } = this.#segment
     const endOffset = segments.all[1]!.baseOffset
-    const producers = new ProducerState(name)
+    const producers = new ProducerState(name, ports.producerLimit)
     if (!snapshots.peek(producers, endOffset, baseOffset)) producers.load([], baseOffset)
     const fromOffset = producers.endOffset
     const check = batchChecker(baseOffset)
@@ -117,6 +117,7 @@ export class SegmentSplit {
         if (view.producerId < 0 || view.baseOffset < fromOffset) return null
         const { batch, marker } = producerInputOf(view)
         producers.apply(batch, marker)
+        producers.onHighWatermark(Infinity)
         return null
       })
       position = walked.position

@@ -56,7 +56,7 @@ export class TieredLog implements LogTiering {
     const log = this.#log
     if (log.unavailable() !== null || !log.writer.write()) return null
     return log.guarded(() => {
-      const producers = new ProducerState(log.name)
+      const producers = new ProducerState(log.name, log.ports.producerLimit)
       const firstOffset = log.segments.first.baseOffset
       if (!log.snapshots.peek(producers, baseOffset, firstOffset)) producers.load([], firstOffset)
       if (replayProducers(log.segments, log.ports.files, producers, baseOffset) !== null) return null
