@@ -11,6 +11,7 @@ import type { ProducerIds } from './producer-ids.ts'
 import type { Transaction } from './core/transaction.ts'
 import { NEEDS_PRODUCER_ID, TransactionPartitionCore } from './core/transaction-partition-core.ts'
 import type { MaybeAnswer } from './core/transaction-partition-core.ts'
+import { idWeight } from './core/transaction-table.ts'
 import type { MarkerOwner, MarkerSender } from './markers/marker-sender.ts'
 import { refusedProducer } from './transaction-coordinator-api.ts'
 import type {
@@ -121,7 +122,7 @@ export class LogBackedTransactionCoordinator implements TransactionCoordinator {
     if (input.transactionTimeoutMs <= 0 || input.transactionTimeoutMs > transactionMaxTimeoutMs) {
       return Promise.resolve(refusedProducer(ErrorCode.INVALID_TRANSACTION_TIMEOUT))
     }
-    if (++this.#uncounted >= COUNTED_EVERY) this.#boundIds()
+    if ((this.#uncounted += idWeight(input)) >= COUNTED_EVERY) this.#boundIds()
     return this.#withProducerId(input.transactionalId, (core, correlation, newProducerId, now) =>
       core.initProducer(correlation, input, newProducerId, now),
     )

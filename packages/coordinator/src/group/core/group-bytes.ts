@@ -15,11 +15,24 @@ const USUAL_CONTENT_BYTES = 1_000
 const VALUE_BYTES = 50
 const BUFFER_BYTES = 100
 const OFFSET_BYTES = 150
+const OFFSET_TOPIC_BYTES = 250
+const USUAL_ID_LENGTH = 100
+const ID_CHARACTER_BYTES = 10
 /** Assumes non-Latin text, the worst case. */
 const CHARACTER_BYTES = 2
 
 export function groupBytes(type: GroupTypeName, memberCount: number): number {
   return BYTES[type].empty + memberCount * BYTES[type].member
+}
+
+/** The memory of an unusually long group ID, which every list of groups copies a few times. */
+export function groupIdBytes(groupId: string): number {
+  return Math.max(0, groupId.length - USUAL_ID_LENGTH) * ID_CHARACTER_BYTES
+}
+
+/** The table of a topic's offsets. The estimate for a group includes the first one. */
+export function offsetTopicsBytes(topicCount: number): number {
+  return Math.max(0, topicCount - 1) * OFFSET_TOPIC_BYTES
 }
 
 export function memberBytes(type: GroupTypeName): number {

@@ -1,7 +1,7 @@
 import { assert } from '@kavka/kernel'
 import type { GroupMetadataValue } from '@kavka/protocol'
 import { ClassicGroup } from './classic/classic-group.ts'
-import { groupBytes } from './group-bytes.ts'
+import { groupBytes, groupIdBytes } from './group-bytes.ts'
 import { GroupOffsets } from './offsets/committed-offsets.ts'
 import type { CommittedOffset } from './offsets/committed-offsets.ts'
 import type { Group } from './group.ts'
@@ -28,8 +28,8 @@ export class GroupTable {
   /** The estimated heap usage. */
   get memoryBytes(): number {
     let bytes = 0
-    for (const { type, memberCount, unusualBytes } of this.#groups.values())
-      bytes += groupBytes(type, memberCount) + unusualBytes
+    for (const { groupId, type, memberCount, unusualBytes } of this.#groups.values())
+      bytes += groupBytes(type, memberCount) + groupIdBytes(groupId) + unusualBytes
     for (const offsets of this.#offsets.values()) bytes += offsets.memoryBytes
     return bytes
   }

@@ -29,7 +29,7 @@ import {
   transactionRecord,
   transactionTombstone,
 } from './transaction-records.ts'
-import { TransactionTable } from './transaction-table.ts'
+import { idWeight, TransactionTable } from './transaction-table.ts'
 import type { TransactionEntry } from './transaction-table.ts'
 import { abortedOnTimeout, producerFenced, producerInitialized, transactionalIdExpired } from './transaction-events.ts'
 
@@ -73,7 +73,7 @@ export class TransactionPartitionCore implements CoordinatorCore {
   readonly #table = new TransactionTable()
   /** Transactions whose completion record could not be written. The write must be retried. */
   readonly #completionsToWriteAgain = new Set<string>()
-  /** The number of transactional IDs whose tombstones are in flight. */
+  /** The weight of the transactional IDs whose tombstones are in flight. */
   #leaving = 0
   /** Malformed records are skipped, so that one bad record does not make the whole partition unavailable. */
   unreadableRecords = 0
@@ -176,9 +176,9 @@ export class TransactionPartitionCore implements CoordinatorCore {
     return this.#table.transactions()
   }
 
-  /** The number of transactional IDs, excluding those being removed. */
+  /** The number of transactional IDs, excluding those being removed. A long ID counts several times. */
   get producerCount(): number {
-    return this.#table.size - this.#leaving
+    return this.#table.weight - this.#leaving
   }
 
   /**
@@ -189,7 +189,11 @@ export class TransactionPartitionCore implements CoordinatorCore {
     const idle = Array.from(this.#table.entries())
       .filter(isIdle)
       .toSorted((one, other) => one.current.updatedWallMs - other.current.updatedWallMs)
-    const leaving = idle.slice(0, Math.max(0, this.producerCount - count))
+    const leaving: TransactionEntry[] = []
+    for (let excess = this.producerCount - count; excess > 0 && leaving.length < idle.length;) {
+      leaving.push(idle[leaving.length]!)
+      excess -= idWeight(leaving.at(-1)!)
+    }
     for (let from = 0; from < leaving.length; from += FORGOTTEN_AT_ONCE_MAX)
       this.#forget(leaving.slice(from, from + FORGOTTEN_AT_ONCE_MAX))
   }
@@ -320,18 +324,19 @@ export class TransactionPartitionCore implements CoordinatorCore {
       entry.isChanging = true
       this.#deadlines.cancel(entry.deadline)
     }
-    this.#leaving += entries.length
+    const weight = entries.reduce((sum, entry) => sum + idWeight(entry), 0)
+    this.#leaving += weight
     this.#outbox.append({
       payload: {
         kind: 'records',
         records: entries.map(({ transactionalId }) => transactionTombstone(transactionalId)),
       },
       committed: () => {
-        this.#leaving -= entries.length
+        this.#leaving -= weight
         for (const { transactionalId } of entries) this.#table.remove(transactionalId)
       },
       failed: (_errorCode, now) => {
-        this.#leaving -= entries.length
+        this.#leaving -= weight
         for (const entry of entries) {
           entry.isChanging = false
           this.#deadlines.schedule(entry.deadline, now.monotonicMs + RETRY_MS)

@@ -21,12 +21,21 @@ interface Due {
   readonly atMs: number
 }
 
+/** An ID counts towards the limit once more for every this many characters, because it then needs more memory. */
+const CHARACTERS_PER_WEIGHT = 200
+
+export function idWeight({ transactionalId }: { readonly transactionalId: string }): number {
+  return 1 + Math.floor(transactionalId.length / CHARACTERS_PER_WEIGHT)
+}
+
 /** The transactional ids of one partition of `__transaction_state`. */
 export class TransactionTable {
   readonly #entries = new Map<string, TransactionEntry>()
+  #weight = 0
 
-  get size(): number {
-    return this.#entries.size
+  /** The sum of `idWeight`. */
+  get weight(): number {
+    return this.#weight
   }
 
   find(transactionalId: string): TransactionEntry | null {
@@ -44,11 +53,12 @@ export class TransactionTable {
       due: null,
     }
     this.#entries.set(transactionalId, entry)
+    this.#weight += idWeight(entry)
     return entry
   }
 
   remove(transactionalId: string): void {
-    this.#entries.delete(transactionalId)
+    if (this.#entries.delete(transactionalId)) this.#weight -= idWeight({ transactionalId })
   }
 
   entries(): Iterable<TransactionEntry> {

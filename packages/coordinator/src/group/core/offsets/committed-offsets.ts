@@ -1,6 +1,6 @@
 import { assert } from '@kavka/kernel'
 import { ZERO_UUID } from '@kavka/protocol'
-import { offsetBytes } from '../group-bytes.ts'
+import { offsetBytes, offsetTopicsBytes } from '../group-bytes.ts'
 import type { StoredOffset } from '../group-records.ts'
 import { trashedName } from './trashed-names.ts'
 
@@ -66,7 +66,7 @@ export class GroupOffsets {
 
   /** The estimated heap usage. */
   get memoryBytes(): number {
-    let bytes = this.#committedBytes
+    let bytes = this.#committedBytes + offsetTopicsBytes(this.#topics.size)
     for (const topics of this.#pending.values()) {
       for (const partitions of topics.values())
         for (const { metadata } of partitions.values()) bytes += offsetBytes(metadata)
