@@ -2,11 +2,16 @@
 import type { CounterFamily } from '@kavka/kernel'
 import type { LogFollower } from './log/log-follower.ts'
 import type { RegistryNode, RegistryOptions } from './registry-node.ts'
+import { writableBytesMax } from './state/memory-use.ts'
 import type { StoredVersion } from './state/registry-state.ts'
 import { SCHEMA_TYPES } from './state/schema-content.ts'
 
 /** Returns the counter of writes. */
-export function registerMetrics({ nodeId }: RegistryOptions, node: RegistryNode, follower: LogFollower): CounterFamily {
+export function registerMetrics(
+  { nodeId, heapBytesMax }: RegistryOptions,
+  node: RegistryNode,
+  follower: LogFollower,
+): CounterFamily {
   const { metrics } = node
   const isWriter = (): boolean => node.topic()?.leaderId === nodeId
   const liveSubjects = (): (readonly StoredVersion[])[] | null => {
@@ -42,6 +47,16 @@ export function registerMetrics({ nodeId }: RegistryOptions, node: RegistryNode,
         (type) => [versions.filter(({ schemaType }) => schemaType === type).length, type] as const,
       )
     },
+  })
+  metrics.gauge({
+    name: 'kavka_schema_registry_memory_bytes',
+    help: 'Heap memory used by schemas and their settings.',
+    collect: () => [[follower.current.state.bytes]],
+  })
+  metrics.gauge({
+    name: 'kavka_schema_registry_memory_max_bytes',
+    help: 'Heap memory limit for schemas, above which new schemas are rejected.',
+    collect: () => [[writableBytesMax(heapBytesMax)]],
   })
   return metrics.counter({
     name: 'kavka_schema_registry_writes_total',

@@ -13,6 +13,8 @@ export interface RegistryOptions {
   /** May change while the node runs. */
   readonly replicationFactor: number
   readonly isReadOnly: boolean
+  /** The node's heap limit, from which the memory limits follow. */
+  readonly heapBytesMax: number
 }
 
 /** The topic and its first partition, as this node's metadata shows them. */

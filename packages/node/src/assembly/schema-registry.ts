@@ -36,6 +36,7 @@ export function schemaRegistryService(config: BrokerConfig): ServiceDeclaration 
           return kavkaDefaultReplicationFactor ?? config.kavkaSchemaRegistryTopicReplicationFactor
         },
         isReadOnly: readOnly,
+        heapBytesMax: deps.process.lastingHeapBytesMax,
       }
       const registry = new BuiltInRegistry(options, registryNodeOf(settings, deps))
       deps.schemaRegistry.current = registry

@@ -181,3 +181,13 @@ describe("another registry's topic", () => {
     expect(registry.listing()).toEqual(['a v1 id 3 deleted'])
   })
 })
+
+test('a full registry rejects new schemas, and still finds, configures and deletes the others', () => {
+  registry.contents = { ...registry.contents, bytesMax: 10_000 }
+  const results = Array.from({ length: 10 }, (_, index) => registry.register(`s${index}`, documented(index)))
+  expect([results[0], results[9], registry.register('s0', documented(0))]).toEqual(['1/1', 42205, '1/1'])
+  expect(registry.run('setMode', { subject: 's0', mode: 'READWRITE', force: false }).ok).toBe(true)
+  for (const subject of registry.contents.state.subjects()) purge(subject)
+  expect(registry.contents.state.bytes).toBe(0)
+  expect(registry.register('s9', documented(9))).toMatch(/\/1$/)
+})

@@ -5,7 +5,7 @@ import type { LeaderClient, ReadRequest } from './leader-client.ts'
 import { LogFollower } from './log-follower.ts'
 
 /** A follower of a leader that returns one record at a time. */
-function followerOf(leader: MemoryRegistry, onRead = (): void => {}): LogFollower {
+function followerOf(leader: MemoryRegistry, onRead = (): void => {}, heapBytesMax = Infinity): LogFollower {
   const call = (_: unknown, { offset }: ReadRequest): Promise<unknown> => {
     onRead()
     const endOffset = leader.log.at(-1)!.offset + 1
@@ -15,7 +15,11 @@ function followerOf(leader: MemoryRegistry, onRead = (): void => {}): LogFollowe
     return Promise.resolve(success({ records, nextOffset, endOffset, hasGaps, isConfirmed: true }))
   }
   const node = { logger: silentLogger, scheduler: systemScheduler, topic: () => ({ id: 'topic' }) }
-  return new LogFollower({} as RegistryOptions, node as unknown as RegistryNode, { call } as unknown as LeaderClient)
+  return new LogFollower(
+    { heapBytesMax } as RegistryOptions,
+    node as unknown as RegistryNode,
+    { call } as unknown as LeaderClient,
+  )
 }
 
 test('a node that missed a compacted tombstone reloads, and never shows a partial load', async () => {
@@ -47,4 +51,15 @@ test('a catch-up does not rely on a request that was sent before it', async () =
   await follower.catchUp()
   await later[0]
   expect([later[0] === later[1], follower.current.state.subjects()]).toEqual([true, ['a', 'b']])
+})
+
+test('a topic above the limit for writes loads whole, and one above the heap fails with the cause', async () => {
+  const leader = new MemoryRegistry()
+  for (let index = 0; index < 10; index++) leader.register(`subject-${index}`, '"int"')
+  const { bytes } = leader.contents.state
+  const roomy = followerOf(leader, undefined, 2 * bytes)
+  expect([(await roomy.catchUp()).ok, roomy.current.state.subjects().length]).toEqual([true, 10])
+  const small = followerOf(leader, undefined, bytes)
+  expect(await small.catchUp()).toMatchObject({ error: { message: expect.stringContaining('larger heap') as string } })
+  expect(small.current.state.subjects()).toEqual([])
 })

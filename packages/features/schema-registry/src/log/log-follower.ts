@@ -2,6 +2,8 @@
 import { failure, RejectionLog, success } from '@kavka/kernel'
 import type { RegistryNode, RegistryOptions, SchemasTopic } from '../registry-node.ts'
 import type { RegistryResult } from '../schema-registry.ts'
+import { rejected } from '../state/errors.ts'
+import { loadableBytesMax, mebibytes } from '../state/memory-use.ts'
 import { ParsedSchemas } from '../state/parsed-schemas.ts'
 import type { Contents } from '../state/queries.ts'
 import { RegistryState } from '../state/registry-state.ts'
@@ -33,16 +35,19 @@ export class LogFollower {
   readonly #node: RegistryNode
   readonly #leaderClient: LeaderClient
   readonly #problems: RejectionLog
-  #current = emptyReplay(null)
+  #current: Replay
   /** Replaces `#current` when it reaches the end of the log, so that readers never see a partial load. */
   #loading: Replay | null = null
   #running: Promise<RegistryResult<void>> | null = null
   #waiting: Promise<RegistryResult<void>> | null = null
   #isUsed = false
+  /** A topic whose contents do not fit into the heap is not read again. */
+  #oversizedTopicId: string | null = null
   revision = 0
 
   constructor(options: RegistryOptions, node: RegistryNode, leaderClient: LeaderClient) {
     this.#options = options
+    this.#current = emptyReplay(null, options)
     this.#node = node
     this.#leaderClient = leaderClient
     this.#problems = new RejectionLog({ logger: node.logger, clock: node.scheduler }, 'warn')
@@ -78,6 +83,7 @@ export class LogFollower {
     let deadlineMs = scheduler.monotonicMs() + CATCH_UP_TIMEOUT_MS
     for (;;) {
       const topic = this.#node.topic()
+      if (topic !== null && topic.id === this.#oversizedTopicId) return rejected('STORE_FAILED', this.#oversized())
       const step = await (topic === null ? this.#confirmAbsence() : this.#readFrom(topic))
       if (step.ok && step.value === 'done') return success(undefined)
       if (step.ok && step.value === 'trashed') return topicInTrash(this.#options)
@@ -92,12 +98,12 @@ export class LogFollower {
     if (this.#node.topic() !== null) return success('more')
     // The contents stay in memory, so that running applications continue.
     if (this.#node.isTopicInTrash()) return success('trashed')
-    if (this.#current.topicId !== null) this.#publish(emptyReplay(null))
+    if (this.#current.topicId !== null) this.#publish(emptyReplay(null, this.#options))
     return success('done')
   }
 
   async #readFrom(topic: SchemasTopic): Promise<LeaderReply<'done' | 'more'>> {
-    if ((this.#loading ?? this.#current).topicId !== topic.id) this.#loading = emptyReplay(topic.id)
+    if ((this.#loading ?? this.#current).topicId !== topic.id) this.#loading = emptyReplay(topic.id, this.#options)
     const replay = this.#loading ?? this.#current
     const request = { kind: 'read', topicId: topic.id, offset: replay.offset } as const
     const reply = await this.#leaderClient.call(topic, request, READ_TIMEOUT_MS)
@@ -108,11 +114,11 @@ export class LogFollower {
     if (hasDiverged && !slice.isConfirmed) return this.#unconfirmed()
     // Compaction may have removed a tombstone that this node has not applied.
     if (hasDiverged || (slice.hasGaps && replay === this.#current)) {
-      this.#loading = emptyReplay(topic.id)
+      this.#loading = emptyReplay(topic.id, this.#options)
       return success('more')
     }
     this.#apply(replay, slice, topic)
-    if (replay.offset < slice.endOffset) return success('more')
+    if (!this.#fits(replay) || replay.offset < slice.endOffset) return success('more')
     if (replay !== this.#current) this.#publish(replay)
     return slice.isConfirmed ? success('done') : this.#unconfirmed()
   }
@@ -137,6 +143,27 @@ export class LogFollower {
     if (replay === this.#current) this.revision += records.length
   }
 
+  #fits(replay: Replay): boolean {
+    const bytesMax = loadableBytesMax(this.#options.heapBytesMax)
+    if (replay.state.bytes > bytesMax) {
+      this.#oversizedTopicId = replay.topicId
+      this.#loading = null
+      this.#node.logger.error({ topic: this.#options.topic }, this.#oversized())
+      return false
+    }
+    // Without room for two copies, readers wait for a reload as they do for the first load.
+    if (replay !== this.#current && replay.state.bytes + this.#current.state.bytes > bytesMax) {
+      this.#current = emptyReplay(null, this.#options)
+      this.revision++
+    }
+    return true
+  }
+
+  #oversized(): string {
+    const { topic, nodeId, heapBytesMax } = this.#options
+    return `Failed to load topic ${topic}: its schemas need more than ${mebibytes(loadableBytesMax(heapBytesMax))}. The topic is intact; restart broker ${nodeId} with a larger heap`
+  }
+
   #publish(replay: Replay): void {
     this.#current = replay
     this.#loading = null
@@ -156,9 +183,9 @@ function continues({ endOffset, epochs }: LogSlice, { offset, lastEpoch }: Repla
   return offset <= endOffset && (epochs === undefined || lastEpoch === undefined || epochs.previous === lastEpoch)
 }
 
-function emptyReplay(topicId: string | null): Replay {
+function emptyReplay(topicId: string | null, { heapBytesMax }: RegistryOptions): Replay {
   const state = new RegistryState()
-  const parsed = new ParsedSchemas(state)
+  const parsed = new ParsedSchemas(state, heapBytesMax)
   return {
     state,
     parsed,

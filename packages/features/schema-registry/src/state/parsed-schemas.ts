@@ -10,6 +10,7 @@ import { contextOf, qualified } from './subject-name.ts'
 
 /** A parsed schema takes many times the memory of its text. */
 const CACHED_CHARACTERS_MAX = 8 * 1024 * 1024
+const HEAP_BYTES_PER_CACHED_CHARACTER = 256
 /** Parsing this much takes a few milliseconds. */
 const QUICK_CHARACTERS_MAX = 8 * 1024
 
@@ -31,9 +32,11 @@ export class ParsedSchemas {
     canonical: new WeakMap<StoredVersion, string | null>(),
     equivalence: new WeakMap<StoredVersion, string | null>(),
   }
+  readonly #charactersMax: number
   #cachedCharacters = 0
 
-  constructor(state: RegistryState) {
+  constructor(state: RegistryState, heapBytesMax = Infinity) {
+    this.#charactersMax = Math.min(CACHED_CHARACTERS_MAX, heapBytesMax / HEAP_BYTES_PER_CACHED_CHARACTER)
     this.#state = state
   }
 
@@ -104,7 +107,7 @@ export class ParsedSchemas {
 
   #add(version: StoredVersion, steps: Steps<Parsed>): Entry {
     for (const oldest of this.#cache.keys()) {
-      if (this.#cachedCharacters <= CACHED_CHARACTERS_MAX) break
+      if (this.#cachedCharacters <= this.#charactersMax) break
       this.#cache.delete(oldest)
       this.#cachedCharacters -= oldest.schema.length
     }

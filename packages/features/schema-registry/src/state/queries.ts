@@ -12,6 +12,8 @@ export interface Contents {
   readonly parsed: ParsedSchemas
   /** A purged topic may have assigned the IDs up to this one. Only the writer knows it. */
   readonly idFloor?: number
+  /** The memory limit for the contents. Only the writer enforces it. */
+  readonly bytesMax?: number
 }
 
 /** A query that parses or compares schemas returns steps, which run in time slices. */

@@ -1,4 +1,5 @@
 /** The registry's contents. They change only by replaying the records of `_schemas`. */
+import { settingBytes, textBytes, versionBytes } from './memory-use.ts'
 import { idInUnreadable, keyText, readRecord, valueText } from './records.ts'
 import type { Change, Config, Mode, RecordText, VersionValue } from './records.ts'
 import { guidOf, identityOf } from './schema-content.ts'
@@ -66,6 +67,23 @@ export class RegistryState {
   #highestSeq = -1
   /** How far the offset of the last Redpanda record was above its `seq`. */
   #seqShift = 0
+  #bytes = 0
+
+  /** The estimated heap usage. */
+  get bytes(): number {
+    return this.#bytes
+  }
+
+  /** The heap memory that a change would add. It is negative for a setting that shrinks. */
+  growthOf(change: Change): number {
+    if (change.type === 'CONFIG' || change.type === 'MODE') {
+      const old = (change.type === 'CONFIG' ? this.configs : this.modes).get(change.subject)
+      return settingBytes(change.subject, change.value) - settingBytes(change.subject, old)
+    }
+    if (change.type !== 'SCHEMA' || change.value === null) return 0
+    const isNew = this.version(change.subject, change.version) === undefined
+    return isNew ? this.#bytesOf(change.value, identityOf(change.value)) : 0
+  }
 
   /** Includes soft-deleted subjects. */
   subjects(): string[] {
@@ -167,9 +185,11 @@ export class RegistryState {
         this.#cleared.get(change.subject)?.delete(change.version)
         return this.#replace(this.version(change.subject, change.version), change.value, record)
       case 'CONFIG':
+        this.#bytes += this.growthOf(change)
         setOrDelete(this.configs, change.subject, change.value)
         break
       case 'MODE':
+        this.#bytes += this.growthOf(change)
         setOrDelete(this.modes, change.subject, change.value)
         break
       case 'DELETE_SUBJECT':
@@ -201,6 +221,7 @@ export class RegistryState {
     // Versions with the same schema share one copy of the text.
     const { schema } = this.withIdentity(identity!)[0] ?? value
     const stored = { ...value, schema, identity: identity!, guid: guidOf(value), timestampMs, isForeign: !isOwn }
+    this.#bytes += this.#bytesOf(stored, stored.identity)
     this.#bySubject.add(
       stored.subject,
       stored,
@@ -216,6 +237,12 @@ export class RegistryState {
   #remove(stored: StoredVersion): void {
     this.#bySubject.remove(stored.subject, stored)
     for (const [index, key] of this.#keysOf(stored)) index.remove(key, stored)
+    this.#bytes -= this.#bytesOf(stored, stored.identity)
+  }
+
+  /** For a version that is not in the indexes. */
+  #bytesOf(value: VersionValue, identity: string): number {
+    return versionBytes(value) + (this.withIdentity(identity).length === 0 ? textBytes(value.schema) : 0)
   }
 
   #clear(cleared: string): void {
