@@ -36,6 +36,8 @@ export interface ControllerSettings {
   readonly config: BrokerConfig
   /** Whether the node's settings leave `min.insync.replicas` to the size of the cluster. */
   readonly isMinIsrUnset?: boolean
+  /** The memory limit for the metadata (`memory-use.ts`). Absent if there is none. */
+  readonly metadataBytesMax?: number
   /** The initial SCRAM users, used only when the cluster is bootstrapped. */
   readonly firstUsers?: readonly UserScramCredentialRecord[]
 }

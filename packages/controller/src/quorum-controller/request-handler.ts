@@ -13,6 +13,7 @@ import type { ControllerReply, ControllerRequest } from '../ports.ts'
 import type { VoterChanges } from '../voters/voter-changes.ts'
 import { runVoterStep } from '../voters/voter-requests.ts'
 import type { LeaderElections } from './leader-elections.ts'
+import { MetadataLimit } from './metadata-limit.ts'
 import type { Operation } from './operation.ts'
 import type { OperationQueue } from './operation-queue.ts'
 import type { RequestServices } from './request-operations.ts'
@@ -50,12 +51,14 @@ export class RequestHandler {
   isHandingOver = false
   readonly #nodeId: NodeId
   readonly #deps: RequestHandlerDependencies
+  readonly #limit: MetadataLimit
   /** Committed requests whose responses wait for the commit to reach all nodes. */
   #spreadingCount = 0
 
   constructor(nodeId: NodeId, dependencies: RequestHandlerDependencies) {
     this.#nodeId = nodeId
     this.#deps = dependencies
+    this.#limit = new MetadataLimit(dependencies.scheduler)
   }
 
   /**
@@ -109,7 +112,7 @@ export class RequestHandler {
         isFor: isForClients ? 'clients' : 'cluster',
         decide: (context) => {
           const decision = this.#deps.mutations.govern(context, request, () =>
-            decideRequest(context, request, this.#deps.services),
+            this.#limit.admit(context, request, decideRequest(context, request, this.#deps.services)),
           )
           changed = isOfNode(request) ? [] : changedThings(decision.records, context.image)
           // A repeated election finds its handovers pending, and has no records.

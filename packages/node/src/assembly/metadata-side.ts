@@ -82,7 +82,7 @@ interface MetadataSideSettings extends NodeSettings {
 }
 
 interface MetadataSideDependencies
-  extends PartDependencies, Pick<World, 'fs' | 'openStore' | 'random' | 'controllerRandom'> {
+  extends PartDependencies, Pick<World, 'fs' | 'openStore' | 'random' | 'controllerRandom' | 'process'> {
   readonly logger: Logger
   readonly voters: VoterDirectory<NodeAddress>
   readonly transport: NodeTransport
@@ -247,9 +247,12 @@ function createQuorum(
 }
 
 /** Returns null without the controller role. */
+/** The share of the heap for the metadata, and for the replicas that it assigns to this node. */
+const METADATA_SHARE = 1 / 2
+
 function createController(
   settings: NodeSettings,
-  { scheduler, random, controllerRandom = random, loggers, audit, fs, clusterClock }: MetadataSideDependencies,
+  { scheduler, random, controllerRandom = random, loggers, audit, fs, clusterClock, process }: MetadataSideDependencies,
   parts: {
     readonly quorum: QuorumDriver
     readonly loader: MetadataLoader
@@ -260,7 +263,15 @@ function createController(
   const { config, layout, clusterId } = settings
   if (!layout.isController) return null
   const isMinIsrUnset = !settings.explicit.has('min.insync.replicas')
-  const own = { clusterId, nodeId: idOf(settings), config, isMinIsrUnset, firstUsers: readFirstUsers(layout, fs) }
+  const metadataBytesMax = process.lastingHeapBytesMax * METADATA_SHARE
+  const own = {
+    clusterId,
+    nodeId: idOf(settings),
+    config,
+    isMinIsrUnset,
+    metadataBytesMax,
+    firstUsers: readFirstUsers(layout, fs),
+  }
   const log = loggers.get('org.apache.kafka.controller.QuorumController')
   return new QuorumController(own, {
     ...parts,
