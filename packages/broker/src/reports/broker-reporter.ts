@@ -45,6 +45,7 @@ export interface BrokerReporterDependencies
       | 'transactions'
     > {
   readonly logger: Logger
+  readonly lagHistoryBytesMax: number
   readonly brokers: BrokerChannel
   readonly placement: Pick<PlacementService, 'localStatus' | 'status' | 'plan'>
   peers(): Iterable<Peer>

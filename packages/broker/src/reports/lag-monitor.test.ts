@@ -5,7 +5,7 @@ import { SEES_EVERYTHING } from './group-report.ts'
 import { LagMonitor } from './lag-monitor.ts'
 
 /** Each group reads the 50 partitions of topic `a`, which broker 1 leads, and of `b`, which broker 2 leads. */
-function setUp(groupCount: number) {
+function setUp(groupCount: number, lagHistoryBytesMax = Infinity) {
   const scheduler = new VirtualScheduler()
   const indexes = Array.from({ length: 50 }, (_, index) => index)
   const byName = new Map(
@@ -29,7 +29,7 @@ function setUp(groupCount: number) {
     groupId,
     type: 'classic',
     state: 'Empty',
-    memberCount: 0,
+    memberCount: Number(groupId === 'active'),
     offsets: offsets(),
     offsetCount: () => 100,
     subscribedTopics: () => [],
@@ -38,6 +38,7 @@ function setUp(groupCount: number) {
   const monitor = new LagMonitor({
     scheduler,
     logger: silentLogger,
+    lagHistoryBytesMax,
     image: () => ({ topics: { byName } }),
     replicas: { partition: () => null },
     groups: {
@@ -69,6 +70,13 @@ test('a few groups are measured in full for each request, and never in the backg
   await scheduler.advance(60_000)
   expect(cluster.requests).toHaveLength(4)
   expect(cluster.requests.flat().filter((query) => query[4] === 'brief')).toEqual([])
+})
+
+test('groups beyond the memory limit are listed without lag, and groups with members are measured first', async () => {
+  const { cluster, monitor, reports } = setUp(3, 45_000)
+  cluster.ids.add('active')
+  const lags = Object.fromEntries((await reports()).map(({ id, lag }) => [id, lag]))
+  expect([lags, monitor.skippedCount]).toEqual([{ g0: 100, g1: null, g2: null, active: 100 }, 2])
 })
 
 test('a new group among a few has its lag in the next report', async () => {

@@ -37,6 +37,14 @@ const BACKGROUND = {
 /** How long a request waits for groups that have no measurement yet. */
 const WAIT_MS = { scrape: 250, report: 1_500 } as const
 const POLL_MS = 50
+/** The memory of a group's history and report. */
+const HISTORY_BYTES = { group: 2_500, partition: 176 } as const
+
+export interface LagMonitorDependencies extends GroupMeasurerDependencies {
+  readonly logger: Logger
+  /** Groups whose histories do not fit are not measured. Groups with members come first. */
+  readonly lagHistoryBytesMax: number
+}
 
 export class LagMonitor {
   readonly #scheduler: Scheduler
@@ -56,8 +64,12 @@ export class LagMonitor {
   #discovered = { atMs: -Infinity, ids: new Set<string>() }
   #measuredMs = -Infinity
   #isStopped = false
+  readonly #bytesMax: number
+  /** The groups that did not fit into the memory limit at the last count. */
+  skippedCount = 0
 
-  constructor(deps: GroupMeasurerDependencies & { readonly logger: Logger }) {
+  constructor(deps: LagMonitorDependencies) {
+    this.#bytesMax = deps.lagHistoryBytesMax
     this.#logger = deps.logger
     this.#scheduler = deps.scheduler
     this.#groups = deps.groups
@@ -74,23 +86,23 @@ export class LagMonitor {
   async reports(isWanted: (groupId: string) => boolean, viewer: GroupViewer): Promise<readonly GroupReport[]> {
     await this.#update(WAIT_MS.report)
     const slicer = new TimeSlicer(this.#scheduler)
-    const views: GroupView[] = []
+    const ids: string[] = []
     const withoutEvidence = new Set<string>()
-    for (const view of Array.from(this.#groups.groups())) {
+    for (const id of Array.from(this.#groups.groups(), ({ groupId }) => groupId)) {
       if (slicer.isOver) await slicer.next()
-      if (!isWanted(view.groupId)) continue
-      views.push(view)
-      const known = this.#known.get(view.groupId)
+      if (!isWanted(id)) continue
+      ids.push(id)
+      const known = this.#known.get(id)
       // A new group does not wait for the next shared measurement.
-      const isNew = known === undefined && this.#timer === null
-      if (isNew || (known?.evidence === null && visibility(known.report, viewer) === 'part'))
-        withoutEvidence.add(view.groupId)
+      const isNew = known === undefined && this.#timer === null && this.skippedCount === 0
+      if (isNew || (known?.evidence === null && visibility(known.report, viewer) === 'part')) withoutEvidence.add(id)
     }
     await this.#gatherEvidence(withoutEvidence)
     const reports: GroupReport[] = []
-    for (const view of views) {
+    for (const id of ids) {
       if (slicer.isOver) await slicer.next()
-      reports.push(reportFor(view, this.#known.get(view.groupId), viewer))
+      const view = this.#groups.group(id)
+      if (view !== null) reports.push(reportFor(view, this.#known.get(id), viewer))
     }
     return reports
   }
@@ -126,10 +138,26 @@ export class LagMonitor {
 
   /** Also forgets the groups that were deleted or have moved to another coordinator. */
   #listGroups(): readonly string[] {
-    const ids = new Set(Array.from(this.#groups.groups(), ({ groupId }) => groupId))
+    const ids = this.#affordableGroups()
     for (const id of this.#known.keys()) if (!ids.has(id)) this.#known.delete(id)
     this.#measurer.forgetOldGroups((id) => ids.has(id))
     return [...ids]
+  }
+
+  #affordableGroups(): ReadonlySet<string> {
+    const [active, empty]: [string[], string[]] = [[], []]
+    for (const { groupId, memberCount } of this.#groups.groups()) (memberCount > 0 ? active : empty).push(groupId)
+    const ids = new Set<string>()
+    let leftBytes = this.#bytesMax
+    for (const id of active.concat(empty)) {
+      if (leftBytes < 2 * HISTORY_BYTES.group) break
+      const bytes = HISTORY_BYTES.group + HISTORY_BYTES.partition * this.#measurer.sizeOf(id)
+      if (bytes > leftBytes) continue
+      leftBytes -= bytes
+      ids.add(id)
+    }
+    this.skippedCount = active.length + empty.length - ids.size
+    return ids
   }
 
   async #updateInBackground(ids: readonly string[], waitMs: number): Promise<void> {

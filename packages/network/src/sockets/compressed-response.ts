@@ -31,12 +31,15 @@ export async function answerFor(acceptEncoding: string | undefined, body: string
   return { body: compressed, headers: { ...headers, 'content-encoding': 'gzip' } }
 }
 
-/**
- * Compresses a body while it is being produced, so that the plain body is never in memory as a whole. Returns null if
- * the thread pool is blocked.
- */
-export async function gzipChunks(chunks: AsyncIterable<Buffer>): Promise<readonly Buffer[] | null> {
-  if (overdue.size > 0) return null
+export class CompressionStalledError extends Error {
+  constructor() {
+    super('Failed to compress a response: the thread pool is blocked')
+  }
+}
+
+/** Compresses a body at the pace of its reader. Throws CompressionStalledError. */
+export async function* gzipChunks(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  if (overdue.size > 0) throw new CompressionStalledError()
   const output: Buffer[] = []
   const stream = createGzip({ level: constants.Z_BEST_SPEED, chunkSize: WRITE_BYTES / 4 })
   stream.on('data', (chunk: Buffer) => output.push(chunk))
@@ -46,20 +49,26 @@ export async function gzipChunks(chunks: AsyncIterable<Buffer>): Promise<readonl
   let written: Promise<boolean | null> = Promise.resolve(true)
   const pending: Buffer[] = []
   let pendingBytes = 0
-  for await (const chunk of chunks) {
-    pending.push(chunk)
-    pendingBytes += chunk.length
-    if (pendingBytes < WRITE_BYTES) continue
-    if ((await written) !== true) return null
-    pendingBytes = 0
-    written = inTime(
-      new Promise<boolean>((resolve) => {
-        stream.write(Buffer.concat(pending.splice(0)), (error) => resolve(!error))
-      }),
-    )
+  try {
+    for await (const chunk of chunks) {
+      pending.push(chunk)
+      pendingBytes += chunk.length
+      if (pendingBytes < WRITE_BYTES) continue
+      if ((await written) !== true) throw new CompressionStalledError()
+      pendingBytes = 0
+      written = inTime(
+        new Promise<boolean>((resolve) => {
+          stream.write(Buffer.concat(pending.splice(0)), (error) => resolve(!error))
+        }),
+      )
+      yield* output.splice(0)
+    }
+    stream.end(Buffer.concat(pending))
+    if ((await inTime(ended)) !== true) throw new CompressionStalledError()
+    yield* output
+  } finally {
+    stream.destroy()
   }
-  stream.end(Buffer.concat(pending))
-  return (await inTime(ended)) === true ? output : null
 }
 
 /** A hung disk can occupy the whole thread pool, and `/metrics` must still respond. Null means too late. */

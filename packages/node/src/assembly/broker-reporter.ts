@@ -12,7 +12,11 @@ import { loadReports } from './load-reports.ts'
 import type { MetadataSide } from './metadata-side.ts'
 import { strayReports } from './stray-reports.ts'
 
+/** The share of the heap for the lag histories of groups. */
+const LAG_HISTORY_SHARE = 1 / 16
+
 interface ReporterDependencies {
+  readonly process: { readonly lastingHeapBytesMax: number }
   readonly build: string
   readonly scheduler: Scheduler
   readonly logger: Logger
@@ -36,6 +40,7 @@ export function createReporter(nodeId: NodeId, broker: BrokerSide, deps: Reporte
     scheduler,
     random,
     logger: deps.logger,
+    lagHistoryBytesMax: deps.process.lastingHeapBytesMax * LAG_HISTORY_SHARE,
     topicMeters,
     image,
     imageChanges: deps.metadata.imageChanges,

@@ -4,7 +4,7 @@ import type { BrokerReporter, DynamicConfig } from '@kavka/broker'
 import type { MetadataImage } from '@kavka/controller'
 import { offsetGapsOf } from '@kavka/controller'
 import { inSlices } from '@kavka/kernel'
-import type { Metrics } from '@kavka/kernel'
+import type { Logger, Metrics } from '@kavka/kernel'
 import type { Listener } from '@kavka/network'
 import { diagnoseCluster } from '@kavka/operations'
 import type { ClusterDiagnosis } from '@kavka/operations'
@@ -37,9 +37,13 @@ import type { MetadataSide } from './metadata-side.ts'
 import type { NodeSettings } from './node-settings.ts'
 import type { NodeDependencies } from './node-parts.ts'
 
-type BrokerMetricsDependencies = Pick<NodeDependencies, 'metrics' | 'scheduler' | 'fs'> & {
+type BrokerMetricsDependencies = Pick<NodeDependencies, 'metrics' | 'scheduler' | 'fs' | 'process'> & {
   readonly reporter: BrokerReporter
+  readonly logger: Logger
 }
+
+/** A scrape has per-partition series for one committed offset per this many bytes of heap. */
+const HEAP_BYTES_PER_OFFSET = 1_024
 
 export function registerNodeMetrics(
   settings: NodeSettings,
@@ -194,19 +198,31 @@ function registerLag(
   })
   let snapshot = NO_OFFSETS
   let ends: PartitionEnds = new Map()
+  const offsetsMax = Math.floor(deps.process.lastingHeapBytesMax / HEAP_BYTES_PER_OFFSET)
+  const omitsPartitions = (): boolean => snapshot.offsetCount > offsetsMax
   const readOffsets = async (): Promise<void> => {
-    const next = await inSlices(scheduler, snapshotOffsets(broker.groups.groups()))
+    const next = await inSlices(scheduler, snapshotOffsets(broker.groups))
     ends = await cache.of(next.partitions)
+    if (next.offsetCount > offsetsMax && !omitsPartitions())
+      deps.logger.warn(
+        { offsets: next.offsetCount, offsetsMax },
+        'Scrapes omit the per-partition offsets and lag of groups, because this broker has too many committed offsets; use the _sum metrics, delete unused groups or increase the heap',
+      )
     snapshot = next
   }
   registerGroupMetrics(deps.metrics, {
-    groups: () => Array.from(broker.groups.groups()),
-    committed: () => snapshot.committed,
+    groups: () => broker.groups.groups(),
+    snapshot: () => snapshot,
+    omitsPartitions,
     ends: () => ends,
     memory: () => broker.groups.memory,
   })
   let reports: readonly GroupReport[] = []
-  registerLagDiagnosisMetrics(deps.metrics, () => reports)
+  registerLagDiagnosisMetrics(
+    deps.metrics,
+    () => reports,
+    () => deps.reporter.lag.skippedCount,
+  )
   let diagnosis: ClusterDiagnosis | null = null
   let self: BrokerSelfReport | null = null
   for (const feature of broker.features) feature.registerMetrics(deps.metrics, () => self)

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto'
 import { buffer } from 'node:stream/consumers'
 import { gunzipSync } from 'node:zlib'
 import { VirtualScheduler } from '@kavka/testkit'
@@ -42,6 +43,26 @@ test.each(['gzip', 'identity'])(
     expect(source.renderings).toBe(2)
   },
 )
+
+test.each(['gzip', 'identity'])('a very large %s response is rendered at the pace of its reader', async (encoding) => {
+  const text = randomBytes(2 ** 19).toString('base64')
+  let rendered = 0
+  async function* chunks() {
+    for (rendered = 0; rendered < 30; rendered++) yield text
+  }
+  const route = new MetricsRoute({ chunks, contentType: 'text/plain' }, new VirtualScheduler())
+  const { body } = await route.respond(encoding)
+  expect(rendered).toBeLessThan(25)
+  const bytes = await buffer(body as AsyncIterable<Buffer>)
+  expect((encoding === 'gzip' ? gunzipSync(bytes) : bytes).equals(Buffer.from(text.repeat(30)))).toBe(true)
+})
+
+test('stalled readers of very large responses lose their streams to newer ones', async () => {
+  const { route } = setUp(130)
+  const answers = await Promise.all(Array.from({ length: 5 }, () => route.respond('identity')))
+  const outcomes = await Promise.allSettled(answers.map(({ body }) => buffer(body as AsyncIterable<Buffer>)))
+  expect(outcomes.map(({ status }) => status)).toEqual(['rejected', ...Array<string>(4).fill('fulfilled')])
+})
 
 test('a failed scrape is not reused', async () => {
   const { source, scrape } = setUp(40)

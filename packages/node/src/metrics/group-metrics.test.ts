@@ -31,12 +31,14 @@ const group: GroupView = {
 
 test('lag is never negative, and partitions without a known end offset are omitted from series and sums', async () => {
   const metrics = createMetrics()
-  const { committed } = await inSlices(systemScheduler, snapshotOffsets([group]))
+  const snapshot = await inSlices(systemScheduler, snapshotOffsets({ groups: () => [group], group: () => group }))
+  let omitsPartitions = false
   const memory = { bytes: 2_250, bytesMax: 1_000_000, refusedTotal: 3 }
   const source = {
     groups: () => [group],
     memory: () => memory,
-    committed: () => committed,
+    snapshot: () => snapshot,
+    omitsPartitions: () => omitsPartitions,
     ends: () => new Map([['orders', [10, 20].map((offset) => ({ offset, gaps: [] }))]]),
   }
   registerGroupMetrics(metrics, source)
@@ -53,6 +55,15 @@ test('lag is never negative, and partitions without a known end offset are omitt
   expect(text).toContain('kafka_server_group_coordinator_metrics_group_count{protocol="classic"} 1')
   expect(text).toContain('kafka_server_group_coordinator_metrics_consumer_group_count{state="stable"} 0')
 
+  expect(text).toContain('kavka_consumergroup_omitted_offsets 0')
+
+  omitsPartitions = true
+  const reduced = await metrics.text()
+  expect(reduced).not.toContain('partition=')
+  expect(reduced).toContain('kavka_consumergroup_omitted_offsets 3')
+  expect(reduced).toContain('kafka_consumergroup_lag_sum{consumergroup="billing",topic="orders"} 3')
+
+  omitsPartitions = false
   metrics.exposePerPartition(() => false)
   const totals = await metrics.text()
   expect(totals).not.toContain('partition=')

@@ -9,8 +9,11 @@ import type { PartitionEnd, PartitionEnds } from './end-offset-cache.ts'
 import type { OffsetSnapshot } from './offset-snapshot.ts'
 
 export interface GroupMetricsSource {
-  groups(): readonly GroupView[]
-  committed(): OffsetSnapshot['committed']
+  /** The iteration must not pause. */
+  groups(): Iterable<GroupView>
+  snapshot(): OffsetSnapshot
+  /** Whether the node has too many offsets for a series per partition. */
+  omitsPartitions(): boolean
   ends(): PartitionEnds
   memory(): GroupMemoryUse
 }
@@ -38,7 +41,8 @@ export function registerGroupMetrics(metrics: Metrics, source: GroupMetricsSourc
     name: 'kafka_consumergroup_members',
     help: 'Members of a group.',
     labels: ['consumergroup'],
-    collect: () => Array.from(source.groups(), ({ groupId, memberCount }): GaugeSample => [memberCount, groupId]),
+    collect: () =>
+      Iterator.from(source.snapshot().groups()).map(({ groupId, memberCount }): GaugeSample => [memberCount, groupId]),
   })
   registerGroupCounts(metrics, source)
   registerCountsByProtocol(metrics, source)
@@ -80,6 +84,11 @@ function registerPartitionLags(metrics: Metrics, source: GroupMetricsSource): vo
     isPerPartition: true,
     collect: () => byPartition(source, lagValue),
   })
+  metrics.gauge({
+    name: 'kavka_consumergroup_omitted_offsets',
+    help: 'Committed offsets that have no per-partition series, because the heap is too small. The sums include them.',
+    collect: () => [[source.omitsPartitions() ? source.snapshot().offsetCount : 0]],
+  })
 }
 
 function registerSums(metrics: Metrics, source: GroupMetricsSource): void {
@@ -100,12 +109,12 @@ function registerSums(metrics: Metrics, source: GroupMetricsSource): void {
 
 function registerGroupCounts(metrics: Metrics, source: GroupMetricsSource): void {
   const name = 'kafka_coordinator_group_groupmetadatamanager_numgroups'
-  metrics.gauge({ name, help: 'Groups coordinated by this broker.', collect: () => [[source.groups().length]] })
+  metrics.gauge({ name, help: 'Groups coordinated by this broker.', collect: () => [[countOf(source.groups())]] })
   for (const [suffix, state] of stateByMetric) {
     metrics.gauge({
       name: `${name}${suffix}`,
       help: `Groups in state ${state}.`,
-      collect: () => [[source.groups().filter((group) => group.state === state).length]],
+      collect: () => [[countOf(Iterator.from(source.groups()).filter((group) => group.state === state))]],
     })
   }
 }
@@ -128,8 +137,7 @@ function registerCountsByProtocol(metrics: Metrics, source: GroupMetricsSource):
     labels: ['state'],
     collect: () =>
       counted(
-        source
-          .groups()
+        Iterator.from(source.groups())
           .filter(({ type }) => type === 'consumer')
           .map(({ state }) => state.toLowerCase()),
         consumerGroupStates,
@@ -141,8 +149,7 @@ function registerCountsByProtocol(metrics: Metrics, source: GroupMetricsSource):
     labels: ['state'],
     collect: () =>
       counted(
-        source
-          .groups()
+        Iterator.from(source.groups())
           .filter(({ type }) => type === 'share')
           .map(({ state }) => state.toLowerCase()),
         ['empty', 'stable', 'dead'],
@@ -154,8 +161,7 @@ function registerCountsByProtocol(metrics: Metrics, source: GroupMetricsSource):
     labels: ['state'],
     collect: () =>
       counted(
-        source
-          .groups()
+        Iterator.from(source.groups())
           .filter(({ type }) => type === 'streams')
           .map(({ state }) => (state === 'NotReady' ? 'not_ready' : state.toLowerCase())),
         streamsGroupStates,
@@ -166,13 +172,20 @@ function registerCountsByProtocol(metrics: Metrics, source: GroupMetricsSource):
 const streamsGroupStates = ['empty', 'not_ready', 'assigning', 'reconciling', 'stable', 'dead']
 const consumerGroupStates = ['empty', 'assigning', 'reconciling', 'stable', 'dead']
 
-function counted(names: readonly string[], known: readonly string[]): GaugeSample[] {
-  return known.map((name) => [names.filter((one) => one === name).length, name])
+function countOf(groups: Iterable<GroupView>): number {
+  return Iterator.from(groups).reduce((count) => count + 1, 0)
+}
+
+function counted(names: Iterable<string>, known: readonly string[]): GaugeSample[] {
+  const counts = new Map<string, number>()
+  for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1)
+  return known.map((name) => [counts.get(name) ?? 0, name])
 }
 
 function* byPartition(source: GroupMetricsSource, valueOf: OffsetValue): Iterable<GaugeSample> {
+  if (source.omitsPartitions()) return
   const ends = source.ends()
-  for (const { groupId, topic, partitions, offsets } of source.committed()) {
+  for (const { groupId, topic, partitions, offsets } of source.snapshot().committed()) {
     const ofTopic = ends.get(topic)
     for (let index = 0; index < partitions.length; index++) {
       const value = valueOf(offsets[index]!, ofTopic?.[partitions[index]!])
@@ -183,7 +196,7 @@ function* byPartition(source: GroupMetricsSource, valueOf: OffsetValue): Iterabl
 
 function* byTopic(source: GroupMetricsSource, valueOf: OffsetValue): Iterable<GaugeSample> {
   const ends = source.ends()
-  for (const { groupId, topic, partitions, offsets } of source.committed()) {
+  for (const { groupId, topic, partitions, offsets } of source.snapshot().committed()) {
     const ofTopic = ends.get(topic)
     let sum: number | null = null
     for (let index = 0; index < partitions.length; index++) {

@@ -2,7 +2,16 @@
 import type { GaugeSample, Metrics } from '@kavka/kernel'
 import type { GroupReport } from '@kavka/protocol'
 
-export function registerLagDiagnosisMetrics(metrics: Metrics, groups: () => readonly GroupReport[]): void {
+export function registerLagDiagnosisMetrics(
+  metrics: Metrics,
+  groups: () => readonly GroupReport[],
+  skippedCount: () => number,
+): void {
+  metrics.gauge({
+    name: 'kavka_consumergroup_undiagnosed_groups',
+    help: 'Groups without lag in seconds and without a diagnosis, because the heap is too small.',
+    collect: () => [[skippedCount()]],
+  })
   metrics.gauge({
     name: 'kavka_consumergroup_lag_seconds',
     help: 'Age of the oldest record that the group has not consumed.',

@@ -1,4 +1,4 @@
-/** The committed offsets of one scrape. All families read it, so their values agree with each other. */
+/** The groups and committed offsets of one scrape. A large coordinator's offsets are not copied. */
 import type { GroupView } from '@kavka/coordinator'
 
 /** The committed offsets of one group on one topic. Parallel arrays avoid an object per offset. */
@@ -10,30 +10,63 @@ export interface TopicOffsets {
 }
 
 export interface OffsetSnapshot {
-  readonly committed: readonly TopicOffsets[]
+  /** Skips the groups that are gone. */
+  groups(): Iterable<GroupView>
+  committed(): Iterable<TopicOffsets>
+  readonly offsetCount: number
   /** The partitions that have a committed offset, by topic. */
   readonly partitions: ReadonlyMap<string, ReadonlySet<number>>
 }
 
-export const NO_OFFSETS: OffsetSnapshot = { committed: [], partitions: new Map() }
+export interface GroupSource {
+  groups(): Iterable<GroupView>
+  group(groupId: string): GroupView | null
+}
 
-/** Pauses after each group. The coordinator lists the offsets of a topic together. */
-export function* snapshotOffsets(views: Iterable<GroupView>): Generator<void, OffsetSnapshot> {
-  const committed: TopicOffsets[] = []
-  const partitions = new Map<string, Set<number>>()
-  for (const { groupId, offsets } of Array.from(views)) {
-    let current: TopicOffsets | undefined
-    let ofTopic: Set<number> | undefined
-    for (const { topic, partition, committedOffset } of offsets) {
-      if (current?.topic !== topic) {
-        committed.push((current = { groupId, topic, partitions: [], offsets: [] }))
-        ofTopic = partitions.getOrInsertComputed(topic, () => new Set())
-      }
-      current.partitions.push(partition)
-      current.offsets.push(committedOffset)
-      ofTopic!.add(partition)
+export const NO_OFFSETS: OffsetSnapshot = {
+  groups: () => [],
+  committed: () => [],
+  offsetCount: 0,
+  partitions: new Map(),
+}
+
+/** Up to this many offsets are copied, so that all families agree. More are read again for each family. */
+const COPIED_MAX = 20_000
+
+/** Pauses after each topic of a group. */
+export function* snapshotOffsets(source: GroupSource): Generator<void, OffsetSnapshot> {
+  // A group that is created again during a pause must not appear twice.
+  const ids = Array.from(source.groups(), ({ groupId }) => groupId)
+  function* groups(): Iterable<GroupView> {
+    for (const id of ids) {
+      const view = source.group(id)
+      if (view !== null) yield view
     }
+  }
+  function* current(): Iterable<TopicOffsets> {
+    for (const view of groups()) yield* offsetsByTopic(view)
+  }
+  const partitions = new Map<string, Set<number>>()
+  let copy: TopicOffsets[] | null = []
+  let offsetCount = 0
+  for (const one of current()) {
+    const ofTopic = partitions.getOrInsertComputed(one.topic, () => new Set())
+    for (const partition of one.partitions) ofTopic.add(partition)
+    if ((offsetCount += one.partitions.length) > COPIED_MAX) copy = null
+    copy?.push(one)
     yield
   }
-  return { committed, partitions }
+  return { groups, committed: () => copy ?? current(), offsetCount, partitions }
+}
+
+/** The coordinator lists the offsets of a topic together. */
+function offsetsByTopic({ groupId, offsets }: GroupView): readonly TopicOffsets[] {
+  const topics: TopicOffsets[] = []
+  let current: TopicOffsets | undefined
+  for (const { topic, partition, committedOffset } of offsets) {
+    if (current?.topic !== topic) topics.push((current = { groupId, topic, partitions: [], offsets: [] }))
+    current.partitions.push(partition)
+    current.offsets.push(committedOffset)
+  }
+  return topics
 }
