@@ -1,3 +1,5 @@
+import { minOf } from './long-lists.ts'
+
 /** Returns the known names that are closest to an unknown word, or none if no name is close. */
 export function similarNames(word: string, known: readonly string[]): string[] {
   const bare = word.replace(/^-+/, '')
@@ -5,7 +7,7 @@ export function similarNames(word: string, known: readonly string[]): string[] {
     .map((name) => ({ name, bareName: name.replace(/^-+/, '') }))
     .filter(({ name, bareName }) => name === bareName || bareName.length > 1)
     .map(({ name, bareName }) => ({ name, distance: bareName.startsWith(bare) ? 0 : distance(bare, bareName) }))
-  const nearest = Math.min(...rated.map((one) => one.distance))
+  const nearest = minOf(rated.map((one) => one.distance))
   return nearest >= 7
     ? []
     : rated

@@ -1,4 +1,5 @@
 /** The client metrics subscriptions (KIP-714) in the metadata, and what they ask of one client. */
+import { minOf } from '@kavka/kernel'
 import type { MetadataImage } from '@kavka/controller'
 import { ConfigResourceType } from '@kavka/protocol'
 import { RE2JS } from 're2js'
@@ -48,7 +49,7 @@ export function wantedOf(
     match.every(([selector, pattern]) => pattern?.matches(client[selector] ?? '') === true),
   )
   const metrics = [...new Set(matching.flatMap((one) => one.metrics))].toSorted()
-  const intervalMs = matching.length === 0 ? DEFAULT_INTERVAL_MS : Math.min(...matching.map((one) => one.intervalMs))
+  const intervalMs = matching.length === 0 ? DEFAULT_INTERVAL_MS : minOf(matching.map((one) => one.intervalMs))
   return { metrics: metrics.includes(ALL_METRICS) ? [ALL_METRICS] : metrics, intervalMs }
 }
 

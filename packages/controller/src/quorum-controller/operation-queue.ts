@@ -3,7 +3,7 @@
  * committed and proposed records. They are proposed in batches and completed on commit. The speculative image is
  * discarded when leadership ends.
  */
-import { assert } from '@kavka/kernel'
+import { assert, pushAll } from '@kavka/kernel'
 import type { Random, Scheduler } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { LeaderEpoch } from '@kavka/protocol'
@@ -68,7 +68,7 @@ interface Batch {
 
 export class OperationQueue {
   readonly #deps: OperationQueueDependencies
-  readonly #queued: Operation[] = []
+  #queued: Operation[] = []
   /** Sorted by offset. */
   #answers: PendingResponse[] = []
   /** Read-only operations that wait for the leader lease to be confirmed. */
@@ -157,13 +157,13 @@ export class OperationQueue {
     const refusal = this.#propose(batches)
     if (refusal === null) {
       for (const { records } of batches) this.#deps.onProposed(records, { before, after: this.#speculative })
-      this.#answers.push(...answers)
+      pushAll(this.#answers, answers)
       this.#answerUpTo(this.#committed.offset)
       return
     }
     this.#speculative = before
     if (refusal === 'too-many-pending') {
-      this.#queued.unshift(...operations)
+      this.#queued = operations.concat(this.#queued)
       this.#tick = 'no-room'
     } else for (const operation of operations) operation.dropped('not-done')
   }
@@ -217,7 +217,7 @@ export class OperationQueue {
       open.bytes + bytes <= PART_BYTES_MAX
     const batch = fits && !(open.registers && registers) ? open : { records: [], registers: false, bytes: 0 }
     if (batch !== open) batches.push(batch)
-    batch.records.push(...records)
+    pushAll(batch.records, records)
     batch.registers ||= registers
     batch.bytes += bytes
     this.#speculative = replayBatch(this.#speculative, records, nextOffset + batches.length - 1, this.#epoch)

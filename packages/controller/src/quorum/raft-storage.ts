@@ -1,6 +1,6 @@
 /** Keeps the core's durable state in a KeyValueStore: one `Write` is one atomic, synced batch. */
 import { isDeepStrictEqual } from 'node:util'
-import { failure, success } from '@kavka/kernel'
+import { failure, pushAll, success } from '@kavka/kernel'
 import type { KeyValueStore, KeyValueWrite, Result, Scheduler } from '@kavka/kernel'
 import type { Offset } from '@kavka/protocol'
 import type { Entry } from '../raft/messages.ts'
@@ -138,7 +138,7 @@ export class RaftStorage {
   #writesOf(write: Write, ofSnapshot: Iterable<KeyValueWrite> = snapshotWrites(write.snapshot)): KeyValueWrite[] {
     const writes: KeyValueWrite[] = []
     if (write.hardState !== null) writes.push(sealed(keys.hardState, encodeObject(write.hardState)))
-    writes.push(...ofSnapshot)
+    pushAll(writes, ofSnapshot)
     if (write.snapshot?.voters !== undefined) {
       // A version without a dynamic quorum would ignore the voters of the snapshot. This makes it reject the store.
       this.#identity = { ...this.#identity, voterIds: [] }

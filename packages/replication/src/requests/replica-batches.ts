@@ -1,4 +1,5 @@
 /** Reads batches from a replica in any role, for a leader that repairs its log (`partition/leader-repair.ts`). */
+import { maxOf } from '@kavka/kernel'
 import { ErrorCode, leaderEpoch, offset } from '@kavka/protocol'
 import type { MissingBatches, PartitionLog, ReplicaBatches } from '@kavka/storage'
 
@@ -37,5 +38,5 @@ function sharedEnd(log: PartitionLog, { leaderEpochs }: MissingBatches): number 
     const known = log.endOffsetForEpoch(leaderEpoch(epoch))
     return known?.epoch === epoch ? known.endOffset : 0
   })
-  return Math.max(0, ...ends)
+  return maxOf(ends, 0)
 }

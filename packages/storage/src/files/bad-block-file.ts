@@ -5,7 +5,7 @@
  * and the read throws.
  */
 import { dirname } from 'node:path'
-import { isDiskError } from '@kavka/kernel'
+import { isDiskError, minOf } from '@kavka/kernel'
 import type { File, FileSystem } from '@kavka/kernel'
 import { parsePartitionDirectory } from './log-directory-names.ts'
 import { readFileIfExists } from './read-file-if-exists.ts'
@@ -113,7 +113,7 @@ export class BadBlockFile implements File {
 
   /** The position of the first block that reads have found unreadable, or null. */
   get unreadablePosition(): number | null {
-    return this.#unreadable === null ? null : Math.min(...this.#unreadable.map(({ start }) => start))
+    return this.#unreadable === null ? null : minOf(this.#unreadable.map(({ start }) => start))
   }
 
   /** Whether reads have returned filler for any byte from `start` up to `end`. */

@@ -1,4 +1,5 @@
 /** The log cleaner metrics (Kafka's `kafka.log:type=LogCleaner` and `LogCleanerManager`). */
+import { maxOf } from '@kavka/kernel'
 import type { Clock } from '@kavka/kernel'
 import type { CleaningStatistics } from '../log/cleaner/cleaning-job.ts'
 import type { CleanableRange } from '../log/cleaner/core/cleanable-range-plan.ts'
@@ -30,7 +31,8 @@ export class CleanerMetrics {
 
   looked(ranges: readonly CleanableRange[], delayMsMax: number): void {
     this.#lookedMs = this.#clock.monotonicMs()
-    this.dirtiestPercent = Math.round(100 * Math.max(0, ...ranges.map(({ dirtyRatio }) => dirtyRatio)))
+    const ratios = ranges.map(({ dirtyRatio }) => dirtyRatio)
+    this.dirtiestPercent = Math.round(100 * maxOf(ratios, 0))
     this.overdueSecondsMax = Math.round(delayMsMax / 1_000)
   }
 

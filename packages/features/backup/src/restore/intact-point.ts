@@ -1,5 +1,5 @@
 /** Checks that the bucket has every object that a restore needs, and reduces the point to what is intact. */
-import { success } from '@kavka/kernel'
+import { pushAll, success } from '@kavka/kernel'
 import type { RestoreLoss } from '@kavka/controller'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
@@ -65,7 +65,7 @@ export async function intactPoint(
     )
     if (!replaced.ok) return replaced
     logs.set(key, replaced.value.log)
-    losses.push(...replaced.value.missing.map(lossOf))
+    pushAll(losses, replaced.value.missing.map(lossOf))
   }
   return success({ point: { ...point, logs: [...logs.values()] }, losses })
 }

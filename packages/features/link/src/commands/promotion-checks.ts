@@ -1,7 +1,7 @@
 /** Checks that the source's writers have stopped and that the copy is complete. No check changes a log. */
 import { BrokerError } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
-import { formatBytes } from '@kavka/kernel'
+import { formatBytes, pushAll } from '@kavka/kernel'
 import { listed, retriedFindings, verificationFindings } from '@kavka/operations'
 import { blocksPromotion, ErrorCode, linkFinding, topicPartitionName } from '@kavka/protocol'
 import type { LinkFinding, LinkPartitionProgress, LinkProblem, LinkRecord } from '@kavka/protocol'
@@ -37,7 +37,7 @@ export async function checkPromotion(
     currentPartitions(command, linked).every(({ state }) => state !== 'stopped')
   if (!mayContinue()) return { topics, found, hasPassed: false }
   for await (const findings of checks(command, runner, source, linked)) {
-    found.push(...findings)
+    pushAll(found, findings)
     if (!mayContinue()) return { topics, found, hasPassed: false }
   }
   return { topics, found, hasPassed: true }

@@ -1,4 +1,5 @@
 /** Makes local topics follow their own promoted or failed-over copies, or their source again after a drill. */
+import { pushAll } from '@kavka/kernel'
 import {
   BrokerError,
   ClientClosedError,
@@ -92,7 +93,7 @@ async function checkReversal(command: Command, link: LinkRecord, source: Source)
   )
   refuseDrillGroups(plans, await sharedGroups(link, source, running))
   const leftovers = await offsetsOnlyHere(link, source.client, local)
-  warnings.push(...leftovers.failures, ...leftovers.warnings)
+  pushAll(warnings, [...leftovers.failures, ...leftovers.warnings])
   const settings =
     link.groupPattern === '' ? null : await new ShareSettings(ports, link, source).planAdoption(new Set(names))
   if (settings !== null && settings.replaced.length > 0)
@@ -112,7 +113,7 @@ async function reverseTopics(
   const lateReaders = await watchReaders(command)
   const former = await rewindGroups(command, rewinds, ZERO_UUID)
   const groups = await sharedGroups(link, source, former)
-  warnings.push(...activeGroupWarnings(groups))
+  pushAll(warnings, activeGroupWarnings(groups))
   const stored = new StoredWarnings(command, link)
   const found = (): string[] => [...entries.warnings(), ...warnings, ...abortWarnings(aborted)]
   if (!request.validateOnly) {
@@ -138,7 +139,7 @@ async function reverseTopics(
   }
   const applied = await attemptEach(plans, (plan) => applyPlan(command, link, plan))
   const reversed = applied.flatMap(([, result]) => (result.ok ? [result.value] : []))
-  aborted.push(...(await abortLateTransactions(command, [...done, ...reversed.map(({ name }) => name)])))
+  pushAll(aborted, await abortLateTransactions(command, [...done, ...reversed.map(({ name }) => name)]))
   if (!request.validateOnly) await command.runnerOf(link.linkId).sync('topics')
   const rewound = reversed.flatMap(({ partitions }) => partitions)
   const final = [...(await lateReaders(rewound)), ...found()]

@@ -1,7 +1,7 @@
 /** Reads the source's topic settings. A broker fills in its own defaults, which apply only to its replicas. */
 import { BrokerError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { failure, success } from '@kavka/kernel'
+import { failure, pushAll, success } from '@kavka/kernel'
 import type { Result, TopicConfig } from '@kavka/kernel'
 import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
 import type { DescribeConfigsResponse } from '@kavka/protocol'
@@ -81,7 +81,7 @@ export async function describeSettings(
     const { results } = await (nodeId === null
       ? client.toAnyBroker('DescribeConfigs', body)
       : client.toBroker(nodeId, 'DescribeConfigs', body))
-    described.push(...results)
+    pushAll(described, results)
   }
   return described
 }

@@ -2,6 +2,7 @@
  * Copies the offsets of one group. If the link cannot prove that a change is right, the local offset stays, and the
  * comparison names its topic.
  */
+import { pushAll } from '@kavka/kernel'
 import type { CommittedOffset } from '@kavka/client'
 import { copyEpochOf, safeOffsetAfter } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
@@ -67,7 +68,7 @@ export async function copyGroup(round: ConfirmedRound, group: SourceGroup): Prom
     if (isOwn && local!.offset < Math.min(source.offset, facts.endOffset)) withheld.add(read.topic)
     return commit ?? []
   })
-  commits.push(...unset)
+  pushAll(commits, unset)
   const written = await stored.write(commits, topics)
   for (const { topic } of commits.slice(written.length)) behind.add(topic)
   await former.release(group.groupId, written)

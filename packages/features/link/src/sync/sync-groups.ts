@@ -1,4 +1,5 @@
 /** Copies the committed offsets of groups. */
+import { pushAll } from '@kavka/kernel'
 import type { CommittedOffset, ListedGroup } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
 import type { LinkProblem, LinkRecord, TopicPartition } from '@kavka/protocol'
@@ -98,8 +99,8 @@ export class GroupSync {
       groups.filter((one) => !isShareGroup(one) || relevant.includes(one)).map(({ groupId }) => groupId),
     )
     if (link.groupPattern !== '')
-      problems.push(...(await settings.copyPrepared(handled, (id) => this.#isUnstarted(round, localGroups.get(id)))))
-    problems.push(...unlisted.problems, ...groupProblems(results, 'Failed to copy the group'))
+      pushAll(problems, await settings.copyPrepared(handled, (id) => this.#isUnstarted(round, localGroups.get(id))))
+    pushAll(problems, [...unlisted.problems, ...groupProblems(results, 'Failed to copy the group')])
     const failed = new Set(problems.map(({ name }) => name))
     const unchecked = [...this.differentSettings].filter(([id]) => failed.has(id) || failed.has(null))
     this.differentSettings = new Map([...unchecked, ...settings.differences])

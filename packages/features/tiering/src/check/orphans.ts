@@ -1,5 +1,5 @@
 /** Finds the listed objects of a partition that no manifest will ever use. */
-import { success } from '@kavka/kernel'
+import { pushAll, success } from '@kavka/kernel'
 import type { StoredObject } from '@kavka/kernel'
 import type { TierPartition } from '@kavka/controller'
 import type { Outcome } from '../bucket/bucket.ts'
@@ -77,6 +77,9 @@ export async function sweepOrphans(
   }
   const deleted = await bucket.delete(deleteOrphans ? orphans.map(({ key }) => key) : [])
   if (!deleted.ok) return deleted
-  found.orphans.push(...orphans.map(({ key, size }) => ({ key, sizeBytes: size })))
+  pushAll(
+    found.orphans,
+    orphans.map(({ key, size }) => ({ key, sizeBytes: size })),
+  )
   return success(undefined)
 }

@@ -2,7 +2,7 @@
  * Checks one partition, a page of its listing at a time. The names of chunks sort like their offsets, so each page
  * covers a run of chunks. The listing only saves requests: an object that it lacks is requested before it is reported.
  */
-import { success } from '@kavka/kernel'
+import { pushAll, success } from '@kavka/kernel'
 import type { Uuid } from '@kavka/protocol'
 import type { Outcome } from '../bucket/bucket.ts'
 import { partitionPrefix } from '../bucket/layout.ts'
@@ -84,7 +84,7 @@ export class PartitionCheck {
       const suspects: LostObject[] = []
       for (const result of results) {
         if (!result.ok) return result
-        suspects.push(...result.value)
+        pushAll(suspects, result.value)
       }
       const confirmed = await this.#confirm(suspects)
       if (!confirmed.ok) return confirmed

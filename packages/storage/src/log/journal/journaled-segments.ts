@@ -1,5 +1,5 @@
 /** The segment files whose entries a recovery would find in the journal. */
-import { assert } from '@kavka/kernel'
+import { assert, pushAll } from '@kavka/kernel'
 import { offsetFileName } from '../../files/log-directory-names.ts'
 import type { Segment } from '../segment/segment.ts'
 import { encodeAddress, logKey } from './journal-frame.ts'
@@ -59,7 +59,7 @@ export class JournaledSegments {
   revoke(log: LogAddress, segments: readonly JournaledSegment[]): void {
     for (const { source } of segments) assert(this.#bySource.delete(source), 'a segment is revoked once')
     this.#dropForgotten(logKey(log))
-    this.#revoked.push(...segments)
+    pushAll(this.#revoked, segments)
   }
 
   renamed(log: LogAddress, directory: string): void {

@@ -1,5 +1,5 @@
 /** Clears the corruption of a log in place, and tells the operator which offsets are lost. */
-import { isDiskError } from '@kavka/kernel'
+import { isDiskError, pushAll } from '@kavka/kernel'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
 import type { LogRepair, OffsetRange, ReplicaBatches } from '../../partition-log.ts'
 import type { LogAppender } from '../append/log-appender.ts'
@@ -57,7 +57,7 @@ export class LogRepairer implements LogRepair {
     try {
       const rebuilt: Segment[] = []
       const isRepaired = await this.#repairOf(segment).attempt(source, () => {
-        rebuilt.push(...this.#rebuildProducers(), ...completeAbortedAfterRepair(log, segment))
+        pushAll(rebuilt, [...this.#rebuildProducers(), ...completeAbortedAfterRepair(log, segment)])
       })
       if (!isRepaired) return 'postponed'
       this.#attempts = 0

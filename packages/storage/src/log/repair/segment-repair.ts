@@ -4,6 +4,7 @@
  * the output of a compaction, so a crash leaves either the old or the new one. The old file is set aside. Records in
  * unreadable blocks are lost only on an operator's command.
  */
+import { pushAll } from '@kavka/kernel'
 import type { File } from '@kavka/kernel'
 import { batchesIn, batchFault, isLossBatch, verifyBatchCrc } from '@kavka/protocol'
 import type { BadBlockFile } from '../../files/bad-block-file.ts'
@@ -136,7 +137,7 @@ export class SegmentRepair {
       let position = 0
       for (const range of ranges) {
         await this.#copy(file, { start: position, end: range.start }, output)
-        lost.push(...(await this.#fill(file, range, source, output)))
+        pushAll(lost, await this.#fill(file, range, source, output))
         position = range.end
       }
       await this.#copy(file, { start: position, end: Math.min(this.segment.sizeBytes, file.sizeBytes()) }, output)

@@ -1,3 +1,4 @@
+import { maxOf } from '@kavka/kernel'
 import { incorrectlyPartitioned } from '../group-status.ts'
 import type { GroupStatus } from '../group-status.ts'
 import type { Subtopology } from './topology.ts'
@@ -47,7 +48,10 @@ function alignPartitionCounts(
   const external = topics.filter((topic) => !repartition.has(topic))
   const fixed = topics.filter((topic) => repartition.has(topic) && !flexible.has(topic))
   const deciding = [external, fixed, topics].find((some) => some.length > 0) ?? []
-  const wanted = Math.max(0, ...deciding.map((topic) => counts.get(topic) ?? 0))
+  const wanted = maxOf(
+    deciding.map((topic) => counts.get(topic) ?? 0),
+    0,
+  )
   if (deciding !== topics && deciding.some((topic) => counts.get(topic) !== wanted)) {
     const named = deciding
       .toSorted()

@@ -1,3 +1,4 @@
+import { maxOf } from '@kavka/kernel'
 import { incorrectlyPartitioned } from '../group-status.ts'
 import type { GroupStatus } from '../group-status.ts'
 import { coPartition } from './co-partitioning.ts'
@@ -27,7 +28,10 @@ export function derivePartitionCounts(
 
 /** One task per partition of the largest input topic. */
 export function taskCountOf(subtopology: Subtopology, counts: ReadonlyMap<string, number>): number {
-  return Math.max(0, ...inputTopics(subtopology).map((topic) => counts.get(topic) ?? 0))
+  return maxOf(
+    inputTopics(subtopology).map((topic) => counts.get(topic) ?? 0),
+    0,
+  )
 }
 
 /** Validates a topology independently of its topics. Returns null if it is valid. */
@@ -73,7 +77,10 @@ function countFromWriters(
   countMax = Infinity,
 ): boolean {
   const writers = subtopologies.filter(({ repartitionSinkTopics }) => repartitionSinkTopics.includes(topic))
-  const count = Math.max(0, ...writers.map((writer) => taskCountOf(writer, counts)))
+  const count = maxOf(
+    writers.map((writer) => taskCountOf(writer, counts)),
+    0,
+  )
   if (count > 0) counts.set(topic, Math.min(count, countMax))
   return count > 0
 }
