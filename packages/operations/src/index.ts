@@ -1,6 +1,6 @@
 /** Kavka's own admin requests, and the rules that diagnose clusters, groups and links. */
 export { startupProblem } from './admin/startup-problem.ts'
-export { brokerReport } from './admin/broker-report.ts'
+export { brokerReport, groupReports } from './admin/broker-report.ts'
 export { describeTop, TOP_ORDERS } from './admin/top.ts'
 export type { Top, TopQuery } from './admin/top.ts'
 export { clusterEvidence } from './admin/cluster-evidence.ts'

@@ -177,10 +177,19 @@ export interface PositionsReport {
   readonly reads?: number
 }
 
+/** A page has this many groups in the order of their IDs, unless it is the last. Release 0.7.0 returns all groups. */
+export const GROUPS_PER_PAGE = 10_000
+
+export interface GroupPageQuery {
+  /** The last ID of the previous page. */
+  readonly after: string | null
+  readonly onlyTotals: boolean
+}
+
 /** A report has only the topics and groups that the principal may describe. */
 export interface BrokerReports {
   /** With `totals`, the broker may omit the diagnoses, which are most of the report. */
-  readonly groups: { readonly query: 'totals' | null; readonly report: readonly GroupReport[] }
+  readonly groups: { readonly query: GroupPageQuery | 'totals' | null; readonly report: readonly GroupReport[] }
   readonly group: { readonly query: string; readonly report: GroupDetailReport | null }
   /** With `quick`, the broker does not wait for nodes that are slow to respond. */
   readonly health: { readonly query: 'quick' | 'thorough'; readonly report: ClusterEvidence }

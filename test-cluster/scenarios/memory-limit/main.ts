@@ -73,7 +73,7 @@ async function observe(node: LimitedNode, { list }: SweepCase, notes: string[]):
     notes.push(`heap ${mibOf('nodejs_heap_size_used_bytes')} of ${mibOf('process_resident_memory_bytes')} MiB`)
   }
   const text = await read(node, `/api/v1${list}`, 'gzip')
-  if (/"unanswered":\[\d/.test(text)) throw new Error(`The list is incomplete: ${text.slice(-100)}`)
+  if (text.includes('"incomplete":true')) throw new Error(`The list is incomplete: ${text.slice(-100)}`)
   notes.push(`list ${Math.ceil(text.length / 1_024)} KiB`)
 }
 

@@ -9,6 +9,7 @@ import type {
   DescribeReportRequest,
   DescribeReportResponse,
   Encodable,
+  GroupPageQuery,
   NodeId,
   PositionQuery,
   PositionsReport,
@@ -113,8 +114,11 @@ export class BrokerReporter {
     const viewer = { isVisible, mayDescribeTransaction: (id: string) => may('Describe TransactionalId', id) }
     switch (kind) {
       case 'groups': {
-        const reports = await this.lag.reports((id) => may('Describe Group', id), viewer)
-        return query === 'totals' ? reports.map((one) => ({ ...one, diagnosis: null })) : reports
+        const page = typeof query === 'object' ? (query as GroupPageQuery | null) : null
+        const reports = await this.lag.reports((id) => may('Describe Group', id), viewer, page)
+        return query === 'totals' || page?.onlyTotals === true
+          ? reports.map((one) => ({ ...one, diagnosis: null }))
+          : reports
       }
       case 'group': {
         const group = typeof query === 'string' && may('Describe Group', query) ? await this.lag.one(query) : null

@@ -1,4 +1,5 @@
 import { silentLogger } from '@kavka/kernel'
+import { GROUPS_PER_PAGE } from '@kavka/protocol'
 import type { PositionQuery } from '@kavka/protocol'
 import { VirtualScheduler } from '@kavka/testkit'
 import { SEES_EVERYTHING } from './group-report.ts'
@@ -77,6 +78,21 @@ test('groups beyond the memory limit are listed without lag, and groups with mem
   cluster.ids.add('active')
   const lags = Object.fromEntries((await reports()).map(({ id, lag }) => [id, lag]))
   expect([lags, monitor.skippedCount]).toEqual([{ g0: 100, g1: null, g2: null, active: 100 }, 2])
+})
+
+test('pages list each group once, also if groups are deleted between them', async () => {
+  const { cluster, monitor, scheduler } = setUp(GROUPS_PER_PAGE + 5, 0)
+  const pageAfter = async (after: string | null) => {
+    const [page] = await Promise.all([
+      monitor.reports(() => true, SEES_EVERYTHING, { after }),
+      scheduler.advance(1_600),
+    ])
+    return page.map(({ id }) => id)
+  }
+  const all = [...cluster.ids].toSorted()
+  const first = await pageAfter(null)
+  cluster.ids.delete(first.at(-1)!)
+  expect([first.length, [...first, ...(await pageAfter(first.at(-1)!))]]).toEqual([GROUPS_PER_PAGE, all])
 })
 
 test('a new group among a few has its lag in the next report', async () => {

@@ -6,7 +6,8 @@
 import type { GroupView } from '@kavka/coordinator'
 import { sleep, TimeSlicer } from '@kavka/kernel'
 import type { Logger, Scheduler, TimerHandle } from '@kavka/kernel'
-import type { GroupReport } from '@kavka/protocol'
+import { GROUPS_PER_PAGE } from '@kavka/protocol'
+import type { GroupPageQuery, GroupReport } from '@kavka/protocol'
 import { GroupMeasurer } from './group-measurer.ts'
 import type { GroupMeasurerDependencies } from './group-measurer.ts'
 import { groupReport, reportWithoutLag, SEES_EVERYTHING } from './group-report.ts'
@@ -83,14 +84,19 @@ export class LagMonitor {
   }
 
   /** The list of groups and their states are always current. */
-  async reports(isWanted: (groupId: string) => boolean, viewer: GroupViewer): Promise<readonly GroupReport[]> {
-    await this.#update(WAIT_MS.report)
+  async reports(
+    isWanted: (groupId: string) => boolean,
+    viewer: GroupViewer,
+    page: Pick<GroupPageQuery, 'after'> | null = null,
+  ): Promise<readonly GroupReport[]> {
+    const after = page?.after ?? null
+    if (after === null) await this.#update(WAIT_MS.report)
     const slicer = new TimeSlicer(this.#scheduler)
     const ids: string[] = []
     const withoutEvidence = new Set<string>()
     for (const id of Array.from(this.#groups.groups(), ({ groupId }) => groupId)) {
       if (slicer.isOver) await slicer.next()
-      if (!isWanted(id)) continue
+      if ((after !== null && id <= after) || !isWanted(id)) continue
       ids.push(id)
       const known = this.#known.get(id)
       // A new group does not wait for the next shared measurement.
@@ -99,7 +105,10 @@ export class LagMonitor {
     }
     await this.#gatherEvidence(withoutEvidence)
     const reports: GroupReport[] = []
+    const countMax = page === null ? Infinity : GROUPS_PER_PAGE
+    if (ids.length >= countMax) ids.sort()
     for (const id of ids) {
+      if (reports.length === countMax) break
       if (slicer.isOver) await slicer.next()
       const view = this.#groups.group(id)
       if (view !== null) reports.push(reportFor(view, this.#known.get(id), viewer))

@@ -4,9 +4,9 @@
  */
 import { BrokerError, ClientError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { brokerReport } from '@kavka/operations'
+import { brokerReport, groupReports } from '@kavka/operations'
 import { ErrorCode } from '@kavka/protocol'
-import type { QueryOf, ReportKind, ReportOf } from '@kavka/protocol'
+import type { GroupReport, QueryOf, ReportKind, ReportOf } from '@kavka/protocol'
 import { READ_TIMEOUT } from './partitions.ts'
 
 export interface BrokerResult<Value> {
@@ -32,6 +32,13 @@ export function reportsOf<Kind extends ReportKind>(
   query: QueryOf<Kind>,
 ): Promise<readonly BrokerResult<ReportOf<Kind>>[]> {
   return fromEveryBroker(kafka, (broker) => brokerReport(kafka, broker, kind, query))
+}
+
+export function groupsOfEveryBroker(
+  kafka: KafkaClient,
+  detail: 'totals' | 'diagnoses',
+): Promise<readonly BrokerResult<readonly GroupReport[]>[]> {
+  return fromEveryBroker(kafka, (broker) => groupReports(kafka, broker, detail))
 }
 
 function nullIfUnavailable(error: unknown): null {

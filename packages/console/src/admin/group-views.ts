@@ -9,7 +9,7 @@ import type { GroupDetailReport, GroupReport } from '@kavka/protocol'
 import type { ConsoleNode } from '../console-node.ts'
 import type { GroupDetail, GroupList, GroupSummary } from '../contracts/groups.ts'
 import { completenessOf } from './completeness.ts'
-import { nullIfFailed, reportsOf } from './every-broker.ts'
+import { groupsOfEveryBroker, nullIfFailed } from './every-broker.ts'
 import { READ_TIMEOUT } from './partitions.ts'
 
 type Membership = Pick<GroupMembership, 'assignor' | 'members'>
@@ -44,7 +44,7 @@ function summaryOf({
 }
 
 export async function listGroups(kafka: KafkaClient, node: ConsoleNode): Promise<GroupList> {
-  const results = await reportsOf(kafka, 'groups', null)
+  const results = await groupsOfEveryBroker(kafka, 'diagnoses')
   const reports = results.flatMap(({ value }) => value ?? [])
   // Two brokers can report a group while its coordinator moves.
   const groups = new Map<string, GroupSummary>()

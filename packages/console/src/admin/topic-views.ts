@@ -10,7 +10,7 @@ import type { ConsoleNode } from '../console-node.ts'
 import type { TopicDetail, TopicGroups, TopicList, TopicProducers, TopicSummary } from '../contracts/topics.ts'
 import type { TimelineRecorder } from '../overview/timeline-recorder.ts'
 import { completenessOf } from './completeness.ts'
-import { BROKER_TIMEOUT, fromEveryBroker, nullIfFailed, reportsOf } from './every-broker.ts'
+import { BROKER_TIMEOUT, fromEveryBroker, groupsOfEveryBroker, nullIfFailed, reportsOf } from './every-broker.ts'
 import { existingTopic, partitionsOf } from './partitions.ts'
 
 interface Placed {
@@ -35,7 +35,7 @@ export async function summarize(
 ): Promise<TopicList> {
   const [reports, groups] = await Promise.all([
     reportsOf(kafka, 'topics', topics.length === 1 ? topics[0]!.name : null),
-    reportsOf(kafka, 'groups', 'totals'),
+    groupsOfEveryBroker(kafka, 'totals'),
   ])
   const totals = new Map<string, Totals>()
   const reported = new Map<string, number>()
@@ -161,7 +161,7 @@ async function replicaSizes(
 
 export async function groupsOfTopic(node: ConsoleNode, kafka: KafkaClient, topic: string): Promise<TopicGroups> {
   await existingTopic(kafka, topic)
-  const results = await reportsOf(kafka, 'groups', 'totals')
+  const results = await groupsOfEveryBroker(kafka, 'totals')
   const reports = results.flatMap(({ value }) => value ?? [])
   const groups = reports.flatMap(({ id, type, state, topics }) =>
     topics

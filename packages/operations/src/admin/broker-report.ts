@@ -1,9 +1,9 @@
 /** Requests one of Kavka's broker reports. */
 import type { KafkaClient } from '@kavka/client'
 import { throwUnlessNone, UnsupportedVersionError } from '@kavka/client'
-import { inSlices, parseInSteps } from '@kavka/kernel'
-import { reportRequest } from '@kavka/protocol'
-import type { QueryOf, ReportKind, ReportOf } from '@kavka/protocol'
+import { inSlices, parseInSteps, pushAll } from '@kavka/kernel'
+import { GROUPS_PER_PAGE, reportRequest } from '@kavka/protocol'
+import type { GroupReport, QueryOf, ReportKind, ReportOf } from '@kavka/protocol'
 
 const TIMEOUT_MS = 3_000
 
@@ -26,5 +26,23 @@ export async function brokerReport<Kind extends ReportKind>(
   } catch (error) {
     if (error instanceof UnsupportedVersionError) return null
     throw error
+  }
+}
+
+/** Requests the groups of a coordinator in pages, so that neither a response nor its time grows with their number. */
+export async function groupReports(
+  client: KafkaClient,
+  nodeId: number,
+  detail: 'totals' | 'diagnoses',
+): Promise<readonly GroupReport[] | null> {
+  const reports: GroupReport[] = []
+  for (;;) {
+    const after = reports.at(-1)?.id ?? null
+    const page = await brokerReport(client, nodeId, 'groups', { after, onlyTotals: detail === 'totals' })
+    if (page === null) return null
+    const ignoresPages = after !== null && page.some(({ id }) => id === after)
+    if (ignoresPages) return page
+    pushAll(reports, page)
+    if (page.length !== GROUPS_PER_PAGE) return reports
   }
 }

@@ -2,7 +2,7 @@
 import { ClientError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
-import { brokerReport } from '../../admin/broker-report.ts'
+import { groupReports } from '../../admin/broker-report.ts'
 import { counted, enumerated, numbered } from '../../diagnosis/wording.ts'
 import type { Effect } from '../plan.ts'
 
@@ -28,7 +28,7 @@ export async function topicReaders(client: KafkaClient, topics: readonly string[
   const { brokers } = await client.refresh([])
   const reports = await Promise.all(
     brokers.map(({ nodeId }) =>
-      brokerReport(client, nodeId, 'groups', 'totals').catch((error: unknown) => {
+      groupReports(client, nodeId, 'totals').catch((error: unknown) => {
         if (error instanceof ClientError) return null
         throw error
       }),
