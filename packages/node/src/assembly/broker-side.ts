@@ -64,6 +64,9 @@ interface BrokerSideDependencies extends FeatureDependencies {
 /** The share of the heap for producer state. */
 const PRODUCERS_SHARE = 1 / 16
 const PRODUCER_BYTES = 414
+/** The share of the heap for fetch sessions, and the memory of one partition in a session. */
+const FETCH_SESSIONS_SHARE = 1 / 16
+const SESSION_PARTITION_BYTES = 350
 
 /** Opens and recovers the logs. The error is a message for the operator. */
 export async function openLogs(
@@ -203,9 +206,10 @@ function membershipDependencies(
   return { ...deps, logger, logs, loader, channel, known: () => quorum.known, voterLease }
 }
 
-function createFetchSessions({ config }: NodeSettings, { random }: BrokerSideDependencies): FetchSessionCache {
+function createFetchSessions({ config }: NodeSettings, { random, process }: BrokerSideDependencies): FetchSessionCache {
+  const partitionsMax = (process.lastingHeapBytesMax * FETCH_SESSIONS_SHARE) / SESSION_PARTITION_BYTES
   const sessionsMax = config.maxIncrementalFetchSessionCacheSlots
-  return new FetchSessionCache({ sessionsMax, evictionMs: FETCH_SESSION_EVICTION_MS }, { random })
+  return new FetchSessionCache({ sessionsMax, partitionsMax, evictionMs: FETCH_SESSION_EVICTION_MS }, { random })
 }
 
 function watchDirectories(logs: LogManager, membership: BrokerMembership, deps: BrokerSideDependencies): void {

@@ -15,6 +15,8 @@ const ABANDONED_MS = 3_600_000
 export interface FetchSessionCacheOptions {
   /** `max.incremental.fetch.session.cache.slots`; 0 makes every fetch sessionless. */
   readonly sessionsMax: number
+  /** The limit for all sessions together. Beyond it, consumers fetch without a session. Followers are exempt. */
+  readonly partitionsMax?: number
   /** A session that is idle for this long can be evicted by any new session (120 s in Kafka, not configurable). */
   readonly evictionMs: number
 }
@@ -110,6 +112,10 @@ export class FetchSessionCache {
       this.#remove(session)
       return success(sessionless([]))
     }
+    if (session.size > sizeBefore && !this.#hasMemoryFor(request, 0)) {
+      this.#remove(session)
+      return failure(ErrorCode.FETCH_SESSION_ID_NOT_FOUND)
+    }
     session.epoch = nextSessionEpoch(session.epoch)
     this.#touch(session, nowMs)
     return success(incremental(session))
@@ -142,11 +148,16 @@ export class FetchSessionCache {
     this.#sessions.set(session.id, session)
   }
 
+  #hasMemoryFor({ isFromFollower }: FetchSessionRequest, addedCount: number): boolean {
+    return isFromFollower || this.#partitionsCached + addedCount <= (this.#options.partitionsMax ?? Infinity)
+  }
+
   #makeRoom(request: FetchSessionRequest, nowMs: number): boolean {
     for (const session of this.#sessions.values()) {
       if (nowMs - session.lastUsedMs < ABANDONED_MS) break
       this.#remove(session)
     }
+    if (!this.#hasMemoryFor(request, request.partitions.length)) return false
     if (this.#sessions.size < this.#options.sessionsMax) return true
     const victim = this.#victimFor(request, nowMs)
     if (victim === null) return false

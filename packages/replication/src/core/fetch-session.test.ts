@@ -246,3 +246,17 @@ test('a new session removes the sessions that were abandoned an hour ago, althou
   }
   expect([cache.size, cache.partitionsCached, cache.evictionsTotal]).toEqual([2, 2, 0])
 })
+
+test('at the limit for cached partitions, only a follower gets or grows a session', () => {
+  const options = { sessionsMax: 10, partitionsMax: 3, evictionMs: 120_000 }
+  const cache = new FetchSessionCache(options, { random: seededRandom(1) })
+  const partitions = [partition(0), partition(1)]
+  const open = (isFromFollower: boolean): number =>
+    begin(cache, { partitions, isFromFollower }).filterResponse([result(), result()], 0).sessionId
+  const sessionId = open(false)
+  expect([sessionId > 0, open(false), open(true) > 0]).toEqual([true, 0, true])
+  expect(errorOf(cache, { sessionId, sessionEpoch: 1, partitions })).toBe(ErrorCode.NONE)
+  expect(errorOf(cache, { sessionId, sessionEpoch: 2, partitions: [partition(2)] })).toBe(
+    ErrorCode.FETCH_SESSION_ID_NOT_FOUND,
+  )
+})
