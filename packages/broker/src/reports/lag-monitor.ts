@@ -35,7 +35,7 @@ const BACKGROUND = {
   /** Longer than the longest usable scrape interval. */
   idleMs: 6 * 60_000,
 } as const
-/** How long a request waits for groups that have no measurement yet. */
+/** How long a request waits for groups that have no measurement yet. A report of several pages waits like a scrape. */
 const WAIT_MS = { scrape: 250, report: 1_500 } as const
 const POLL_MS = 50
 /** The memory of a group's history and report. */
@@ -138,7 +138,7 @@ export class LagMonitor {
     const ids = this.#listGroups()
     let size = 0
     if (ids.some((id) => (size += this.#measurer.sizeOf(id)) > ON_REQUEST.sizeMax))
-      return this.#updateInBackground(ids, waitMs)
+      return this.#updateInBackground(ids, ids.length + this.skippedCount > GROUPS_PER_PAGE ? WAIT_MS.scrape : waitMs)
     this.#wantedUntilMs = -Infinity
     const done: Promise<unknown> = this.#measure(ids, 'request').finally(() => (this.#onRequest!.isDone = true))
     this.#onRequest = { startedMs, done, isDone: false }

@@ -9,6 +9,8 @@ const BYTES: Readonly<Record<GroupTypeName, { readonly empty: number; readonly m
   share: { empty: 2_500, member: 700 },
   streams: { empty: 3_400, member: 1_350 },
 }
+/** The temporary copies of a group's summary while the console lists all groups. */
+const LISTED_BYTES = 900
 /** The size of member metadata or a topology that the estimates above already include. */
 const USUAL_CONTENT_BYTES = 1_000
 /** The overhead of a string, array or object, and of a buffer. */
@@ -22,7 +24,7 @@ const ID_CHARACTER_BYTES = 10
 const CHARACTER_BYTES = 2
 
 export function groupBytes(type: GroupTypeName, memberCount: number): number {
-  return BYTES[type].empty + memberCount * BYTES[type].member
+  return BYTES[type].empty + LISTED_BYTES + memberCount * BYTES[type].member
 }
 
 /** The memory of an unusually long group ID, which every list of groups copies a few times. */

@@ -5,6 +5,7 @@ import { changeOf } from './consumer/consumer-records.ts'
 import { decodeGroupValue, decodeOffsetValue, decodeRecordKey } from './group-records.ts'
 import type { GroupTable } from './group-table.ts'
 import type { Group } from './group.ts'
+import { committedOffset } from './offsets/committed-offsets.ts'
 import { ShareGroup } from './share/share-group.ts'
 import { shareChangeOf } from './share/share-records.ts'
 import { StreamsGroup } from './streams/streams-group.ts'
@@ -85,7 +86,7 @@ export class GroupReplay {
       this.#table.deleteOffset(groupId, topic, partition)
       return
     }
-    const committed = { ...decodeOffsetValue(record.key, record.value), recordOffset: record.offset }
+    const committed = committedOffset(decodeOffsetValue(record.key, record.value), record.offset)
     if (record.producerId < 0) this.#table.putOffset(groupId, topic, partition, committed)
     else this.#table.putPendingOffset(record.producerId, { groupId, topic, partition }, committed)
   }

@@ -1,5 +1,6 @@
 import { assert } from '@kavka/kernel'
 import { ZERO_UUID } from '@kavka/protocol'
+import type { Uuid } from '@kavka/protocol'
 import { offsetBytes, offsetTopicsBytes } from '../group-bytes.ts'
 import type { StoredOffset } from '../group-records.ts'
 import { trashedName } from './trashed-names.ts'
@@ -10,6 +11,20 @@ import { trashedName } from './trashed-names.ts'
  */
 export interface CommittedOffset extends StoredOffset {
   readonly recordOffset: number
+}
+
+const SHARED_TOPIC_IDS_MAX = 10_000
+const sharedTopicIds = new Map<Uuid, Uuid>()
+
+/**
+ * Takes the same memory whether the offset was committed or loaded from the log. A literal is smaller than a spread,
+ * and each decoded record has its own copy of the topic ID.
+ */
+export function committedOffset(stored: StoredOffset, recordOffset: number): CommittedOffset {
+  if (sharedTopicIds.size >= SHARED_TOPIC_IDS_MAX) sharedTopicIds.clear()
+  const { offset, leaderEpoch, metadata, commitTimestampMs, expireTimestampMs } = stored
+  const topicId = sharedTopicIds.getOrInsert(stored.topicId, stored.topicId)
+  return { offset, leaderEpoch, metadata, commitTimestampMs, expireTimestampMs, topicId, recordOffset }
 }
 
 /**

@@ -8,7 +8,8 @@ import type {
   EffectOutbox,
   Now,
 } from '../../../runtime/coordinator-core.ts'
-import type { CommittedOffset, GroupOffsets } from './committed-offsets.ts'
+import { committedOffset } from './committed-offsets.ts'
+import type { GroupOffsets } from './committed-offsets.ts'
 import type {
   CommittedTopic,
   FetchedOffset,
@@ -147,7 +148,7 @@ function payloadOf({ groupId, plan, target }: Commit): AppendPayload {
 
 function applyCommit(table: GroupTable, { groupId, plan, target }: Commit, firstOffset: number): void {
   plan.writes.forEach(({ topic, partition, stored }, index) => {
-    const committed: CommittedOffset = { ...stored, recordOffset: firstOffset + index }
+    const committed = committedOffset(stored, firstOffset + index)
     if (target.kind === 'plain') table.putOffset(groupId, topic, partition, committed)
     else table.putPendingOffset(target.producerId, { groupId, topic, partition }, committed)
   })
