@@ -32,7 +32,9 @@ export class MetadataLimit {
   readonly #clock: Pick<Clock, 'monotonicMs'>
   /** The last count plus all additions since. */
   #bytes = 0
-  #counted = { atMs: -Infinity, offset: -1, hostedShare: 0 }
+  #counted = { atMs: -Infinity, hostedShare: 0 }
+  /** Without a change since the last count, a rejection needs no new count. */
+  #hasChanged = false
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
     this.#clock = clock
@@ -40,6 +42,12 @@ export class MetadataLimit {
 
   /** Returns the decision, or its rejection. */
   admit(context: DecisionContext, request: LimitedRequest, decision: Decision<unknown>): Decision<unknown> {
+    const admitted = this.#checked(context, request, decision)
+    this.#hasChanged ||= admitted.records.length > 0
+    return admitted
+  }
+
+  #checked(context: DecisionContext, request: LimitedRequest, decision: Decision<unknown>): Decision<unknown> {
     const { image, settings } = context
     const bytesMax = (settings.metadataBytesMax ?? Infinity) * (LIMIT_SHARES.get(request.apiKey) ?? Infinity)
     if (bytesMax === Infinity || (isOfNode(request) && createsOnlyInternalTopics(decision.records))) return decision
@@ -49,9 +57,10 @@ export class MetadataLimit {
     if (growth === 0) return decision
     const atMs = this.#clock.monotonicMs()
     const isStale = atMs - this.#counted.atMs >= COUNT_INTERVAL_MS || hostedShare !== this.#counted.hostedShare
-    if (isStale || (this.#bytes + growth > bytesMax && image.offset !== this.#counted.offset)) {
+    if (isStale || (this.#bytes + growth > bytesMax && this.#hasChanged)) {
       this.#bytes = imageBytes(image, hostedShare)
-      this.#counted = { atMs, offset: image.offset, hostedShare }
+      this.#counted = { atMs, hostedShare }
+      this.#hasChanged = false
     }
     if (this.#bytes + growth <= bytesMax) {
       this.#bytes += growth
