@@ -37,6 +37,7 @@ export const programs = {
       'simulation/link/sequences/main.ts',
       'simulates random sequences of events in a linked partition',
     ],
+    ['memory-limit', 'scenarios/memory-limit/main.ts', 'Fills a node with 512 MiB until it rejects each resource'],
     ['platforms', 'scenarios/platforms/main.ts', 'runs the installed package on Node.js 26.0, musl and arm64'],
     ['quorum', 'scenarios/quorum/main.ts', 'adds, removes and replaces controllers'],
     [

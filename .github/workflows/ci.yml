@@ -74,8 +74,10 @@ jobs:
     timeout-minutes: 45
     container:
       image: node:26-bookworm
-      # The musl test needs a mount namespace.
-      options: --init ${{ matrix.part == 'platform-musl' && '--privileged' || '' }}
+      # The musl test needs a mount namespace, and the memory test a cgroup.
+      options: >-
+        --init ${{ matrix.part == 'platform-musl' && '--privileged' || '' }}
+        ${{ matrix.part == 'memory-limit' && '--privileged --cgroupns=host' || '' }}
     steps:
       - uses: actions/checkout@v4
         with:

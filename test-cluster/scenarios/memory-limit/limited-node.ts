@@ -41,7 +41,7 @@ const SASL = {
 export const times = <Item>(length: number, item: (index: number) => Item): Item[] =>
   Array.from({ length }, (_, index) => item(index))
 
-export function rejectionIn(response: object): Rejection {
+function rejectionIn(response: object): Rejection {
   const [code] = errorCodesIn(response)
   if (code === undefined || code === ErrorCode.NONE) return null
   return `${errorName(code)} ${/"errorMessage":"([^"]+)"/.exec(JSON.stringify(response))?.[1] ?? ''}`
