@@ -149,13 +149,14 @@ test('a tiered topic is readable when its records are only in the bucket', async
 })
 
 test('a tombstone without a partition goes to each partition that holds its key', async () => {
-  await createTopics(kafka, [
-    { name: 'customers', numPartitions: 4, configs: [{ name: 'cleanup.policy', value: 'compact' }] },
-  ])
+  await admin.send('POST', '/topics', { name: 'customers', partitions: 4, configs: { 'cleanup.policy': 'compact' } })
   const producer = producerOf(properties)
   for (const partition of [1, 3])
     await producer.send({ topic: 'customers', partition, key: Buffer.from('alice'), value: Buffer.from('address') })
-  const { positions } = await admin.post<Api.ProducedRecord>('/topics/customers/records', { key: 'alice', value: null })
+  const { positions } = await admin.send<Api.ProducedRecord>('POST', '/topics/customers/records', {
+    key: 'alice',
+    value: null,
+  })
   expect(positions!.map(({ partition }) => partition).toSorted((a, b) => a - b)).toEqual([1, 3])
 })
 
