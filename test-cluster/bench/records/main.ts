@@ -25,9 +25,11 @@ const STARTS = 10
 const JSON_V2 = 'application/vnd.kafka.json.v2+json'
 
 const directory = mkdtempSync(join(tmpdir(), 'kavka-records-'))
-const services = ['console', 'schema.registry', 'rest.proxy'].map((name) => [`kavka.${name}.enable`, 'true'] as const)
+const services = ['console', 'schema.registry', 'rest.proxy'].flatMap((name) =>
+  ['enable', 'allow.anonymous'].map((key) => [`kavka.${name}.${key}`, 'true'] as const),
+)
 const cluster = await ProcessCluster.start({ nodes: 1, properties: Object.fromEntries(services) })
-const url = `http://${cluster.httpAddress(1)}`
+const url = cluster.httpAddress(1)
 /** The samples in microseconds per record, by job and shape. */
 const table = new Map<string, Map<string, number[]>>()
 try {
