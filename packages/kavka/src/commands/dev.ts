@@ -25,7 +25,7 @@ interface DevOptions extends ApplyOptions {
 export function addDevCommand(program: Command): void {
   program
     .command('dev')
-    .option('--port <port>', 'port for clients', wholeNumber('--port', 1), 9092)
+    .option('--port <port>', 'port for clients; the controller uses this port plus 100', wholeNumber('--port', 1), 9092)
     .option('--data <directory>', 'data directory (default: a temporary directory that is deleted on exit)')
     .option(
       '--override <key=value>',

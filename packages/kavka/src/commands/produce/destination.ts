@@ -2,7 +2,7 @@
 import { BrokerError, createTopics, UnsupportedVersionError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { existingTopics, throwIfRestoreRequired } from '@kavka/operations'
-import { ErrorCode } from '@kavka/protocol'
+import { ErrorCode, topicNameProblem } from '@kavka/protocol'
 import { waitForLeaders } from '../wait-for-leaders.ts'
 
 /**
@@ -16,6 +16,8 @@ export async function checkDestination(client: KafkaClient, topic: string, wante
 }
 
 export async function createIfMissing(client: KafkaClient, topic: string): Promise<void> {
+  const problem = topicNameProblem(topic)
+  if (problem !== null) throw new BrokerError(ErrorCode.INVALID_TOPIC_EXCEPTION, problem)
   const codeOf = async (mayCreate: boolean): Promise<number | undefined> =>
     (await client.refresh([topic], { mayCreate })).topics[0]?.errorCode
   const code = await codeOf(false)
