@@ -4,9 +4,11 @@ import { withAdvertisedHost } from '../node/advertised-host.ts'
 import { applyAfterStart, applyOption } from '../node/apply-option.ts'
 import type { AfterStart, ApplyOptions } from '../node/apply-option.ts'
 import { refuseUnreachableNode } from '../node/default-listeners.ts'
+import { isInImage } from '../node/image-paths.ts'
 import { withLastingData } from '../node/lasting-data.ts'
 import { readNodeSettings } from '../node/node-settings.ts'
 import type { LoadedNodeSettings } from '../node/node-settings.ts'
+import { withZooKeeperClaim } from '../node/zookeeper-claim.ts'
 import { CHILD_VARIABLE, furtherDirectoriesOf } from '../processes/process-names.ts'
 import { UsageError } from '../usage-error.ts'
 
@@ -42,13 +44,14 @@ export function addServerCommand(program: Command): void {
               await apply?.(node, signal)
             }
       if (options.check) return check(settings)
+      const claimed = isInImage(process.env) ? await withZooKeeperClaim(settings) : settings
       // A new node that stops while it waits for its quorum must not look like an upgraded one at its next start.
       if (store !== null) process.once('exit', store)
       const { runNode, withNewClusterWarning } = await import('../node/run-node.ts')
       if (settings.config.kavkaProcesses === 1 && furtherDirectoriesOf(settings).length === 0)
-        return runNode(withNewClusterWarning(settings), null, afterStart)
+        return runNode(withNewClusterWarning(claimed), null, afterStart)
       const { runHost } = await import('../processes/run-host.ts')
-      return runHost(withNewClusterWarning(settings), afterStart)
+      return runHost(withNewClusterWarning(claimed), afterStart)
     })
 }
 

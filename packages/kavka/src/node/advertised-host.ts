@@ -83,7 +83,7 @@ function advertisedListeners({ config }: LoadedNodeSettings, unnamed: readonly L
   return [...named, ...added].join(',')
 }
 
-function hasRun({ layout }: LoadedNodeSettings): boolean {
+export function hasRun({ layout }: LoadedNodeSettings): boolean {
   return [layout.metadataDirectory, ...layout.dataDirectories].some((directory) => {
     try {
       return readdirSync(directory).some((name) => OF_EARLIER_RUN.test(name))

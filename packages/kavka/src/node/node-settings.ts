@@ -21,11 +21,15 @@ import { checkDataPaths, clusterIdOnDisk, storedClusterId } from './data-paths.t
 import { readPropertiesFile, readSettingsFile } from './properties-files.ts'
 import { storedHostOf } from './stored-host.ts'
 
+const QUORUM_KEYS = ['controller.quorum.voters', 'controller.quorum.bootstrap.servers']
+
 /** The validated settings of a node and any warnings about them. */
 export interface LoadedNodeSettings extends NodeSettings {
   readonly warnings: readonly string[]
   /** Includes the unknown keys, which `explicit` omits. */
   readonly givenKeys: readonly string[]
+  /** `zookeeper.connect`, if the settings name no controllers. */
+  readonly standaloneZooKeeper?: string | undefined
 }
 
 /** The sources of settings, in increasing precedence: file, environment, `--override`. */
@@ -105,6 +109,9 @@ export function settingsOf(
     layout: layout.value,
     clusterId,
     givenKeys: [...properties.keys()],
+    standaloneZooKeeper: QUORUM_KEYS.some((key) => provided.value.get(key)?.trim())
+      ? undefined
+      : provided.value.get('zookeeper.connect')?.trim() || undefined,
     warnings: [...warnings, ...places.warnings],
   }
 }
