@@ -348,7 +348,8 @@ function createEndpoints(
     isJoiningQuorum: () => metadata.isJoiningQuorum(),
     replicationProblems: () => [...(vitals?.problems ?? []), ...(broker?.replicationCheck?.problems ?? [])],
   })
-  const own = { scrape, readiness: () => readiness.ask(), health: healthOf({ deps, metadata, broker }, vitals) }
+  const health = healthOf({ deps, metadata, broker }, readiness, vitals)
+  const own = { scrape, readiness: () => readiness.ask(), health }
   const isDecommissioned = (): boolean => modeOf(loader.image, nodeId) === 'decommissioned'
   const monitoring = { ...own, ...deps.monitorHost?.({ ...own, isDecommissioned }) }
   const { http, logins } = createHttpPort(settings, { ...deps, ...monitoring })
@@ -369,6 +370,7 @@ function createEndpoints(
 
 function healthOf(
   { deps, metadata, broker }: Pick<NodeState, 'deps' | 'metadata' | 'broker'>,
+  readiness: ReadinessProbe,
   vitals: { readonly problems: readonly string[] } | null,
 ): ContainerHealth {
   return new ContainerHealth({
@@ -377,7 +379,7 @@ function healthOf(
       // A broker can know the active controller and still be unable to reach it in order to register.
       metadata.quorum.role.leaderId === null || (broker !== null && deps.incarnation.brokerEpoch < 0)
         ? deps.trust.controllerFailure === null
-        : broker?.replicationCheck?.awaitsPeers === true,
+        : broker?.replicationCheck?.awaitsPeers === true || readiness.awaitsOnlyConnections(),
     hasOwnProblem: () => (vitals?.problems.length ?? 0) > 0,
   })
 }

@@ -84,3 +84,15 @@ test('a controller that replaces its lost disk is not ready until it votes', () 
   lifecycle.isJoiningQuorum = true
   expect(probe.ask().reasons).toEqual(['this controller has not joined the voters yet'])
 })
+
+test('a broker awaits only connections if it is in sync and its peers cannot reach it', () => {
+  const { probe, lifecycle, show } = world(partition({ isr: [2, 3] }))
+  lifecycle.leadershipHold = 'broker 2 cannot connect to broker 1'
+  expect(probe.awaitsOnlyConnections()).toBe(false)
+  show(partition({}))
+  expect(probe.awaitsOnlyConnections()).toBe(true)
+  for (const hold of ['the IP address of broker 1 has changed', 'broker 2 has not connected to broker 1 yet', null]) {
+    lifecycle.leadershipHold = hold
+    expect(probe.awaitsOnlyConnections()).toBe(false)
+  }
+})

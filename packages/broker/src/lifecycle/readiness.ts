@@ -4,7 +4,7 @@
  * node must also be reachable, because it inherits leaderships from the next node. Once the node is ready, neither
  * condition affects readiness, so that high load cannot remove all nodes from a load balancer.
  */
-import { degradationOf } from '@kavka/controller'
+import { degradationOf, isUnreachableHold } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
 import { describeSymptom } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
@@ -41,6 +41,12 @@ export class ReadinessProbe {
   ask(): Readiness {
     const reasons = [...this.#ofController(), ...this.#ofBroker(), ...this.#source.replicationProblems()]
     return { ready: reasons.length === 0, reasons }
+  }
+
+  /** Whether this broker is in sync, and would be ready if the other brokers could connect to it. */
+  awaitsOnlyConnections(): boolean {
+    const { ready, reasons } = this.ask()
+    return !ready && reasons.every(isUnreachableHold)
   }
 
   #ofController(): readonly string[] {

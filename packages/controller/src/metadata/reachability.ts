@@ -109,6 +109,11 @@ export class Reachability {
   }
 }
 
+/** Recognizes the text of an `unreachable` hold, which is all that a heartbeat response carries. */
+export function isUnreachableHold(text: string): boolean {
+  return /^broker \d+ cannot connect to broker \d+$/.test(text)
+}
+
 export function describeHold({ kind, reporter }: LeadershipHold, candidate: NodeId): string {
   switch (kind) {
     case 'unprobed':

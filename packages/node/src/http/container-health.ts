@@ -4,6 +4,7 @@
  *
  * A starting node becomes healthy when it is ready, so that dependent services and rolling updates wait for it. It
  * also becomes healthy if it cannot reach other nodes, because their start or their DNS names may depend on its health.
+ * Its own name may depend on it too, so it becomes healthy if it is in sync but other nodes cannot reach it.
  * After that, only a problem of the node itself counts.
  */
 import type { Clock } from '@kavka/kernel'
@@ -13,7 +14,7 @@ export const PEER_WAIT_MS = 10_000
 
 export interface ContainerHealthDependencies {
   readonly clock: Pick<Clock, 'monotonicMs'>
-  /** Whether other nodes are unreachable. A node that rejects this one does not count, because waiting cannot help. */
+  /** Whether this node or its peers are unreachable. A rejection does not count, because waiting cannot help. */
   awaitsPeers(): boolean
   /** Such as a hung disk. */
   hasOwnProblem(): boolean
