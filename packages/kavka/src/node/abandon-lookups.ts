@@ -4,6 +4,7 @@
  * code.
  */
 import { existsSync } from 'node:fs'
+import { inspect } from 'node:util'
 import { backgroundScheduler, every } from '@kavka/kernel'
 
 const SHELL = '/bin/sh'
@@ -12,8 +13,13 @@ const EXIT_CHECK_MS = 500
 
 /** Call after other `exit` listeners are added, because later ones may not run. Dispose when the node has stopped. */
 export function abandonLookupsAtExit(): Disposable {
+  let crash = ''
+  process.on('uncaughtExceptionMonitor', (error) => (crash = `${inspect(error)}\n`))
   process.once('exit', (code) => {
-    if (hasPendingLookup() && existsSync(SHELL)) process.execve?.(SHELL, [SHELL, '-c', `exit ${code}`], {})
+    if (!hasPendingLookup() || !existsSync(SHELL)) return
+    // Node.js prints an uncaught error only after the `exit` listeners.
+    process.stderr.write(crash)
+    process.execve?.(SHELL, [SHELL, '-c', `exit ${code}`], {})
   })
   return { [Symbol.dispose]: exitDespiteLookups }
 }
@@ -26,5 +32,5 @@ function exitDespiteLookups(): void {
 }
 
 function hasPendingLookup(): boolean {
-  return process.getActiveResourcesInfo().includes('GetAddrInfoReqWrap')
+  return process.getActiveResourcesInfo().some((kind) => /^Get(Addr|Name)InfoReqWrap$/.test(kind))
 }
