@@ -294,11 +294,8 @@ function unsupervisedError({ config }: NodeSettings, { monitorHost }: NodeDepend
 }
 
 /** Builds the listeners, the HTTP port and the metrics. Nothing is bound yet. */
-function createEndpoints(
-  settings: NodeSettings,
-  { deps, metadata, broker, failed }: NodeState,
-  stops: StopList,
-): Endpoints {
+function createEndpoints(settings: NodeSettings, state: NodeState, stops: StopList): Endpoints {
+  const { deps, metadata, broker, failed } = state
   const { metrics, dynamicConfig, nodeSecurity, trust, clients } = deps
   const { loader } = metadata
   const nodeId = brandedNodeId(settings.config.nodeId)
@@ -348,8 +345,7 @@ function createEndpoints(
     isJoiningQuorum: () => metadata.isJoiningQuorum(),
     replicationProblems: () => [...(vitals?.problems ?? []), ...(broker?.replicationCheck?.problems ?? [])],
   })
-  const health = healthOf({ deps, metadata, broker }, readiness, vitals)
-  const own = { scrape, readiness: () => readiness.ask(), health }
+  const own = { scrape, readiness: () => readiness.ask(), health: healthOf(state, readiness, vitals) }
   const isDecommissioned = (): boolean => modeOf(loader.image, nodeId) === 'decommissioned'
   const monitoring = { ...own, ...deps.monitorHost?.({ ...own, isDecommissioned }) }
   const { http, logins } = createHttpPort(settings, { ...deps, ...monitoring })
