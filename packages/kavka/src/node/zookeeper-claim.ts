@@ -1,7 +1,7 @@
 /**
- * Keeps the brokers of one Compose file for ZooKeeper from becoming separate clusters, between which clients would split
- * their records. Their settings look like those of a single broker, and ZooKeeper is all that they share. So the first
- * new node records itself there, and the others do not start.
+ * Keeps the brokers of one Compose file for ZooKeeper from becoming separate clusters, between which clients would
+ * split their records. Their settings look like those of a single broker, and ZooKeeper is all that they share. So the
+ * first new node records itself there, and the others do not start.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { addressText, isLoopbackHost, parseListener, resolveHost } from '@kavka/kernel'
