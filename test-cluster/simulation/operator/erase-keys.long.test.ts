@@ -98,6 +98,16 @@ test('erases a key from all its partitions, the replaced segments and the journa
     expect(await customers.kavka('topic erase customers alice')).toMatchObject({ isErased: true, missingKeys: [] })
   }))
 
+test('does not report success for a key that is written again', () =>
+  withCustomers(COMPACTED, async (customers) => {
+    const erased = customers.kavka('topic erase customers alice')
+    await customers.test.sleep(500)
+    const producer = customers.producer()
+    await producer.send(recordOf(0, 'alice', SECRET))
+    await producer.close()
+    expect(await erased).toMatchObject({ isErased: false, rewrittenKeys: ['alice'] })
+  }))
+
 test.each(['kill', 'power'] as const)('names a broker that is down after %s, and completes when it is back', (how) =>
   withCustomers(COMPACTED, async (customers) => {
     const { test } = customers

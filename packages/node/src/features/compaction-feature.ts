@@ -28,7 +28,7 @@ async function responseTo(
   host: FeatureHost,
 ): Promise<Encodable<CompactLogsResponse>> {
   const { logs, nodeId, scheduler } = host
-  const registered = host.image().topics.byName.get(topic)?.partitions
+  const { id, partitions: registered } = host.image().topics.byName.get(topic) ?? {}
   if (isInternalTopic(topic)) return { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION }
   if (registered === undefined || partitions.some(({ partitionIndex }) => registered[partitionIndex] === undefined))
     return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }
@@ -39,9 +39,10 @@ async function responseTo(
   const pending: { partitionIndex: number; reason: string }[] = []
   await forEachInSlices(scheduler, asked, (one) => {
     const isHere = registered[one.partition]!.replicas.includes(nodeId) || logs.get(one) !== null
-    const reason =
+    const obstacle =
       (isHere ? logs.compactions.advance(one, one.endOffset) : null) ??
       (transient.has(one.partition) ? 'it is moving the log, or removing a former copy' : null)
+    const reason = logs.compactions.advanceJournals(`${id} ${one.partition}`, one.endOffset, obstacle)
     if (reason !== null) pending.push({ partitionIndex: one.partition, reason })
   })
   const kept = leftovers.flatMap(({ path, isKept }) => (isKept ? path : []))

@@ -25,8 +25,8 @@ export interface Leftover {
 
 export class RequestedCompactions {
   readonly #deps: RequestedCompactionsDependencies
-  /** When the log was first seen compacted below `endOffset`, the journal had no frame from `frame` on. */
-  readonly #journalMarks = new WeakMap<DiskLog, { endOffset: number; frame: number; store: LogDirectoryStore }>()
+  /** The next frame of each journal, from the time when no other file had removed records below `endOffset`. */
+  readonly #journalMarks = new Map<string, { endOffset: number; frames: readonly number[] }>()
 
   constructor(dependencies: RequestedCompactionsDependencies) {
     this.#deps = dependencies
@@ -46,11 +46,28 @@ export class RequestedCompactions {
     this.#deps.removals.hurry(log.directory)
     if (this.#list(store, log.directory).some((name) => parseSegmentFile(name)?.state === '.deleted'))
       return 'it is removing the replaced segments'
-    let mark = this.#journalMarks.get(log)
-    if (mark === undefined || mark.endOffset < endOffset)
-      this.#journalMarks.set(log, (mark = { endOffset, frame: store.journal.frames.next, store }))
-    if (mark.store.journal.frames.oldest < mark.frame) return 'it is erasing recent records from its journal'
     return null
+  }
+
+  /**
+   * Like `advance`, for the journals of all log directories, because the log can have left its directory or this node.
+   * `id` names the partition in this incarnation of its topic. `obstacle` says why other files have the records.
+   */
+  advanceJournals(id: string, endOffset: number, obstacle: string | null): string | null {
+    const { stores } = this.#deps
+    let mark = this.#journalMarks.get(id)
+    if (obstacle !== null) {
+      this.#journalMarks.delete(id)
+      return obstacle
+    }
+    if (mark === undefined || mark.endOffset < endOffset)
+      this.#journalMarks.set(id, (mark = { endOffset, frames: stores.map(({ journal }) => journal.frames.next) }))
+    const { frames } = mark
+    return stores.some(
+      ({ directory, journal }, index) => directory.state === 'online' && journal.frames.oldest < frames[index]!,
+    )
+      ? 'it is erasing recent records from its journal'
+      : null
   }
 
   leftovers(topic: string): Leftover[] {

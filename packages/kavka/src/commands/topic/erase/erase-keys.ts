@@ -127,6 +127,16 @@ export const eraseKeysChange = (
   },
 })
 
+/** The keys that have values. After a complete erasure, a producer has written them again. */
+export async function keysWithValues(
+  client: KafkaClient,
+  input: KeyErasure,
+  decoder: RecordDecoder | null,
+): Promise<string[]> {
+  const { stored } = await findKeys(client, input, decoder)
+  return [...new Set(stored.flatMap(({ key, values }) => (values > 0 ? key : [])))]
+}
+
 async function findKeys(
   client: KafkaClient,
   { topic, keys, isHex }: KeyErasure,

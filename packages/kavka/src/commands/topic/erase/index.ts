@@ -8,7 +8,7 @@ import type { ChangeOptions } from '../../../session/run-change.ts'
 import { runAndPrint } from '../../../session/session.ts'
 import { parseTimeout } from '../../../units.ts'
 import { UsageError } from '../../../usage-error.ts'
-import { eraseKeysChange, missingKeys } from './erase-keys.ts'
+import { eraseKeysChange, keysWithValues, missingKeys } from './erase-keys.ts'
 import { compactReplicas } from './replica-compaction.ts'
 import type { CompactionState } from './replica-compaction.ts'
 
@@ -34,11 +34,15 @@ async function erase(topic: string, given: readonly string[], options: EraseOpti
   const keys = options.hex ? given.map(hexDigitsOf) : given
   const decoder = options.decode && (await (await import('../../../registry/record-codecs.ts')).recordDecoder(options))
   const change = eraseKeysChange(decoder ?? null)
+  const input = { topic, keys, isHex: options.hex }
   await runAndPrint(options, (client) =>
-    runChange(client, options, change, { topic, keys, isHex: options.hex }, async (tombstones, { effects }) => {
+    runChange(client, options, change, input, async (tombstones, { effects }) => {
       const timeoutMs = options.timeout ?? TIMEOUT_MS
       const state = await compactReplicas(client, topic, tombstones, { timeoutMs, report: progressReporter(options) })
-      const isErased = state.pending.length === 0
+      const isCompacted = state.pending.length === 0
+      const rewrittenKeys =
+        isCompacted && tombstones.length > 0 ? await keysWithValues(client, input, decoder ?? null) : []
+      const isErased = isCompacted && rewrittenKeys.length === 0
       if (!isErased && options.embedding === undefined) process.exitCode = 1
       const missing = missingKeys(keys, tombstones)
       const notErased = [
@@ -47,17 +51,27 @@ async function erase(topic: string, given: readonly string[], options: EraseOpti
       ]
       const found = [...new Set(tombstones.map(({ key }) => key))]
       const partitions = [...new Set(tombstones.map(({ partition }) => partition))].toSorted((a, b) => a - b)
-      const subject = `${found.length === 1 ? `key ${found[0]}` : counted(found.length, 'key')}`
+      const subject = found.length === 1 ? `key ${found[0]}` : counted(found.length, 'key')
       const where = `${numbered('partition', partitions)} of ${topic}`
       const outcome = isErased
         ? [`Erased ${subject} in ${where}. No replica has its values; the tombstone still holds the key.`]
-        : [`Deleted ${subject} in ${where}, but replicas may still have values:`, ...pendingLines(state), AGAIN]
+        : isCompacted
+          ? [`Not erased: a producer has written ${enumerated(rewrittenKeys)} again. Stop it first.`, AGAIN]
+          : [`Deleted ${subject} in ${where}, but replicas may still have values:`, ...pendingLines(state), AGAIN]
       const lines = [
         ...(found.length > 0 ? outcome : []),
         ...(missing.length > 0 ? [`No record of ${topic} has the key ${enumerated(missing)}.`] : []),
         ...notErased,
       ]
-      const json = { topic, isErased, tombstones, missingKeys: missing, pending: state.pending, notErased }
+      const json = {
+        topic,
+        isErased,
+        tombstones,
+        missingKeys: missing,
+        rewrittenKeys,
+        pending: state.pending,
+        notErased,
+      }
       return { json, text: `${lines.join('\n')}\n` }
     }),
   )
