@@ -2,7 +2,7 @@
 import type { ConsumerRecord, KafkaClient } from '@kavka/client'
 import { downloadRoute } from '@kavka/http'
 import type { Route } from '@kavka/http'
-import { exportLines, RecordScan } from '@kavka/records'
+import { exportLines, RecordScan, withTransactionMarks } from '@kavka/records'
 import type { JsonLineRecord, RecordDecoder, ScanPlan } from '@kavka/records'
 import type { ConsoleNode } from '../console-node.ts'
 import { exportRecords } from '../contracts/records.ts'
@@ -28,7 +28,7 @@ export const exportRoute = (node: ConsoleNode): Route =>
       const isDecoded = query.decode === 'true'
       // An export of the original bytes must also select the same records as the search.
       const decoder = access !== null && (query.filter || isDecoded) ? scanDecoder(access) : undefined
-      const plan = { ...planned, decoder }
+      const plan = { ...planned, decoder, isWhole: true }
       const file = { contentType: CONTENT_TYPES[query.format], fileName: `${topic}.${query.format}` }
       if (query.format === 'csv') {
         const lineOf = isDecoded ? (record: ConsumerRecord) => decodedCsvLine(record, decoder) : csvLine
@@ -62,7 +62,8 @@ async function* oldestFirst(
       for (const { partition, offset } of chunk) starts.set(partition, offset)
     ranges = ranges.map((range) => ({ ...range, start: starts.get(range.partition) ?? range.end }))
   }
-  yield* new RecordScan(kafka, { ...plan, ranges, isBackward: false }, signal).chunks()
+  for await (const chunk of new RecordScan(kafka, { ...plan, ranges, isBackward: false }, signal).chunks())
+    yield plan.isolation === 'read_committed' ? chunk : await withTransactionMarks(kafka, chunk)
 }
 
 /** The line keeps the stored bytes too, because encoding the JSON again does not always restore them. */

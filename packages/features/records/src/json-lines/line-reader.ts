@@ -53,6 +53,10 @@ function controlOf({ export: header, schema, deniedSchema, end }: JsonObject): C
 }
 
 function recordOf(json: JsonObject, text: string): RecordLine {
+  if (json['transaction'] !== undefined)
+    throw new InvalidInput(
+      `the record is not committed ("transaction":${JSON.stringify(json['transaction'])}), and writing it would commit it; export only committed records, or remove that field`,
+    )
   for (const field in json)
     if (!KNOWN_FIELDS.has(field)) throw new InvalidInput(`unknown field "${field}": expected ${FIELDS.join(', ')}`)
   // A missing value is an error, so that a mistake cannot delete a key from a compacted topic.

@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import type { ConsumerRecord } from '@kavka/client'
 import type { SchemaName } from '../codecs/index.ts'
+import type { TransactionMark } from '../scan/transaction-marks.ts'
 import type { ControlLine } from './lines.ts'
 
 /** A key or value with a schema ID (or GUID) has been replaced by its JSON text, which has no line break. */
@@ -13,6 +14,7 @@ export interface JsonLineRecord extends Pick<
   /** The stored bytes of a decoded key or value. */
   readonly rawKey?: Buffer | null | undefined
   readonly rawValue?: Buffer | null | undefined
+  readonly transaction?: TransactionMark | undefined
 }
 
 let lastTopic = ''
@@ -37,6 +39,7 @@ export function jsonLineOf(record: JsonLineRecord): string {
   if (valueSchemaId !== undefined) line += `,"valueSchemaId":${JSON.stringify(valueSchemaId)}`
   if (record.rawKey) line += `,"rawKey":${base64Of(record.rawKey)}`
   if (record.rawValue) line += `,"rawValue":${base64Of(record.rawValue)}`
+  if (record.transaction) line += `,"transaction":"${record.transaction}"`
   return `${line}}\n`
 }
 

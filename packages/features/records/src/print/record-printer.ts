@@ -83,13 +83,14 @@ export class RecordPrinter {
 function withJson(record: Printed): JsonLineRecord {
   const [key, value] = [record.decodedKey, record.decodedValue].map((one) => (one?.json == null ? undefined : one))
   if (key === undefined && value === undefined) return record
-  const { topic, partition, offset, timestamp, headers } = record
+  const { topic, partition, offset, timestamp, headers, transaction } = record as JsonLineRecord
   return {
     topic,
     partition,
     offset,
     timestamp,
     headers,
+    transaction,
     key: key === undefined ? record.key : Buffer.from(key.json),
     value: value === undefined ? record.value : Buffer.from(value.json),
     keySchemaId: key?.schemaId,

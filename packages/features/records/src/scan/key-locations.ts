@@ -23,7 +23,7 @@ export async function* storedRecords(
   const ends = await offsetsAt(kafka, partitions, OffsetTime.LATEST)
   const ranges = partitions.map((one, index) => ({ ...one, start: starts[index]!, end: ends[index]! }))
   const all = { ...plan, ranges, isBackward: false, isolation: 'read_uncommitted', limit: Infinity } as const
-  yield* new RecordScan(kafka, all, signal).chunks()
+  yield* new RecordScan(kafka, { ...all, isWhole: true }, signal).chunks()
 }
 
 export class TombstoneRouter {

@@ -1,6 +1,7 @@
 /** Reads a range of one partition in either direction with a bounded buffer. */
-import { detached, leaderSource, memoryOf, readRecordQueue } from '@kavka/client'
+import { ClientError, detached, leaderSource, memoryOf, readRecordQueue } from '@kavka/client'
 import type { ConsumerRecord, KafkaClient, PartitionSource, RecordQueue } from '@kavka/client'
+import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 
 export interface OffsetRange extends TopicPartition {
@@ -12,6 +13,7 @@ export interface OffsetRange extends TopicPartition {
 export interface ReadOptions {
   readonly isBackward: boolean
   readonly isolation: 'read_uncommitted' | 'read_committed'
+  readonly isWhole?: boolean
   readonly fetchBytes: number
   /** A batch can be much larger than this. Its further records are then dropped and fetched again. */
   readonly bufferBytes: number
@@ -22,6 +24,9 @@ export interface ReadOptions {
 
 /** Long enough for a leader election, and short enough to report an offline partition to a waiting user. */
 const READ_TIMEOUT = { timeoutMs: 5_000 } as const
+/** The high watermark of a new leader can be behind that of the previous one until its followers have fetched. */
+const SHORT_LOG_WAIT_MS = 30_000
+const SHORT_LOG_BACKOFF_MS = 250
 const FIRST_WINDOW = 64
 /** Records are decoded in small steps, so that they are garbage before the collector has to move them. */
 const STEP_BYTES = 32_768
@@ -152,10 +157,18 @@ export class RangeReader {
 
   /** Returns the offset at which to continue if the fetch has no records. */
   async #fetch(offset: number): Promise<RecordQueue | number> {
-    const { fetchBytes: bytesMax, isolation } = this.#options
-    const { queue, nextOffset } = await readRecordQueue(this.#source, offset, { isolation, bytesMax })
-    if (queue.count > 0) return queue
-    return nextOffset > offset ? nextOffset : this.#end
+    const { fetchBytes: bytesMax, isolation, isWhole = false } = this.#options
+    for (let waitedMs = 0; ; waitedMs += SHORT_LOG_BACKOFF_MS) {
+      const { queue, nextOffset } = await readRecordQueue(this.#source, offset, { isolation, bytesMax })
+      if (queue.count > 0) return queue
+      if (nextOffset > offset) return nextOffset
+      if (!isWhole) return this.#end
+      if (nextOffset < offset || waitedMs >= SHORT_LOG_WAIT_MS)
+        throw new ClientError(
+          `Failed to read ${topicPartitionName(this.range)} from offset ${offset} to ${this.#end}: the log has become shorter. The topic was re-created or truncated, or its new leader is behind`,
+        )
+      await this.#source.pause(SHORT_LOG_BACKOFF_MS)
+    }
   }
 }
 

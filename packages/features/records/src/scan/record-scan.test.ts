@@ -37,3 +37,27 @@ test.each([false, true])('merges large records once each, and frees its memory (
   expect(isBackward ? seen.toReversed() : seen).toEqual([...Array(PARTITIONS * RECORDS).keys()])
   expect([sizes[0]! > 0, sizes.at(-1)]).toEqual([true, 0])
 })
+
+/** The first `shortFetches` responses after the first batch show a log that ends there. */
+function scanOfShortLog(shortFetches: number): Promise<unknown[]> {
+  const client = {
+    scheduler: systemScheduler,
+    pause: () => Promise.resolve(),
+    toLeader: async (_: unknown, __: unknown, request: { topics: { partitions: { fetchOffset: number }[] }[] }) => {
+      const { fetchOffset } = request.topics[0]!.partitions[0]!
+      const end = fetchOffset > 0 && shortFetches-- > 0 ? 1 : RECORDS
+      const records = fetchOffset < end ? batches[fetchOffset] : null
+      const data = { errorCode: 0, records, abortedTransactions: null, highWatermark: end, lastStableOffset: end }
+      return { responses: [{ partitions: [data] }] }
+    },
+  } as unknown as KafkaClient
+  const ranges = [{ topic: 't', partition: 0, start: 0, end: RECORDS }]
+  const plan = { ranges, isBackward: false, isolation: 'read_committed', limit: Infinity, isWhole: true } as const
+  const scan = new RecordScan(client, { ...plan, matches: () => true }, new AbortController().signal)
+  return Array.fromAsync(scan.chunks()).then((chunks) => chunks.flat().map(({ offset }) => offset))
+}
+
+test('a whole scan waits for the high watermark of a new leader, and fails if the log stays shorter', async () => {
+  expect(await scanOfShortLog(3)).toEqual([0, 1, 2])
+  await expect(scanOfShortLog(Infinity)).rejects.toThrow('the log has become shorter')
+})

@@ -19,6 +19,8 @@ export interface ScanPlan {
   readonly isolation: ReadOptions['isolation']
   readonly matches: RecordPredicate
   readonly limit: number
+  /** Fails if a log ends before its range. Otherwise the range ends with the log. */
+  readonly isWhole?: boolean
   /** Every scan that runs in a node needs it. Scans that share it must run one at a time. */
   readonly memory?: ScanMemory | undefined
   /** With a decoder, `matches` sees the decoded keys and values. */

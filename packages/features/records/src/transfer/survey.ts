@@ -7,6 +7,7 @@ import type { SourcePass } from './source.ts'
 export interface Survey {
   records: number
   nullKeys: number
+  tombstones: number
   /** The partition count of the source topic, or null if the input does not state it. */
   sourcePartitions: number | null
   /** By source partition. Records without a partition are under -1. */
@@ -35,6 +36,7 @@ export async function surveyOf(
   const survey: Survey = {
     records: 0,
     nullKeys: 0,
+    tombstones: 0,
     sourcePartitions: null,
     bytes: new Map(),
     batchBytesMax: 0,
@@ -59,6 +61,7 @@ function add(survey: Survey, record: RecordLine, isCompressed: boolean): void {
     bytes += deflateRawSync(value, { level: 1 }).length - value.length
   survey.records++
   if (key === null) survey.nullKeys++
+  else if (value === null) survey.tombstones++
   survey.bytes.set(partition, (survey.bytes.get(partition) ?? 0) + bytes)
   survey.batchBytesMax = Math.max(survey.batchBytesMax, BATCH_OVERHEAD_BYTES + bytes)
   if (timestamp === undefined) return

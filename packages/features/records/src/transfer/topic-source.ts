@@ -17,6 +17,8 @@ interface Range {
 export interface SelectedTopic extends ExportedTopic {
   /** Differs for a re-created topic, and for each filter. */
   readonly identity: string
+  /** The start position as it was given. A relative one, such as `@-2h`, has other offsets in each run. */
+  readonly from: string
   readonly ranges: readonly Range[]
   scan(ranges: readonly Range[]): {
     chunks(): AsyncIterable<readonly ConsumerRecord[]>
@@ -26,6 +28,7 @@ export interface SelectedTopic extends ExportedTopic {
 
 interface Progress {
   isFinished: boolean
+  readonly from: string
   readonly copied: Record<number, [start: number, end: number]>
 }
 
@@ -39,10 +42,12 @@ export function topicSource(selected: SelectedTopic): TransferSource {
 }
 
 function passOf(selected: SelectedTopic, earlier: Progress | null, needsSchemas: boolean): SourcePass {
-  const { topic, partitions, registry } = selected
-  const progress: Progress = { isFinished: false, copied: { ...earlier?.copied } }
+  const { topic, partitions, registry, from } = selected
+  const isRepeated = earlier?.isFinished === false && earlier.from === from
+  const progress: Progress = { isFinished: false, from, copied: { ...earlier?.copied } }
   const remaining = (range: Range): Range => {
     const [start, end] = progress.copied[range.partition] ?? [range.start, range.start]
+    if (isRepeated && range.partition in progress.copied) return { ...range, start: end }
     if (range.start < start)
       throw new ProgressConflict(
         `An earlier copy of ${topic}-${range.partition} started at offset ${start}, so a copy from offset ${range.start} may duplicate records.`,

@@ -2,6 +2,7 @@
 import { partitionOfKey } from '@kavka/client'
 import type { Producer, TopicView } from '@kavka/client'
 import type { RecordLine } from '../json-lines/index.ts'
+import type { TombstoneRouter } from '../scan/index.ts'
 import type { RecordTranslator } from './record-translator.ts'
 import type { SourcePass } from './source.ts'
 import { commitProgress } from './stored-progress.ts'
@@ -12,6 +13,8 @@ import type { TransferChoices } from './target-checks.ts'
 export interface WriteOptions extends TransferChoices {
   readonly topic: TopicView
   readonly groupId: string
+  /** Places the tombstones whose partition is chosen by key. */
+  readonly router: TombstoneRouter | null
   /** Ends the transfer after the current transaction. */
   readonly signal: AbortSignal
   readonly onProgress: ProgressListener
@@ -55,7 +58,12 @@ export async function writeRecords(
       const chunk = await translator.translate(lines)
       if (chunk.length > 0) {
         open ??= begin()
-        const sent = send(producer, chunk, options, turn++)
+        const sent = send(
+          producer,
+          chunk.flatMap((line) => placed(line, options)),
+          options,
+          turn++,
+        )
         // The commit reports a failure.
         sent.catch(() => null)
         open.sends.push(sent)
@@ -83,6 +91,16 @@ function isDue({ bytes, records, startMs }: Transaction, nowMs: number): boolean
   return bytes >= TRANSACTION_BYTES || records >= TRANSACTION_RECORDS || nowMs - startMs >= TRANSACTION_MS
 }
 
+/** Returns the line with its partition in the target, if it has one. A tombstone can need several partitions. */
+function placed(line: RecordLine, { repartition, router, topic }: WriteOptions): RecordLine | RecordLine[] {
+  const { key, value, partition } = line
+  if (partition !== undefined && repartition !== true) return line
+  if (key !== null && value === null && router !== null)
+    return router.partitionsOf(key).map((target) => ({ ...line, partition: target }))
+  if (partition === undefined) return line
+  return { ...line, partition: key === null ? partition % topic.partitions.length : undefined }
+}
+
 /** Records without a key or a partition stay together, and `turn` selects their partition. */
 function send(producer: Producer, lines: readonly RecordLine[], options: WriteOptions, turn: number): Promise<unknown> {
   const nowMs = Math.floor(producer.client.scheduler.wallMs())
@@ -95,8 +113,7 @@ function send(producer: Producer, lines: readonly RecordLine[], options: WriteOp
   }))
   const partitionOf = (index: number): number => {
     const { key, partition } = lines[index]!
-    if (partition !== undefined && options.repartition !== true) return partition
-    return key === null ? (partition ?? turn) % count : partitionOfKey(key, count)
+    return partition ?? (key === null ? turn % count : partitionOfKey(key, count))
   }
   const { requestTimeoutMs: timeoutMs } = producer.client.config
   const sendOptions = { acks: -1, timeoutMs, compression: producer.config.compressionType }

@@ -1,7 +1,7 @@
 import { Option } from 'commander'
 import type { Command } from 'commander'
 import { Consumer } from '@kavka/client'
-import { RecordPrinter } from '@kavka/records'
+import { RecordPrinter, withTransactionMarks } from '@kavka/records'
 import { appendedPartition, clientCommand, wholeNumber } from '../../session/client-options.ts'
 import { clientPropertiesOf } from '../../session/client-properties.ts'
 import { withRemedy } from '../../session/denials.ts'
@@ -13,7 +13,7 @@ import { UsageError } from '../../usage-error.ts'
 import { readRecords } from './read-records.ts'
 import { commandOutput, standardOutput } from './record-outputs.ts'
 import { selectionOf } from './record-selection.ts'
-import type { SelectionOptions } from './record-selection.ts'
+import type { Selection, SelectionOptions } from './record-selection.ts'
 
 interface ConsumeOptions extends SelectionOptions {
   readonly group?: string
@@ -96,7 +96,7 @@ async function consume(topics: readonly string[], options: ConsumeOptions): Prom
   const isTerminal = process.stdout.isTTY && options.exec === undefined
   const template = RecordPrinter.ofTemplate(options.format ?? null, options.null ?? (isTerminal ? '<null>' : ''))
   if (!template.ok) throw new UsageError(`kavka: ${template.error}`)
-  const select = await selectionOf(options)
+  const selection = await selectionOf(options)
   const consumer = consumerOf(properties)
   const stop = new AbortController()
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => stop.abort())
@@ -114,6 +114,8 @@ async function consume(topics: readonly string[], options: ConsumeOptions): Prom
       options.exec === undefined
         ? standardOutput(printer, options.group === undefined ? null : { client, signal })
         : commandOutput(printer, options.exec, signal)
+    const isMarked = options.json === true && consumer.config.isolationLevel === 'read_uncommitted'
+    const select: Selection = isMarked ? async (all) => withTransactionMarks(client, await selection(all)) : selection
     const begun = (): void => {
       hasBegun = true
     }

@@ -7,13 +7,13 @@ import type { SelectOptions } from '../transfer/select-topic.ts'
 
 export function addExportTopicCommand(topic: Command): void {
   const description = 'write records and their schemas as JSON Lines, to a file or standard output'
-  addSelectOptions(addRegistryOption(clientCommand(topic, 'export <topic> [file]', description))).action(
-    async (name: string, file: string | undefined, options: SelectOptions) => {
+  addSelectOptions(addRegistryOption(clientCommand(topic, 'export <topic> [file]', description)))
+    .option('--read-uncommitted', 'include and mark the records of aborted and open transactions')
+    .action(async (name: string, file: string | undefined, options: SelectOptions) => {
       const { exportTopic } = await import('../transfer/export-topic.ts')
       const work = (client: KafkaClient) => exportTopic(client, name, file ?? '-', options)
       await ((file ?? '-') === '-' ? withClient(options, work) : runAndPrint(options, work))
-    },
-  )
+    })
 }
 
 export function addSelectOptions(command: Command): Command {
@@ -22,5 +22,4 @@ export function addSelectOptions(command: Command): Command {
     .option('-u, --until <position>', 'stop before this position', 'end')
     .option('-p, --partition <number>', 'read only this partition; may be repeated', appendedPartition)
     .option('--filter <expression>', "select records with the console's filter language")
-    .option('--read-uncommitted', 'include the records of aborted and open transactions')
 }

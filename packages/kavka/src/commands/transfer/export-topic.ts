@@ -2,7 +2,7 @@ import { createWriteStream } from 'node:fs'
 import { lstat, rename, rm } from 'node:fs/promises'
 import { pipeline } from 'node:stream/promises'
 import type { ConsumerRecord, KafkaClient } from '@kavka/client'
-import { exportLines, InvalidInput } from '@kavka/records'
+import { exportLines, InvalidInput, withTransactionMarks } from '@kavka/records'
 import { print } from '../../output/print.ts'
 import type { CommandResult } from '../../session/session.ts'
 import { UsageError } from '../../usage-error.ts'
@@ -27,7 +27,7 @@ export async function exportTopic(
     for await (const chunk of scan.chunks()) {
       records += chunk.length
       if (file !== '-' || !process.stdout.isTTY) progress.update(records, scan.progress.fraction)
-      yield chunk
+      yield options.readUncommitted === true ? await withTransactionMarks(client, chunk) : chunk
     }
   }
   const texts = inLargePieces(exportLines(selected, counted()))

@@ -48,7 +48,8 @@ export async function selectTopic(client: KafkaClient, topic: string, options: S
     partitions: view!.partitions.length,
     registry: registry && sourceRegistry(registry),
     identity: JSON.stringify([clusterId, topic, view!.topicId, filter, isolation]),
+    from: options.offset,
     ranges,
-    scan: (wanted) => new RecordScan(client, { ...plan, ranges: wanted }, new AbortController().signal),
+    scan: (wanted) => new RecordScan(client, { ...plan, ranges: wanted, isWhole: true }, new AbortController().signal),
   }
 }

@@ -11,6 +11,7 @@ import {
   commitProgress,
   surveyOf,
   targetProblems,
+  TombstoneRouter,
   writeRecords,
 } from '@kavka/records'
 import type {
@@ -135,7 +136,7 @@ export class TransferChange implements Change<TransferInput, Evidence, Steps, Tr
   }
 
   async apply(client: KafkaClient, steps: Steps, input: TransferInput): Promise<TransferResult> {
-    const { stored, startsOver, isResumed, translator } = this.#surveyed!
+    const { stored, startsOver, isResumed, translator, survey } = this.#surveyed!
     const groupId = this.#source.progressId(input.topic)
     const properties = {
       'batch.size': String(steps!.batchBytes),
@@ -154,13 +155,15 @@ export class TransferChange implements Change<TransferInput, Evidence, Steps, Tr
       const topic = await visibleTopic(client, input.topic)
       if ((await readProgress(client, groupId, topic, true)) !== stored)
         throw new UsageError(`kavka: another run has written to ${input.topic} meanwhile; run the command again`)
+      const isRouted = survey.tombstones > 0 && (input.repartition === true || survey.bytes.has(-1))
+      const router = isRouted ? await TombstoneRouter.open(client, input.topic, null) : null
       // A missing permission on the group must fail before the first record.
       producer.beginTransaction()
       await commitProgress(producer, groupId, topic, stored)
       for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, interrupt)
       using progress = new ProgressLine('Wrote')
       const pass = this.#source.open(stored, { startsOver, needsSchemas: false })
-      const options = { ...input, topic, groupId, signal: stop.signal, onProgress: progress.update }
+      const options = { ...input, topic, groupId, router, signal: stop.signal, onProgress: progress.update }
       return { ...(await writeRecords(producer, pass, translator, options)), isResumed }
     } finally {
       for (const signal of ['SIGINT', 'SIGTERM'] as const) process.off(signal, interrupt)

@@ -325,8 +325,34 @@ test('a copy omits aborted records, and stops before an open transaction', async
     await copy('paid', 'paid', '--create')
     expect(await valuesOf('paid')).toEqual(['committed'])
     expect(warn).toHaveBeenCalledWith(expect.stringContaining('An open transaction holds back'))
+    await topicCommand(source, 'export', 'paid', join(directory, 'paid'), '--read-uncommitted')
+    for (const all of [
+      readFileSync(join(directory, 'paid'), 'utf8'),
+      await download('paid', 'isolation=read_uncommitted'),
+    ]) {
+      expect(all.match(/"value":.*/g)).toEqual([
+        '"value":"aborted","transaction":"aborted"}',
+        '"value":"committed"}',
+        '"value":"open","transaction":"pending"}',
+      ])
+      await expect(importInto('paid', fileOf('uncommitted', all))).rejects.toThrow('the record is not committed')
+    }
+    await expect(copy('paid', 'paid', '--read-uncommitted')).rejects.toThrow('--read-uncommitted')
   } finally {
     warn.mockRestore()
     producer.abort()
   }
+})
+
+test.each([
+  ['no partition', {}, []],
+  ['--repartition', { partition: 0 }, ['--repartition']],
+])('an imported tombstone with %s reaches every partition that has its key', async (_, place, more) => {
+  const topic = `tombstones${more.length}`
+  await target.cluster.createTopic(topic, { partitions: 3, config: { 'cleanup.policy': 'compact' } })
+  for (const partition of [0, 1, 2])
+    await target.producer.send({ topic, partition, key: Buffer.from('k'), value: Buffer.from('v') })
+  await importInto(topic, fileOf(topic, linesOf({ key: 'k', value: null, ...place })), ...more)
+  const tombstones = (await recordsOf(target, topic)).filter(({ value }) => value === null)
+  expect(tombstones.map(({ partition }) => partition)).toEqual([0, 1, 2])
 })
