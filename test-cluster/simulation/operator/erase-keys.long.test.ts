@@ -108,6 +108,20 @@ test('does not report success for a key that is written again', () =>
     expect(await erased).toMatchObject({ isErased: false, rewrittenKeys: ['alice'] })
   }))
 
+test('names a broker that is down and has no replica, because it can have a former one', () =>
+  withCustomers(COMPACTED, async (customers) => {
+    await customers.test.hosts.stop(3 as NodeId, 'kill')
+    await customers.test.sleep(10_000)
+    await customers.kavka(`topic create moved -p 1 -r 2 ${COMPACTED}`)
+    const producer = customers.producer()
+    await producer.send({ ...recordOf(0, 'alice', SECRET), topic: 'moved' })
+    await producer.close()
+    const { pending } = await customers.kavka('topic erase moved alice --timeout 20s')
+    expect(pending).toContainEqual(expect.objectContaining({ broker: 3, reason: expect.stringContaining('former') }))
+    await customers.test.heal()
+    expect(await customers.kavka('topic erase moved alice')).toMatchObject({ isErased: true })
+  }))
+
 test.each(['kill', 'power'] as const)('names a broker that is down after %s, and completes when it is back', (how) =>
   withCustomers(COMPACTED, async (customers) => {
     const { test } = customers

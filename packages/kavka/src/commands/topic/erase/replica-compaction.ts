@@ -1,5 +1,5 @@
 /** Has every broker compact its replicas past the tombstones, and waits until none stores the erased values. */
-import { BrokerError, ClientError, isRetriable, UnsupportedVersionError } from '@kavka/client'
+import { BrokerError, ClientError, fencedBrokers, isRetriable, UnsupportedVersionError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { existingTopics } from '@kavka/operations'
 import { ErrorCode } from '@kavka/protocol'
@@ -46,17 +46,20 @@ async function advance(
 ): Promise<CompactionState> {
   const [view] = await existingTopics(client, [topic])
   const partitions = Array.from(ends, ([partitionIndex, endOffset]) => ({ partitionIndex, endOffset }))
-  const replicas = [...ends.keys()].flatMap((partition) =>
-    view!.partitions[partition]!.replicas.map((broker) => ({ broker: broker as number, partition })),
-  )
+  const replicas = [...ends.keys()].flatMap((partition) => view!.partitions[partition]!.replicas as readonly number[])
   const running = new Set((await client.refresh([])).brokers.map(({ nodeId }) => nodeId as number))
   const states = await Promise.all(
-    Array.from(running.union(new Set(replicas.map(({ broker }) => broker))), async (broker) => {
+    Array.from(running.union(new Set([...replicas, ...(await fencedBrokers(client))])), async (broker) => {
       const unknown = (reason: string, isFinal = false): CompactionState => {
-        const pending = replicas.filter((one) => one.broker === broker).map((one) => ({ ...one, reason }))
-        return { pending, keptPaths: [], isFinal: isFinal && pending.length > 0 }
+        const pending = Array.from(ends.keys(), (partition) => ({ broker, partition, reason }))
+        return { pending, keptPaths: [], isFinal }
       }
-      if (!running.has(broker)) return unknown('it is not running')
+      if (!running.has(broker))
+        return unknown(
+          replicas.includes(broker)
+            ? 'it is not running'
+            : 'it is registered but not running, and may have a former replica',
+        )
       try {
         const response = await client.toBroker(broker, 'CompactLogs', { topic, partitions }, ONE_ATTEMPT)
         if (response.errorCode !== ErrorCode.NONE) throw new BrokerError(response.errorCode)
