@@ -50,6 +50,19 @@ export async function selectTopic(client: KafkaClient, topic: string, options: S
     identity: JSON.stringify([clusterId, topic, view!.topicId, filter, isolation]),
     from: options.offset,
     ranges,
-    scan: (wanted) => new RecordScan(client, { ...plan, ranges: wanted, isWhole: true }, new AbortController().signal),
+    scan: (wanted) => {
+      const scan = new RecordScan(client, { ...plan, ranges: wanted, isWhole: true }, new AbortController().signal)
+      return {
+        get progress() {
+          return scan.progress
+        },
+        async *chunks() {
+          yield* scan.chunks()
+          // The fetches name the topic, so they also read a new topic of that name.
+          if ((await existingTopics(client, [topic]))[0]!.topicId !== view!.topicId)
+            throw new UsageError(`kavka: topic ${topic} was deleted and created again while it was read`)
+        },
+      }
+    },
   }
 }

@@ -356,3 +356,13 @@ test.each([
   const tombstones = (await recordsOf(target, topic)).filter(({ value }) => value === null)
   expect(tombstones.map(({ partition }) => partition)).toEqual([0, 1, 2])
 })
+
+test('a read fails if its topic was created again', async () => {
+  await source.cluster.createTopic('reborn')
+  await source.cluster.produce('reborn', 'old')
+  const selected = await selectTopic(source.client, 'reborn', { offset: 'start', until: 'end' })
+  await runEmbedded(['topic', 'delete', 'reborn', '--yes'], source.client)
+  await source.cluster.createTopic('reborn')
+  await source.cluster.produce('reborn', 'new')
+  await expect(Array.fromAsync(selected.scan(selected.ranges).chunks())).rejects.toThrow('created again')
+})
