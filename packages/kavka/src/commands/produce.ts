@@ -115,11 +115,7 @@ function addSchemaOptions(command: Command): Command {
 
 async function encoderOf(topic: string, options: ProduceOptions): Promise<Transform | null> {
   if (options.keySchema === undefined && options.valueSchema === undefined) return null
-  const encode = await (await import('../registry/record-codecs.ts')).recordEncoder(topic, options)
-  return (record) => {
-    const encoded = encode(record)
-    return encoded.ok ? encoded.value : new InvalidInput(encoded.error)
-  }
+  return (await import('../registry/record-codecs.ts')).recordEncoder(topic, options)
 }
 
 function checkOptions(values: readonly string[], options: ProduceOptions): void {

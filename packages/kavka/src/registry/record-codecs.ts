@@ -1,6 +1,6 @@
 /** Encodes the records of `kavka produce` and decodes those of `kavka consume`, in Confluent's wire format. */
-import type { ProducerRecord } from '@kavka/client'
-import { failure, type Result, success, visibleText } from '@kavka/kernel'
+import type { RecordSlice } from '@kavka/client'
+import { success, visibleText } from '@kavka/kernel'
 import { RecordDecoder, RecordEncoder, type SchemaSource, withoutSchemaHeader } from '@kavka/records'
 import { type CodecOptions, protobufMessages, type RecordPart, type Schema } from '@kavka/schemas'
 import type { RegistryOptions } from '../session/registry-options.ts'
@@ -20,9 +20,8 @@ export interface EncodeOptions extends DecodeOptions {
   readonly valueMessage?: string
 }
 
-type Encode = (record: ProducerRecord) => Result<ProducerRecord, string>
-
-const PARTS = ['key', 'value'] as const
+/** Replaces the JSON in the record. Returns the reason if it does not match the schema. */
+type Encode = (record: RecordSlice) => string | null
 
 /** The encoder of each part that has a schema. */
 async function partEncoders(topic: string, options: EncodeOptions): Promise<Record<RecordPart, RecordEncoder | null>> {
@@ -40,19 +39,21 @@ async function partEncoders(topic: string, options: EncodeOptions): Promise<Reco
 
 /** A null key or value stays null, so tombstones keep their meaning. */
 export async function recordEncoder(topic: string, options: EncodeOptions): Promise<Encode> {
-  const encoders = await partEncoders(topic, options)
-  return (record) => {
-    const encoded = { ...record }
-    for (const part of PARTS) {
-      const [encoder, json] = [encoders[part], record[part] ?? null]
-      if (encoder === null || json === null) continue
-      const bytes = encoder.encode(json)
-      if (!bytes.ok) return failure(`the ${part} does not match schema ${encoder.id}: ${bytes.error}`)
-      encoded[part] = bytes.value
-      if (encoded.headers !== undefined) encoded.headers = withoutSchemaHeader(encoded.headers, part)
-    }
-    return success(encoded)
+  const { key, value } = await partEncoders(topic, options)
+  const encode = (part: RecordPart, encoder: RecordEncoder, record: RecordSlice): string | null => {
+    const isKey = part === 'key'
+    const bytes = isKey
+      ? encoder.encodeRange(record.key!, record.keyStart, record.keyEnd)
+      : encoder.encodeRange(record.value!, record.valueStart, record.valueEnd)
+    if (!bytes.ok) return `the ${part} does not match schema ${encoder.id}: ${bytes.error}`
+    if (isKey) record.setKey(bytes.value)
+    else record.setValue(bytes.value)
+    record.headers = withoutSchemaHeader(record.headers, part)
+    return null
   }
+  return (record) =>
+    (key === null || record.key === null ? null : encode('key', key, record)) ??
+    (value === null || record.value === null ? null : encode('value', value, record))
 }
 
 async function selected(

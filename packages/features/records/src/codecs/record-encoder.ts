@@ -17,10 +17,15 @@ export class RecordEncoder {
 
   /** The error says why the JSON does not match the schema. */
   encode(json: string | Uint8Array): Result<Buffer, string> {
-    if (typeof json !== 'string') {
-      if (!isUtf8(json)) return failure('it is not UTF-8 text; save the input as UTF-8')
-      return this.encode((Buffer.isBuffer(json) ? json : Buffer.from(json)).toString())
-    }
+    if (typeof json === 'string') return this.#schema.encode(json, this.#options)
+    return this.encodeRange(Buffer.isBuffer(json) ? json : Buffer.from(json), 0, json.length)
+  }
+
+  encodeRange(bytes: Buffer, start: number, end: number): Result<Buffer, string> {
+    const json = bytes.toString(undefined, start, end)
+    // Invalid bytes become replacement characters.
+    if (json.includes('\ufffd') && !isUtf8(bytes.subarray(start, end)))
+      return failure('it is not UTF-8 text; save the input as UTF-8')
     return this.#schema.encode(json, this.#options)
   }
 }

@@ -7,8 +7,10 @@ import type { ControlLine } from './lines.ts'
 /** A key or value with a schema ID (or GUID) has been replaced by its JSON text, which has no line break. */
 export interface JsonLineRecord extends Pick<
   ConsumerRecord,
-  'topic' | 'partition' | 'offset' | 'timestamp' | 'key' | 'value' | 'headers'
+  'topic' | 'partition' | 'offset' | 'timestamp' | 'headers'
 > {
+  readonly key: Buffer | string | null
+  readonly value: Buffer | string | null
   readonly keySchemaId?: SchemaName | undefined
   readonly valueSchemaId?: SchemaName | undefined
   /** The stored bytes of a decoded key or value. */
@@ -48,8 +50,8 @@ export function controlLineOf({ kind: _kind, ...content }: ControlLine): string 
 }
 
 /** Invalid UTF-8 is encoded as Base64, so that no data is lost. It always decodes to a replacement character. */
-function jsonOf(bytes: Buffer | null): string {
-  if (bytes === null) return 'null'
+function jsonOf(bytes: Buffer | string | null): string {
+  if (bytes === null || typeof bytes === 'string') return JSON.stringify(bytes)
   const text = bytes.toString()
   return text.includes('\ufffd') && !isUtf8(bytes) ? base64Of(bytes) : JSON.stringify(text)
 }

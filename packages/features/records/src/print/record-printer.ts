@@ -81,7 +81,8 @@ export class RecordPrinter {
 }
 
 function withJson(record: Printed): JsonLineRecord {
-  const [key, value] = [record.decodedKey, record.decodedValue].map((one) => (one?.json == null ? undefined : one))
+  const key = record.decodedKey?.json == null ? undefined : record.decodedKey
+  const value = record.decodedValue?.json == null ? undefined : record.decodedValue
   if (key === undefined && value === undefined) return record
   const { topic, partition, offset, timestamp, headers, transaction } = record as JsonLineRecord
   return {
@@ -91,8 +92,8 @@ function withJson(record: Printed): JsonLineRecord {
     timestamp,
     headers,
     transaction,
-    key: key === undefined ? record.key : Buffer.from(key.json),
-    value: value === undefined ? record.value : Buffer.from(value.json),
+    key: key === undefined ? record.key : key.json,
+    value: value === undefined ? record.value : value.json,
     keySchemaId: key?.schemaId,
     valueSchemaId: value?.schemaId,
   }

@@ -3,7 +3,7 @@ import type { InputOptions } from '../record-input.ts'
 import { lineConverter } from './line-records.ts'
 import type { Transform } from './line-records.ts'
 
-describe.each<Transform | null>([null, (record) => record])('with the transform %p', (transform) => {
+describe.each<Transform | null>([null, () => null])('with the transform %p', (transform) => {
   test.each<[string, InputOptions, string | null, string | null]>([
     ['a:b', {}, null, 'a:b'],
     ['a::b::c', { keySeparator: '::' }, 'a', 'b::c'],

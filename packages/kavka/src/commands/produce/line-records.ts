@@ -1,13 +1,13 @@
 /** Converts a line to a record. A line of text stays in its buffer. */
 import { RecordSlice } from '@kavka/client'
-import type { ProducerRecord } from '@kavka/client'
 import { headersOf, InvalidInput, recordParser } from '../record-input.ts'
 import type { InputOptions } from '../record-input.ts'
 
 /** The result is valid until the next call. It is null for a line without a record. */
 export type LineConverter = (bytes: Buffer, start: number, end: number) => RecordSlice | InvalidInput | null
 
-export type Transform = (record: ProducerRecord) => ProducerRecord | InvalidInput
+/** Changes the record in place. Returns the reason if it is invalid. */
+export type Transform = (record: RecordSlice) => string | null
 
 export interface Destination {
   readonly topic: string
@@ -17,36 +17,37 @@ export interface Destination {
   readonly transform: Transform | null
 }
 
-export function lineConverter(options: InputOptions, { topic, partitionCount, transform }: Destination): LineConverter {
-  const slice = new RecordSlice()
-  const sliceOf = (parsed: ProducerRecord | InvalidInput | null): ReturnType<LineConverter> => {
-    if (parsed === null || parsed instanceof InvalidInput) return parsed
-    const record = transform === null ? parsed : transform(parsed)
-    return record instanceof InvalidInput ? record : slice.set(record)
-  }
-  if (options.inputFormat === 'json' || options.tombstone === true) {
-    const parse = recordParser(topic, options, partitionCount)
-    return (bytes, start, end) => sliceOf(parse(bytes.subarray(start, end)))
-  }
-  const split = textConverter(options)
-  if (transform === null) return split
-  const chosen = options.partition === undefined ? {} : { partition: options.partition }
+export function lineConverter(options: InputOptions, destination: Destination): LineConverter {
+  const isParsed = options.inputFormat === 'json' || options.tombstone === true
+  const convert = isParsed ? parsingConverter(options, destination) : textConverter(options)
+  const { transform } = destination
+  if (transform === null) return convert
   return (bytes, start, end) => {
-    const text = split(bytes, start, end)
-    const key = text.key?.subarray(text.keyStart, text.keyEnd) ?? null
-    const value = text.value?.subarray(text.valueStart, text.valueEnd) ?? null
-    return sliceOf({ topic, key, value, headers: text.headers, ...chosen })
+    const record = convert(bytes, start, end)
+    const error = record instanceof RecordSlice ? transform(record) : null
+    return error === null ? record : new InvalidInput(error)
   }
 }
 
-function textConverter(options: InputOptions): (bytes: Buffer, start: number, end: number) => RecordSlice {
+function parsingConverter(options: InputOptions, { topic, partitionCount }: Destination): LineConverter {
+  const parse = recordParser(topic, options, partitionCount)
+  const slice = new RecordSlice()
+  return (bytes, start, end) => {
+    const parsed = parse(bytes.subarray(start, end))
+    return parsed === null || parsed instanceof InvalidInput ? parsed : slice.set(parsed)
+  }
+}
+
+function textConverter(options: InputOptions): LineConverter {
   const separator = options.keySeparator === undefined ? null : Buffer.from(options.keySeparator)
   const sharedKey = options.key === undefined ? null : Buffer.from(options.key)
   const isEmptyNull = options.emptyAsNull === true
   const slice = new RecordSlice()
-  slice.headers = headersOf(options)
+  const headers = headersOf(options)
   slice.partition = options.partition
   return (bytes, start, end) => {
+    // A transform can remove headers from the previous record.
+    slice.headers = headers
     const at = separator === null ? -1 : positionOf(separator, bytes, start, end)
     if (at < 0) slice.setKey(sharedKey)
     else slice.setKey(bytes, start, at)
