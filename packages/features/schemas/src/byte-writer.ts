@@ -5,6 +5,7 @@ import { reject } from './rejection.ts'
 const SHARED_BYTES = 64 * 1024
 /** A loop copies short text faster than a native call does. */
 const SHORT_TEXT = 48
+const SHORT_PAYLOAD = 64
 
 let shared: Buffer | null = null
 let isWriting = false
@@ -18,7 +19,9 @@ export function written(write: (out: ByteWriter) => void, prefix?: Uint8Array, b
     if (prefix !== undefined) for (let at = 0; at < prefix.length; at++) out.byte(prefix[at]!)
     write(out)
     const bytes = Buffer.allocUnsafe(out.length)
-    out.buffer.copy(bytes, 0, 0, out.length)
+    const { buffer, length } = out
+    if (length > SHORT_PAYLOAD) buffer.copy(bytes, 0, 0, length)
+    else for (let at = 0; at < length; at++) bytes[at] = buffer[at]!
     return bytes
   } finally {
     isWriting = false

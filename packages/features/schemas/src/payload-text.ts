@@ -31,7 +31,6 @@ export class PayloadText {
 
   /** The string as JSON. Null if it is not valid UTF-8. */
   json(start: number, end: number): string | null {
-    if (this.#isPlain(start, end)) return `"${this.#ascii(start, end)}"`
     const text = this.string(start, end, true)
     return text === null ? null : JSON.stringify(text)
   }
@@ -57,6 +56,6 @@ export function jsonString(text: string): string {
   return `"${text}"`
 }
 
-function isPlain(code: number): boolean {
+export function isPlain(code: number): boolean {
   return code >= 0x20 && code < 0x80 && code !== 0x22 && code !== 0x5c
 }

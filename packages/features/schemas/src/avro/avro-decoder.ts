@@ -17,7 +17,7 @@ export function decodeAvro(type: AvroType, payload: Uint8Array, output: AvroOutp
   try {
     input.value((isReadable ? READABLE : UNDERLYING)[output].readerOf(type))
     if (input.at < bytes.length) reject(`${bytes.length - input.at} bytes follow the end of the value`)
-    return input.json
+    return input.json?.text() ?? ''
   } catch (error) {
     if (!(error instanceof Rejection)) throw error
     const steps = input.path.slice(0, input.depth).map((step) => (typeof step === 'number' ? `[${step}]` : `.${step}`))

@@ -1,4 +1,5 @@
 /** The state of reading one Avro payload: the position, the limits, and the JSON text so far. */
+import { JsonOutput } from '../json-output.ts'
 import { SCHEMA_LIMITS } from '../limits.ts'
 import { PayloadText } from '../payload-text.ts'
 import { reject } from '../rejection.ts'
@@ -15,14 +16,14 @@ export class AvroInput {
   readonly path: (string | number)[] = [0, 0, 0, 0]
   depth = 0
   at = 0
-  json = ''
-  readonly #prints: boolean
+  /** Null if nothing is printed. */
+  readonly json: JsonOutput | null
   readonly #text: PayloadText
   #valuesLeft: number
 
   constructor(bytes: Buffer, prints: boolean) {
     this.bytes = bytes
-    this.#prints = prints
+    this.json = prints ? new JsonOutput() : null
     this.#text = new PayloadText(bytes)
     this.#valuesLeft = VALUES_BASE + VALUES_PER_BYTE * bytes.length
   }
@@ -49,7 +50,8 @@ export class AvroInput {
 
   string(): void {
     const start = this.skip(this.varint())
-    const json = this.#prints ? this.#text.json(start, this.at) : this.#text.isUtf8(start, this.at) ? '' : null
+    if (this.json?.addIfPlain(this.bytes, start, this.at)) return this.print('')
+    const json = this.json ? this.#text.json(start, this.at) : this.#text.isUtf8(start, this.at) ? '' : null
     this.print(json ?? reject('the string is not valid UTF-8'))
   }
 
@@ -83,8 +85,8 @@ export class AvroInput {
   }
 
   print(text: string): void {
-    if (!this.#prints) return
-    this.json += text
+    if (this.json === null) return
+    this.json.add(text)
     if (this.json.length > SCHEMA_LIMITS.decodedLength) {
       reject(`the decoded JSON exceeds ${SCHEMA_LIMITS.decodedLength} characters`)
     }

@@ -1,7 +1,8 @@
 /** Avro behind the `Schema` interface. */
 import { assert, type Result } from '@kavka/kernel'
+import type { Datum } from '../json/json-value.ts'
 import { parseJsonInSteps } from '../json/parse-json.ts'
-import { parsePayload } from '../json/payload-json.ts'
+import { encodePayload, parsePayload } from '../json/payload-json.ts'
 import { SCHEMA_LIMITS } from '../limits.ts'
 import { attempt } from '../rejection.ts'
 import { SchemaBase } from '../schema-base.ts'
@@ -125,7 +126,11 @@ class AvroSchema extends SchemaBase implements Schema {
   encode(json: string, options?: CodecOptions): Result<Buffer, string> {
     return attempt(() => {
       // A wrapped union adds a level of JSON to each level of the value.
-      return encodeAvro(this.#root, parsePayload(json, 2 * SCHEMA_LIMITS.payloadNesting + 1), json.length, options)
+      const nestingMax = 2 * SCHEMA_LIMITS.payloadNesting + 1
+      const encode = (value: Datum): Buffer => encodeAvro(this.#root, value, json.length, options)
+      // A decimal is read from the digits of its literal.
+      if (options?.logicalTypes === 'readable') return encode(parsePayload(json, nestingMax))
+      return encodePayload(json, nestingMax, encode)
     })
   }
 }

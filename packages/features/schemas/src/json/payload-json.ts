@@ -1,5 +1,6 @@
 /** Parses and prints the JSON of payloads, with `JSON.parse` and `JSON.stringify` wherever they lose nothing. */
 import { SCHEMA_LIMITS } from '../limits.ts'
+import { Rejection } from '../rejection.ts'
 import { type Datum, printJson, upperCaseEscapes } from './json-value.ts'
 import { parseJson } from './parse-json.ts'
 
@@ -10,11 +11,27 @@ const POINT = 0x2e
 const ZERO = 0x30
 /** A double holds 15 digits exactly. */
 const EXACT_DIGITS = 15
+/** Excludes `12.0`, which would become an integer, and so select another branch of an Avro union. */
+const FRACTION = /^-?\d+\.0*[1-9]\d*$/
 
 /** Throws a `Rejection` that gives the line and column. */
 export function parsePayload(text: string, nestingMax: number): Datum {
   const value = parseNatively(text, nestingMax)
   return value === undefined ? parseJson(text, { nestingMax }) : value
+}
+
+/**
+ * For an encoder to which `12.50` and `12.5` are the same number. After a rejection it runs again on the exact text,
+ * because its message quotes the literal.
+ */
+export function encodePayload(text: string, nestingMax: number, encode: (value: Datum) => Buffer): Buffer {
+  const value = parseNatively(text, nestingMax, true)
+  try {
+    if (value !== undefined) return encode(value)
+  } catch (error) {
+    if (!(error instanceof Rejection)) throw error
+  }
+  return encode(parseJson(text, { nestingMax }))
 }
 
 /** The value, and its text without white space and duplicate keys. */
@@ -26,9 +43,9 @@ export function reprintPayload(text: string, nestingMax: number): { readonly val
 }
 
 /** Undefined if `parseJson` must read the text, which includes all invalid text. */
-function parseNatively(text: string, nestingMax: number): Datum | undefined {
+function parseNatively(text: string, nestingMax: number, dropsZeros = false): Datum | undefined {
   // Each value but the first takes at least two characters.
-  if (text.length >= 2 * SCHEMA_LIMITS.jsonValues || !survivesParsing(text, nestingMax)) return undefined
+  if (text.length >= 2 * SCHEMA_LIMITS.jsonValues || !survivesParsing(text, nestingMax, dropsZeros)) return undefined
   try {
     return JSON.parse(text) as Datum
   } catch {
@@ -37,7 +54,7 @@ function parseNatively(text: string, nestingMax: number): Datum | undefined {
 }
 
 /** Whether valid JSON is within the nesting limit, and `JSON.parse` keeps its numbers and the order of its keys. */
-function survivesParsing(text: string, nestingMax: number): boolean {
+function survivesParsing(text: string, nestingMax: number, dropsZeros: boolean): boolean {
   let depth = 0
   for (let at = 0; at < text.length; at++) {
     const code = text.charCodeAt(at)
@@ -54,6 +71,7 @@ function survivesParsing(text: string, nestingMax: number): boolean {
       if (isInteger && at - start < EXACT_DIGITS && (code !== MINUS || text.charCodeAt(start + 1) !== ZERO)) continue
       while (isInNumber(text.charCodeAt(at + 1))) at++
       const literal = text.slice(start, at + 1)
+      if (dropsZeros && literal.length <= EXACT_DIGITS && FRACTION.test(literal)) continue
       if (String(Number(literal)) !== literal) return false
     } else if ((code | 0x20) === 0x7b) {
       if (++depth > nestingMax) return false

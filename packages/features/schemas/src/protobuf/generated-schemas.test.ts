@@ -2,7 +2,11 @@ import { type Random, type Result, seededRandom } from '@kavka/kernel'
 import { chosenSeeds } from '@kavka/testkit'
 import protobuf from 'protobufjs'
 import { parseSchema } from '../parse-schema.ts'
+import { attempt } from '../rejection.ts'
 import { protobufPair } from '../testing/index.ts'
+import { decodeInOrder } from './codec/compiled-decoder.ts'
+import { decodeToJson } from './codec/json-writer.ts'
+import type { LinkedFile } from './types/linked-types.ts'
 
 const AS_JSON = { longs: String, enums: String, bytes: String }
 
@@ -60,4 +64,31 @@ test('the codec agrees with protobufjs, and a compatible reader keeps the values
     }
   }
   expect(verdicts.size).toBe(2)
+})
+
+test('the compiled decoder agrees with the general one on valid, merged, truncated and corrupt payloads', () => {
+  let compiled = 0
+  for (const seed of chosenSeeds(40)) {
+    const random = seededRandom(seed)
+    const texts = protobufPair(seed, false)
+    const schemas = texts.map((text) => value(parseSchema('PROTOBUF', text)))
+    const valid = texts.map((text, index) => {
+      const type = protobuf.parse(text).root.resolveAll().lookup('M') as protobuf.Type
+      return value(schemas[index]!.encode(JSON.stringify(sample(type, random))))
+    })
+    const whole = Buffer.concat(valid)
+    const payloads: Uint8Array[] = [...valid, whole]
+    for (const bytes of valid)
+      for (let at = 0; at < bytes.length; at++) payloads.push(bytes.subarray(0, at), bytes.with(at, random.below(256)))
+    for (const schema of schemas) {
+      const { file } = schema as unknown as { file: LinkedFile }
+      for (const payload of payloads) {
+        const json = decodeInOrder(file, file.messages[0]!, payload)
+        if (json === null) continue
+        compiled++
+        expect(value(attempt(() => decodeToJson(file, file.messages[0]!, payload)))).toBe(json)
+      }
+    }
+  }
+  expect(compiled).toBeGreaterThan(0)
 })

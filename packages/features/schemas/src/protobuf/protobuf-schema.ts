@@ -6,6 +6,7 @@ import type { CodecOptions, Compatibility, ParseOptions, ResolvedReference, Sche
 import { complete, type Steps } from '../steps.ts'
 import type { TagTargets } from '../tags.ts'
 import { readContext, readMessage } from './codec/binary-reader.ts'
+import { decodeInOrder } from './codec/compiled-decoder.ts'
 import { encodeFromJson } from './codec/json-reader.ts'
 import { decodeToJson } from './codec/json-writer.ts'
 import { checkProtobufReads } from './compatibility.ts'
@@ -168,7 +169,10 @@ class ProtobufSchema extends SchemaBase implements Schema {
   }
 
   decode(payload: Uint8Array, options?: CodecOptions): Result<string, string> {
-    return attempt(() => decodeToJson(this.file, this.#message(options), payload))
+    return attempt(() => {
+      const type = this.#message(options)
+      return decodeInOrder(this.file, type, payload) ?? decodeToJson(this.file, type, payload)
+    })
   }
 
   encode(json: string, options?: CodecOptions): Result<Buffer, string> {

@@ -2,6 +2,7 @@
  * Reads Protobuf's binary encoding in one pass. Unknown fields are skipped. A known field with the wrong wire type is
  * an error, because it shows that the payload was written with another schema.
  */
+import type { JsonOutput } from '../../json-output.ts'
 import { bufferOf, PayloadText } from '../../payload-text.ts'
 import { PROTOBUF_LIMITS } from '../syntax/limits.ts'
 import type { Field, LinkedFile, MessageType, MessageValue, Value } from '../types/linked-types.ts'
@@ -42,7 +43,7 @@ function checkRequired(type: MessageType, message: MessageValue, path: FieldPath
   }
 }
 
-class BinaryReader {
+export class BinaryReader {
   /** Whether a message so far has required fields. */
   hasMetRequired = false
   readonly #bytes: Buffer
@@ -51,16 +52,43 @@ class BinaryReader {
   readonly #path: FieldPath
   #at = 0
   /** The end of the innermost length-delimited value. */
-  #limit: number
+  limit: number
   /** The upper 32 bits of the last varint. */
   #high = 0
 
   constructor(bytes: Uint8Array, context: ReadContext) {
     this.#bytes = bufferOf(bytes)
     this.#text = new PayloadText(this.#bytes)
-    this.#limit = bytes.length
+    this.limit = bytes.length
     this.#context = context
     this.#path = context.path
+  }
+
+  get isAtLimit(): boolean {
+    return this.#at === this.limit
+  }
+
+  tag(): number {
+    const tag = this.varint() >>> 0
+    if (tag < 8 || this.#high !== 0) this.#path.fail(`invalid field tag before byte ${this.#at}`)
+    return tag
+  }
+
+  /** Reads the next tag only if it is the given one. */
+  takeTag(tag: number): boolean {
+    const start = this.#at
+    if (start < this.limit && this.tag() === tag) return true
+    this.#at = start
+    return false
+  }
+
+  /** False if the string is not valid UTF-8. */
+  printString(out: JsonOutput): boolean {
+    const start = this.#take(this.#length())
+    if (out.addIfPlain(this.#bytes, start, this.#at)) return true
+    const json = this.#text.json(start, this.#at)
+    if (json !== null) out.add(json)
+    return json !== null
   }
 
   /** Reads up to the limit, or to the end of the group with the given number. An unknown group has no type. */
@@ -68,41 +96,40 @@ class BinaryReader {
     this.#path.enterMessage()
     if (type !== null && type.required.length > 0) this.hasMetRequired = true
     for (;;) {
-      if (group === null && this.#at === this.#limit) break
-      const tag = this.#varint() >>> 0
+      if (group === null && this.isAtLimit) break
+      const tag = this.tag()
       const number = tag >>> 3
       const wireType = tag & 7
-      if (number === 0 || this.#high !== 0) this.#path.fail(`invalid field tag before byte ${this.#at}`)
       if (wireType === WIRE.endGroup && number === group) break
       const field = type?.fields.get(number) ?? this.#context.extensionsOf.get(type?.fullName ?? '')?.get(number)
-      if (field === undefined) this.#skip(number, wireType)
+      if (field === undefined) this.skip(number, wireType)
       else {
         this.#path.steps.push(field.name)
-        this.#field(field, wireType, message)
+        this.field(field, wireType, message)
         this.#path.steps.pop()
       }
     }
     this.#path.leaveMessage()
   }
 
-  #field(field: Field, wireType: number, message: MessageValue): void {
+  field(field: Field, wireType: number, message: MessageValue): void {
     const expected = wireTypeOf(field.kind)
     if (wireType === WIRE.delimited && wireType !== expected && field.isRepeated && field.message === null) {
-      const outer = this.#narrow()
-      while (this.#at < this.#limit) this.#store(field, this.#scalar(field), message)
-      this.#limit = outer
+      const outer = this.narrow()
+      while (this.#at < this.limit) this.#store(field, this.scalar(field), message)
+      this.limit = outer
       return
     }
     if (wireType !== expected) this.#path.fail(`a field of type ${field.kind} cannot have wire type ${wireType}`)
-    if (field.message === null) return this.#store(field, this.#scalar(field), message)
+    if (field.message === null) return this.#store(field, this.scalar(field), message)
     if (this.#context.isShallow) {
       return this.#store(field, this.#bytes.subarray(this.#take(this.#length()), this.#at), message)
     }
     const earlier = field.isRepeated ? undefined : message.get(field)
     const inner: MessageValue = earlier instanceof Map ? earlier : new Map()
-    const outer = field.kind === 'group' ? this.#limit : this.#narrow()
+    const outer = field.kind === 'group' ? this.limit : this.narrow()
     this.fields(field.message, inner, field.kind === 'group' ? field.number : null)
-    this.#limit = outer
+    this.limit = outer
     if (field.isRepeated && this.hasMetRequired) checkRequired(field.message, inner, this.#path)
     this.#store(field, inner, message)
   }
@@ -140,7 +167,7 @@ class BinaryReader {
     return chosen
   }
 
-  #scalar({ kind, checksUtf8 }: Field): Value {
+  scalar({ kind, checksUtf8 }: Field): Value {
     const bytes = this.#bytes
     if (kind === 'bytes') return bytes.subarray(this.#take(this.#length()), this.#at)
     if (kind === 'string') {
@@ -154,7 +181,7 @@ class BinaryReader {
     if (kind === 'sfixed32') return bytes.readInt32LE(this.#take(4))
     if (kind === 'fixed64') return bytes.readBigUInt64LE(this.#take(8))
     if (kind === 'sfixed64') return bytes.readBigInt64LE(this.#take(8))
-    const low = this.#varint()
+    const low = this.varint()
     if (kind === 'int32' || kind === 'enum' || this.#context.budget === null) return low
     if (kind === 'uint32') return low >>> 0
     if (kind === 'sint32') return (low >>> 1) ^ -(low & 1)
@@ -164,8 +191,8 @@ class BinaryReader {
     return kind === 'uint64' ? bits : kind === 'int64' ? BigInt.asIntN(64, bits) : (bits >> 1n) ^ -(bits & 1n)
   }
 
-  #skip(number: number, wireType: number): void {
-    if (wireType === WIRE.varint) this.#varint()
+  skip(number: number, wireType: number): void {
+    if (wireType === WIRE.varint) this.varint()
     else if (wireType === WIRE.fixed32) this.#take(4)
     else if (wireType === WIRE.fixed64) this.#take(8)
     else if (wireType === WIRE.delimited) this.#take(this.#length())
@@ -174,9 +201,10 @@ class BinaryReader {
   }
 
   /** Returns the lower 32 bits. */
-  #varint(): number {
+  varint(): number {
     let low = 0
     this.#high = 0
+    if (this.#at < this.limit && this.#bytes[this.#at]! < 0x80) return this.#bytes[this.#at++]!
     for (let shift = 0; shift < 70; shift += 7) {
       const byte = this.#bytes[this.#take(1)] ?? 0
       const bits = byte & 0x7f
@@ -188,27 +216,27 @@ class BinaryReader {
   }
 
   #length(): number {
-    const length = this.#varint() >>> 0
-    if (this.#high !== 0 || length > this.#limit - this.#at) this.#truncated()
+    const length = this.varint() >>> 0
+    if (this.#high !== 0 || length > this.limit - this.#at) this.#truncated()
     return length
   }
 
   /** Limits reading to the next length-delimited value, and returns the former limit. */
-  #narrow(): number {
+  narrow(): number {
     const length = this.#length()
-    const outer = this.#limit
-    this.#limit = this.#at + length
+    const outer = this.limit
+    this.limit = this.#at + length
     return outer
   }
 
   /** Returns the position of the bytes. */
   #take(count: number): number {
-    if (count > this.#limit - this.#at) this.#truncated()
+    if (count > this.limit - this.#at) this.#truncated()
     this.#at += count
     return this.#at - count
   }
 
   #truncated(): never {
-    this.#path.fail(`the message is truncated at byte ${this.#limit}`)
+    this.#path.fail(`the message is truncated at byte ${this.limit}`)
   }
 }

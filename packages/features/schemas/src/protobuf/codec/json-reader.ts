@@ -11,7 +11,7 @@ import {
   keysOf,
   valuesOf,
 } from '../../json/json-value.ts'
-import { parsePayload } from '../../json/payload-json.ts'
+import { encodePayload } from '../../json/payload-json.ts'
 import { SCHEMA_LIMITS } from '../../limits.ts'
 import { excerpt } from '../../rejection.ts'
 import {
@@ -30,8 +30,9 @@ const DECIMAL = /^(-?\d{1,400})(?:\.(\d{1,400}))?(?:[eE]([+-]?\d{1,3}))?$/
 const TIME_EXAMPLES = { Timestamp: '"2026-01-31T12:00:00Z"', Duration: '"1.5s"' }
 
 export function encodeFromJson(file: LinkedFile, type: MessageType, text: string, prefix?: Uint8Array): Buffer {
-  const json = parsePayload(text, SCHEMA_LIMITS.payloadNesting)
-  return written((out) => new JsonReader(file, new FieldPath(type.fullName), out).message(type, json), prefix)
+  return encodePayload(text, SCHEMA_LIMITS.payloadNesting, (json) =>
+    written((out) => new JsonReader(file, new FieldPath(type.fullName), out).message(type, json), prefix),
+  )
 }
 
 /** Accepts 1.0 and 1e3, without passing through a double. */

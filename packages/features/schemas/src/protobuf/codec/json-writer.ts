@@ -24,18 +24,18 @@ export function decodeToJson(file: LinkedFile, type: MessageType, payload: Uint8
   return new JsonWriter(file, context).message(type, readMessage(type, payload, context))
 }
 
-function valueOf(message: MessageValue, field: Field): Value | Value[] {
+export function valueOf(message: MessageValue, field: Field): Value | Value[] {
   return message.get(field) ?? (field.isRepeated ? [] : zeroValue(field))
 }
 
 const keys = new WeakMap<Field, string>()
 
 /** The key of a field as JSON text, between its comma and its colon. */
-function keyOf(field: Field): string {
+export function keyOf(field: Field): string {
   return [',', JSON.stringify(field.extendee === null ? field.jsonName : `[${field.fullName}]`), ':'].join('')
 }
 
-class JsonWriter {
+export class JsonWriter {
   readonly #file: LinkedFile
   readonly #context: ReadContext
   #length = 0
@@ -66,13 +66,13 @@ class JsonWriter {
       const key = keys.get(field) ?? keys.getOrInsertComputed(field, keyOf)
       this.#spend(key.length + 6)
       steps.push(field.name)
-      members += (members === '' ? key.slice(1) : key) + this.#field(field, valueOf(message, field))
+      members += (members === '' ? key.slice(1) : key) + this.field(field, valueOf(message, field))
       steps.pop()
     }
     return `{${members}}`
   }
 
-  #field(field: Field, value: Value | Value[]): string {
+  field(field: Field, value: Value | Value[]): string {
     if (!Array.isArray(value)) return this.#value(field, value)
     if (!isMap(field)) {
       let items = ''
@@ -82,7 +82,7 @@ class JsonWriter {
     const [keyField, valueField] = [...(field.message?.fields.values() ?? [])] as [Field, Field]
     const entries = new Map((value as MessageValue[]).map((entry) => [String(valueOf(entry, keyField)), entry]))
     const members = [...entries].map(
-      ([key, entry]) => `${this.#string(key)}:${this.#field(valueField, valueOf(entry, valueField))}`,
+      ([key, entry]) => `${this.#string(key)}:${this.field(valueField, valueOf(entry, valueField))}`,
     )
     return `{${members.join(',')}}`
   }
@@ -103,12 +103,12 @@ class JsonWriter {
     if (form === null) return null
     const [first, second] = [...type.fields.values()] as [Field, Field]
     const value = valueOf(message, first)
-    if (form === 'Unwrapped') return this.#field(first, value)
+    if (form === 'Unwrapped') return this.field(first, value)
     if (form === 'FieldMask') return this.#string((value as string[]).map(defaultJsonName).join(','))
     if (form === 'Any') return this.#any(value as string, valueOf(message, second) as Uint8Array)
     if (form === 'Value') {
       const [chosen] = message
-      return chosen === undefined ? 'null' : this.#field(...chosen)
+      return chosen === undefined ? 'null' : this.field(...chosen)
     }
     const time = printTime(form, value as bigint, valueOf(message, second) as number)
     return this.#string(time ?? this.#context.path.fail(`the ${form} is out of range`))
