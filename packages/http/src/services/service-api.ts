@@ -172,7 +172,7 @@ export class ServiceApi {
         readJson: async () => parseJson(await readBody()),
         errorOf: (error) => this.#admission.errorOf(signal.aborted ? signal.reason : error, request),
       })
-      if (typeof answer.body === 'string') memory.resize(answer.body.length)
+      if (typeof answer.body === 'string' || Buffer.isBuffer(answer.body)) memory.resize(answer.body.length)
       return answer
     } catch (error) {
       throw signal.aborted ? signal.reason : error

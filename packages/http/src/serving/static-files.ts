@@ -46,7 +46,7 @@ export function staticAnswer(files: StaticFiles, path: string, request: HttpRequ
   const file = files.get(path)!
   const body =
     path === '/index.html' ? file.toString().replace('<base href="./"', `<base href="${rootOf(request)}"`) : file
-  return { status: 200, type: CONTENT_TYPES[extname(path)]!, body, headers }
+  return { status: 200, type: CONTENT_TYPES[extname(path)]!, body, headers, isStatic: body === file }
 }
 
 /**

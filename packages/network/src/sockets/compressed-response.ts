@@ -20,13 +20,15 @@ const overdue = new Set<Promise<unknown>>()
  * Compresses the body if the client accepts gzip. Compression runs outside the event loop, because the response for
  * thousands of partitions has several megabytes.
  */
-export async function answerFor(acceptEncoding: string | undefined, body: string | Buffer): Promise<EncodedBody> {
+export async function answerFor(
+  acceptEncoding: string | undefined,
+  body: string | Buffer,
+  isStatic = false,
+): Promise<EncodedBody> {
   const plain = typeof body === 'string' ? Buffer.from(body) : body
   const headers = { vary: 'accept-encoding' }
   if (plain.length < BYTES_MIN || overdue.size > 0 || !acceptsGzip(acceptEncoding)) return { body: plain, headers }
-  const compressed = await inTime(
-    typeof body === 'string' ? compress(plain, constants.Z_BEST_SPEED) : compressOnce(body),
-  )
+  const compressed = await inTime(isStatic ? compressOnce(plain) : compress(plain, constants.Z_BEST_SPEED))
   if (compressed === null) return { body: plain, headers }
   return { body: compressed, headers: { ...headers, 'content-encoding': 'gzip' } }
 }
@@ -103,7 +105,7 @@ export function acceptsGzip(acceptEncoding = ''): boolean {
 const compressedFiles = new WeakMap<Buffer, Promise<Buffer>>()
 
 /**
- * A buffer body is a static file, and it is compressed only once. Anyone can request the file, and compression shares
+ * A static file is compressed only once. Anyone can request the file, and compression shares
  * the thread pool with disk I/O.
  */
 function compressOnce(file: Buffer): Promise<Buffer> {

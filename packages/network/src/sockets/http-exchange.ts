@@ -72,7 +72,7 @@ export async function serveExchange(
     response.flushHeaders()
     return stream(body, response, signal, setBlocked)
   }
-  const encoded = await answerFor(headers['accept-encoding'], body)
+  const encoded = await answerFor(headers['accept-encoding'], body, answered.isStatic)
   response.writeHead(status, {
     ...head,
     'content-length': encoded.body.length,

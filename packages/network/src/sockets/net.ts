@@ -112,8 +112,10 @@ export type HttpTraffic = 'monitoring' | 'api'
 export interface HttpAnswer {
   readonly status: number
   readonly type: string
-  /** A buffer must not change, because its compressed form is cached. An iterable is streamed at the client's pace. */
+  /** An iterable is streamed at the client's pace. */
   readonly body: string | Buffer | AsyncIterable<string | Uint8Array>
+  /** A static buffer must not change, because its compressed form is cached. */
+  readonly isStatic?: boolean
   readonly headers?: Readonly<Record<string, string>>
 }
 
