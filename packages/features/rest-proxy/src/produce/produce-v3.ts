@@ -5,16 +5,17 @@ import { sleep } from '@kavka/kernel'
 import { checkCluster, findTopic } from '../requests/find-topic.ts'
 import { authorize, clientOf } from '../requests/proxy-node.ts'
 import type { ProxyDeps } from '../requests/proxy-node.ts'
-import { JSON_TYPE, jsonAnswer } from '../requests/request-fields.ts'
+import { JSON_TYPE } from '../requests/request-fields.ts'
 import { RestCode, RestError } from '../requests/rest-error.ts'
 import { ObjectSplitter } from './object-splitter.ts'
 import type { LentProducer, ProducerPool } from './producer-pool.ts'
 import { RecordReaderV3 } from './record-v3.ts'
 import type { RecordV3 } from './record-v3.ts'
 
-/** `error_code` is an HTTP status. */
 interface Report {
-  readonly error_code: number
+  readonly status: number
+  /** Its `error_code` is the status. */
+  readonly json: string
 }
 
 interface Production {
@@ -50,14 +51,14 @@ export function produceV3Route(deps: ProxyDeps, pool: ProducerPool): ServiceRout
       if (objects.length > 1 || (objects.length === 1 && (splitter.fault !== null || splitter.isInsideObject)))
         return streamed(reportsOf([body], production))
       const [report] = await produce([body], production)
-      return jsonAnswer(report, JSON_TYPE, report!.error_code)
+      return { status: report!.status, type: JSON_TYPE, body: report!.json }
     },
   }
 }
 
 function streamed(batches: AsyncIterable<readonly Report[]>): HttpAnswer {
   async function* lines(): AsyncIterable<string> {
-    for await (const reports of batches) yield reports.map((report) => `${JSON.stringify(report)}\r\n`).join('')
+    for await (const reports of batches) yield reports.map((report) => `${report.json}\r\n`).join('')
   }
   return { status: 200, type: JSON_TYPE, body: lines(), headers: { 'x-accel-buffering': 'no' } }
 }
@@ -106,22 +107,16 @@ async function produce(objects: readonly Buffer[], { context, producer, deps }: 
     }
     const outcomes = await producer.sendIndependently(records)
     const times = new Map<number, string>()
+    const names = JSON.stringify({ error_code: 200, cluster_id: deps.options.clusterId, topic_name: topic.name })
+    const start = `${names.slice(0, -1)},"partition_id":`
     let index = 0
     return items.map((item) => {
       if (!('record' in item)) return item
       const outcome = outcomes[index++]!
       if (!outcome.ok) return failed(outcome.error)
       const { partition, offset, timestamp } = outcome.value
-      return {
-        error_code: 200,
-        cluster_id: deps.options.clusterId,
-        topic_name: topic.name,
-        partition_id: partition,
-        offset,
-        timestamp: times.getOrInsertComputed(timestamp, isoTimeOf),
-        key: item.key,
-        value: item.value,
-      }
+      const time = times.getOrInsertComputed(timestamp, isoTimeOf)
+      return { status: 200, json: `${start}${partition},"offset":${offset},"timestamp":"${time}"${item.reported}}` }
     })
   } catch (error) {
     const report = failed(context.errorOf(error))
@@ -133,6 +128,6 @@ function isoTimeOf(timestamp: number): string {
   return new Date(timestamp).toISOString()
 }
 
-function failed({ status, message }: HttpError): Report & { readonly message: string } {
-  return { error_code: status, message }
+function failed({ status, message }: HttpError): Report {
+  return { status, json: JSON.stringify({ error_code: status, message }) }
 }

@@ -42,9 +42,8 @@ type Selection = Omit<z.infer<typeof partSchema>, 'data'>
 
 export interface RecordV3 {
   readonly record: ProducerRecord
-  /** The `key` and `value` of the response. */
-  readonly key: object | undefined
-  readonly value: object | undefined
+  /** The members `key` and `value` of the response, each after a comma. */
+  readonly reported: string
 }
 
 interface PartPlan {
@@ -52,7 +51,7 @@ interface PartPlan {
   readonly data: unknown
   readonly encoding: Encoding
   /** The part of the response, by the size of the data. */
-  readonly reports: Map<number, object>
+  readonly reports: Map<number, string>
 }
 
 /** Everything that objects with the same envelope share. */
@@ -167,11 +166,16 @@ function dataOf(body: ProduceBody, plan: PartPlan | null, field: string): Buffer
 }
 
 function recordOf(plan: Plan, key: Buffer | null, value: Buffer | null): RecordV3 {
-  return { record: { key, value, ...plan.fields }, key: reportOf(plan.key, key), value: reportOf(plan.value, value) }
+  const reported = reportOf(plan.key, 'key', key) + reportOf(plan.value, 'value', value)
+  return { record: { key, value, ...plan.fields }, reported }
 }
 
-function reportOf(plan: PartPlan | null, data: Buffer | null): object | undefined {
-  return plan?.reports.getOrInsertComputed(data?.length ?? 0, (size) => ({ ...describe(plan.encoding), size }))
+function reportOf(plan: PartPlan | null, part: RecordPart, data: Buffer | null): string {
+  if (plan === null) return ''
+  return plan.reports.getOrInsertComputed(
+    data?.length ?? 0,
+    (size) => `,"${part}":${JSON.stringify({ ...describe(plan.encoding), size })}`,
+  )
 }
 
 function strategyOf({ subject_name_strategy: name }: Selection, part: RecordPart): SubjectNameStrategy | undefined {
