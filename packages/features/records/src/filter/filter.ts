@@ -3,6 +3,7 @@ import { isUtf8 } from 'node:buffer'
 import type { ConsumerRecord } from '@kavka/client'
 import { integerOf, isBinaryText } from '../binary.ts'
 import type { DecodedRecord } from '../codecs/record-decoder.ts'
+import { JsonFields } from './filter-fields.ts'
 import { comparatorOf } from './filter-order.ts'
 import type { Comparison, Filter, Operator } from './filter-syntax.ts'
 
@@ -12,48 +13,19 @@ type Test = (record: Filtered) => boolean
 type Part = 'key' | 'value'
 export type RecordPredicate = (record: Filtered) => boolean
 
-/** A double holds 15 digits exactly. */
-const LONG_NUMBER = /\d[\d.]{15}/
 /** Longer binary data is searched as text only. */
 const HEX_BYTES_MAX = 64
 
-const UNPARSED = Symbol('unparsed')
+type Parts = Readonly<Record<Part, JsonFields>>
 
-/** The text and the JSON document of the current key or value. The terms of a filter share them. */
-class PartCache {
-  readonly #part: Part
-  #text: string | null = null
-  #document: unknown = UNPARSED
-
-  constructor(part: Part) {
-    this.#part = part
-  }
-
-  clear(): void {
-    this.#text = null
-    this.#document = UNPARSED
-  }
-
-  /** The JSON text if the part was decoded, or else its bytes. */
-  contentOf(record: Filtered): string | Buffer | null {
-    if (this.#part === 'key') return record.decodedKey?.json ?? record.key
-    return record.decodedValue?.json ?? record.value
-  }
-
-  textOf(content: string | Buffer): string {
-    return typeof content === 'string' ? content : (this.#text ??= content.toString())
-  }
-
-  documentOf(text: string): unknown {
-    if (this.#document === UNPARSED) this.#document = parseExactly(text)
-    return this.#document
-  }
+/** The JSON text if the part was decoded, or else its bytes. */
+function contentOf(record: Filtered, part: Part): string | Buffer | null {
+  if (part === 'key') return record.decodedKey?.json ?? record.key
+  return record.decodedValue?.json ?? record.value
 }
 
-type Parts = Readonly<Record<Part, PartCache>>
-
 export function predicateOf(filter: Filter): RecordPredicate {
-  const parts = { key: new PartCache('key'), value: new PartCache('value') }
+  const parts = { key: new JsonFields(), value: new JsonFields() }
   const test = compile(filter, parts)
   return (record) => {
     parts.key.clear()
@@ -63,7 +35,7 @@ export function predicateOf(filter: Filter): RecordPredicate {
 }
 
 function compile(filter: Filter, parts: Parts): Test {
-  if (filter.kind === 'text') return compileText(filter.text, parts)
+  if (filter.kind === 'text') return compileText(filter.text)
   if (filter.kind === 'comparison') {
     const test = compileComparison(filter, parts)
     // `!=` negates `=`, so it also matches records that lack the field.
@@ -81,13 +53,12 @@ function compile(filter: Filter, parts: Parts): Test {
   }
 }
 
-function compileText(text: string, parts: Parts): Test {
+function compileText(text: string): Test {
   const needle = Buffer.from(text)
   const has = (content: string | Buffer | null): boolean =>
     typeof content === 'string' ? content.includes(text) : (content?.includes(needle) ?? false)
   const isInHeader = ({ key, value }: Filtered['headers'][number]): boolean => key.includes(text) || has(value)
-  return (record) =>
-    has(parts.key.contentOf(record)) || has(parts.value.contentOf(record)) || record.headers.some(isInHeader)
+  return (record) => has(contentOf(record, 'key')) || has(contentOf(record, 'value')) || record.headers.some(isInHeader)
 }
 
 /** The test is false if the record lacks the field. It treats `!=` as `=`. */
@@ -110,15 +81,19 @@ function compileComparison({ field, operator, operand, isQuoted }: Comparison, p
     return ({ headers }) => headers.some(isMatch)
   }
   if (!('path' in field)) return (record) => holds(String(record[field.kind]))
-  const [part, { path }] = [parts[field.kind], field]
-  if (path.length === 0) return (record) => holdsFor(part.contentOf(record))
+  const { kind, path } = field
+  if (path.length === 0) return (record) => holdsFor(contentOf(record, kind))
+  const fields = parts[kind]
+  const read = fields.readerOf(path)
   const needle = verbatimOperand(operator, operand)
   return (record) => {
-    const content = part.contentOf(record)
+    const content = contentOf(record, kind)
     if (content === null) return false
-    const json = part.textOf(content)
-    if (needle !== null && !json.includes(needle) && !json.includes('\\')) return false
-    const text = textAt(part.documentOf(json), path)
+    if (needle !== null) {
+      const json = fields.textOf(content)
+      if (!json.includes(needle) && !json.includes('\\')) return false
+    }
+    const text = read(content)
     return text !== undefined && holds(text)
   }
 }
@@ -144,34 +119,4 @@ function binaryText(bytes: Buffer, operand: string): string {
   const text = bytes.toString()
   if (bytes.length > HEX_BYTES_MAX || (isUtf8(bytes) && !isBinaryText(text))) return text
   return operand.startsWith('0x') ? `0x${bytes.toString('hex')}` : (integerOf(bytes) ?? text)
-}
-
-/** Undefined if the document lacks the field. */
-function textAt(document: unknown, path: readonly string[]): string | null | undefined {
-  let node = document
-  for (const step of path) {
-    if (typeof node !== 'object' || node === null || !Object.hasOwn(node, step)) return undefined
-    node = (node as Record<string, unknown>)[step]
-  }
-  if (node === null || typeof node === 'string') return node
-  try {
-    return JSON.stringify(node)
-  } catch {
-    // The document is nested too deeply to serialize.
-    return undefined
-  }
-}
-
-/** Numbers that a double would round become their source text. Undefined if the text is not JSON. */
-function parseExactly(text: string): unknown {
-  if (!/^\s*[[{]/.test(text)) return undefined
-  try {
-    return LONG_NUMBER.test(text) ? JSON.parse(text, keepLongNumber) : JSON.parse(text)
-  } catch {
-    return undefined
-  }
-}
-
-function keepLongNumber(_key: string, value: unknown, { source = '' }: { readonly source?: string }): unknown {
-  return typeof value === 'number' && LONG_NUMBER.test(source) ? source : value
 }

@@ -1,1 +1,2 @@
+export { PrintBuffer } from './print-buffer.ts'
 export { RecordPrinter } from './record-printer.ts'

@@ -12,6 +12,10 @@ export class PrintBuffer {
   /** Follows the bytes. */
   #text = ''
 
+  get length(): number {
+    return this.#length
+  }
+
   add(part: string | Uint8Array): void {
     if (typeof part !== 'string') {
       if (this.#text !== '') this.#encodeText()

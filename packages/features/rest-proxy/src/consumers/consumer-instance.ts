@@ -22,7 +22,7 @@ import { NO_PROGRESS } from './instance-state.ts'
 import type { Progress, Source } from './instance-state.ts'
 
 export interface InstanceReply {
-  readonly body?: string
+  readonly body?: string | Buffer
   readonly type?: string
   readonly cursor?: string
   /**
@@ -245,9 +245,8 @@ export class ConsumerInstance {
     // The records may have been fetched before a change of the ACLs, or for another address of the client.
     for (const { topic } of firstRecordsOf(reader.feed.records).values())
       authorize(this.#deps, client, 'Read', 'Topic', topic)
-    const texts = await renderer.renderFirst(reader.feed.records, poll.bytesMax)
-    if (texts.length === 0 || signal.aborted) return { type, body: '[]', cursor: this.#cursor }
-    const count = texts.length
+    const { body, count } = await renderer.renderFirst(reader.feed.records, poll.bytesMax)
+    if (count === 0 || signal.aborted) return { type, body: '[]', cursor: this.#cursor }
     reader.deliver(count)
     this.#cursor = randomUUID()
     const settle = (isDelivered: boolean): void => {
@@ -255,7 +254,7 @@ export class ConsumerInstance {
       if (isDelivered) this.#deps.counts.delivered.consumer += count
       else this.#redeliver()
     }
-    return { type, body: `[${texts.join(',')}]`, cursor: this.#cursor, settle }
+    return { type, body, cursor: this.#cursor, settle }
   }
 
   async #fetch(timeoutMs: number, bytesMax: number, signal: AbortSignal, isEnded: () => boolean): Promise<void> {

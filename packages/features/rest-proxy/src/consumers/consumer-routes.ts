@@ -91,7 +91,7 @@ export function consumerRoutes(deps: ProxyDeps, router: InstanceRouter): readonl
       if (path === '/records' && context.request.method === 'HEAD')
         return { status: 200, type, body: Readable.from([]) }
       if (cursor !== undefined) return { status: 200, type, body, headers: { 'kavka-cursor': cursor } }
-      if (body !== '') return { status: 200, type, body }
+      if (body.length > 0) return { status: 200, type, body }
       return path === '/offsets' ? jsonAnswer([]) : NO_CONTENT
     },
   })

@@ -2,7 +2,7 @@
 import { leaderSource, offsetsAt, OffsetTime, Producer, readRecords } from '@kavka/client'
 import type { ConsumerRecord, KafkaClient } from '@kavka/client'
 import { REST_PROXY_STATE_TOPIC } from '@kavka/protocol'
-import { isJson } from '../formats/json-text.ts'
+import { isJson } from '@kavka/records'
 import { findTopic } from '../requests/find-topic.ts'
 import type { ProxyNode } from '../requests/proxy-node.ts'
 import { RestCode, RestError } from '../requests/rest-error.ts'

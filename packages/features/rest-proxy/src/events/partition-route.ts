@@ -65,9 +65,9 @@ export function partitionRoute(deps: ProxyDeps): ServiceRoute {
         const read = { fetch, position: () => consumer.position(partition) ?? query.offset }
         await fetchUntilEnds(read, { ends: [{ ...partition, offset: offset! }], startedMs }, deps.scheduler)
       }
-      const texts = await renderer.renderFirst(feed.records, bytesMax)
-      deps.counts.delivered.partition += texts.length
-      return { status: 200, type: mediaTypeOf(format), body: `[${texts.join(',')}]` }
+      const { body, count } = await renderer.renderFirst(feed.records, bytesMax)
+      deps.counts.delivered.partition += count
+      return { status: 200, type: mediaTypeOf(format), body }
     },
   }
 }

@@ -1,8 +1,8 @@
 /** Turns the JSON text of a key, value or header into the bytes of a record. */
 import type { RecordHeader } from '@kavka/protocol'
+import { compact } from '@kavka/records'
 import * as z from 'zod'
 import { RestCode, RestError } from '../requests/rest-error.ts'
-import { compact } from './json-text.ts'
 import type { WriterSchema } from './schema-access.ts'
 
 export type Encoding = 'binary' | 'json' | 'text' | WriterSchema

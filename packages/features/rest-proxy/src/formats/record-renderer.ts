@@ -1,8 +1,10 @@
 /** Turns consumed records into JSON text. */
+import { isUtf8 } from 'node:buffer'
 import type { ConsumerRecord } from '@kavka/client'
 import type { HttpClient } from '@kavka/http'
 import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
+import { compact, jsonLayoutOf, PrintBuffer } from '@kavka/records'
 import type { RecordDecoder } from '@kavka/records'
 import type { RecordPart } from '@kavka/schemas'
 import type { ProxyDeps } from '../requests/proxy-node.ts'
@@ -10,15 +12,27 @@ import { utf8Of } from '../requests/request-fields.ts'
 import { RestCode, RestError } from '../requests/rest-error.ts'
 import { schemaTypeOf } from './format.ts'
 import type { Format } from './format.ts'
-import { compact, isJson } from './json-text.ts'
 import { decoderFor, registryFor } from './schema-access.ts'
 
 /** A response stops growing at this size, even if `max_bytes` is larger. */
 export const RESPONSE_BYTES_MAX = 4 * 1024 * 1024
 
-const JSON_STARTS = new Set(Buffer.from('{["-0123456789tfn \t\r\n\uFEFF'))
+/** A value that already is compact JSON stays bytes. */
+type Json = string | Buffer
+type Rendered = Result<Json, string>
 
-type Rendered = Result<string, string>
+/** The JSON object of a record: its value and the text around it. */
+interface RecordJson {
+  readonly before: string
+  readonly value: Json
+  readonly after: string
+}
+
+export interface RenderedPage {
+  /** A JSON array. */
+  readonly body: Buffer
+  readonly count: number
+}
 
 /** Use a renderer for one response or batch only: it caches schemas, and with them the permission to read them. */
 export class RecordRenderer {
@@ -34,38 +48,49 @@ export class RecordRenderer {
    * `fields` are added to the JSON object. The error says why the record is not in the format. Throws if a schema is
    * denied or the registry is unavailable.
    */
-  render(record: ConsumerRecord, fields?: object): Rendered | Promise<Rendered> {
-    const [key, value] = [this.#part(record, 'key'), this.#part(record, 'value')]
+  async render(record: ConsumerRecord, fields?: object): Promise<Result<string, string>> {
+    const json = await this.#record(record, fields)
+    return json.ok ? success(json.value.before + json.value.value.toString() + json.value.after) : json
+  }
+
+  #record(record: ConsumerRecord, fields?: object): Result<RecordJson, string> | Promise<Result<RecordJson, string>> {
+    const key = this.#part(record, 'key')
+    const value = this.#part(record, 'value')
     if (!(key instanceof Promise || value instanceof Promise)) return this.#joined(record, key, value, fields)
     return Promise.all([key, value]).then((parts) => this.#joined(record, parts[0], parts[1], fields))
   }
 
-  #joined(record: ConsumerRecord, key: Rendered, value: Rendered, fields?: object): Rendered {
+  #joined(record: ConsumerRecord, key: Rendered, value: Rendered, fields?: object): Result<RecordJson, string> {
     // Native producers usually write plain strings as keys, whatever the format of the values.
     if (!key.ok && record.key![0] !== 0) key = textOf(record.key!)
     if (!key.ok) return failure(`the key ${key.error}`)
     if (!value.ok) return failure(`the value ${value.error}`)
-    return success(objectOf(record, key.value, value.value, fields))
+    return success(objectOf(record, key.value.toString(), value.value, fields))
   }
 
   /**
    * Renders the first records, up to `bytesMax` of keys and values but at least one. The list ends before a record that
    * is not in the format. If that is the first record, a 422 error is thrown, so that no record is skipped silently.
    */
-  async renderFirst(records: readonly ConsumerRecord[], bytesMax: number): Promise<readonly string[]> {
-    const texts: string[] = []
-    let [bytes, length] = [0, 0]
+  async renderFirst(records: readonly ConsumerRecord[], bytesMax: number): Promise<RenderedPage> {
+    const output = new PrintBuffer()
+    let [bytes, count] = [0, 0]
+    // The text between two values is encoded in one call.
+    let pending = '['
     for (const record of records) {
       bytes += (record.key?.length ?? 0) + (record.value?.length ?? 0)
-      if (texts.length > 0 && (bytes > bytesMax || length > RESPONSE_BYTES_MAX)) break
-      const rendered = this.render(record)
-      const text = rendered instanceof Promise ? await rendered : rendered
-      if (!text.ok && texts.length > 0) break
-      if (!text.ok) throw this.#undecodable(record, text.error)
-      texts.push(text.value)
-      length += text.value.length
+      if (count > 0 && (bytes > bytesMax || output.length + pending.length > RESPONSE_BYTES_MAX)) break
+      const rendered = this.#record(record)
+      const json = rendered instanceof Promise ? await rendered : rendered
+      if (!json.ok && count > 0) break
+      if (!json.ok) throw this.#undecodable(record, json.error)
+      output.add(pending + (count++ === 0 ? '' : ',') + json.value.before)
+      output.add(json.value.value)
+      pending = json.value.after
     }
-    return texts
+    output.add(`${pending}]`)
+    // The copy frees the spare capacity, which the read budget does not count.
+    return { body: Buffer.from(output.take()), count }
   }
 
   #undecodable({ topic, partition, offset }: ConsumerRecord, reason: string): RestError {
@@ -79,12 +104,7 @@ export class RecordRenderer {
     const bytes = record[part]
     if (bytes === null || this.#format === 'binary') return success(base64Of(bytes))
     if (this.#format === 'text') return textOf(bytes)
-    if (this.#format === 'json') {
-      // A failure of `JSON.parse` is slow, and most keys are plain words.
-      if (!JSON_STARTS.has(bytes[0]!)) return failure('is not JSON')
-      const text = utf8Of(bytes)
-      return text !== null && isJson(text) ? success(compact(text)) : failure('is not JSON')
-    }
+    if (this.#format === 'json') return jsonOf(bytes)
     const decoding = this.#decoder!.decodePart(record, part)!
     return decoding instanceof Promise ? decoding.then((one) => this.#decoded(one!)) : this.#decoded(decoding)
   }
@@ -105,13 +125,13 @@ export function renderUndecodable(record: ConsumerRecord, error: string, fields:
 }
 
 /** A topic name has no characters that JSON escapes. */
-function objectOf(record: ConsumerRecord, key: string, value: string, fields?: object): string {
+function objectOf(record: ConsumerRecord, key: string, value: Json, fields?: object): RecordJson {
   const { topic, partition, offset, timestamp, headers } = record
   const rest =
     fields === undefined && headers.length === 0
       ? `"partition":${partition},"offset":${offset},"timestamp":${timestamp}}`
       : JSON.stringify({ ...detailsOf(record), ...fields }).slice(1)
-  return `{"topic":"${topic}","key":${key},"value":${value},${rest}`
+  return { before: `{"topic":"${topic}","key":${key},"value":`, value, after: `,${rest}` }
 }
 
 function detailsOf({ partition, offset, timestamp, headers }: ConsumerRecord): object {
@@ -121,6 +141,12 @@ function detailsOf({ partition, offset, timestamp, headers }: ConsumerRecord): o
 
 function base64Of(bytes: Buffer | null): string {
   return bytes === null ? 'null' : `"${bytes.toString('base64')}"`
+}
+
+function jsonOf(bytes: Buffer): Rendered {
+  const layout = jsonLayoutOf(bytes)
+  if (layout === 'invalid' || !isUtf8(bytes)) return failure('is not JSON')
+  return success(layout === 'compact' ? bytes : compact(bytes.toString()))
 }
 
 function textOf(bytes: Buffer): Result<string, string> {

@@ -204,7 +204,7 @@ export class Jobs {
     const all = (message: string): string[] => call.acknowledgements.map(() => message)
     try {
       const reply = await callPeer(this.#deps, nodeId, call, { timeoutMs: FORWARD_TIMEOUT_MS })
-      return reply === null ? all(LOCK_LOST) : (JSON.parse(reply.body!) as (string | null)[])
+      return reply === null ? all(LOCK_LOST) : (JSON.parse(reply.body!.toString()) as (string | null)[])
     } catch (error) {
       if (!(error instanceof ClientError)) throw error
       return all(`Node ${nodeId}, which holds the lock of the job, is unreachable`)

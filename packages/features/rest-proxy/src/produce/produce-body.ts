@@ -3,11 +3,13 @@
  * would round 64-bit numbers and reorder keys that look like numbers.
  */
 import { isUtf8 } from 'node:buffer'
+import { scanJson } from '@kavka/records'
+import type { JsonRange, MemberSelector } from '@kavka/records'
 import { encode } from '../formats/encode.ts'
 import type { Encoding } from '../formats/encode.ts'
-import { scanJson } from '../formats/json-scanner.ts'
-import type { JsonRange, MemberSelector } from '../formats/json-scanner.ts'
 import { RestCode, RestError } from '../requests/rest-error.ts'
+
+const NULL_START = 'n'.charCodeAt(0)
 
 export class ProduceBody {
   /** The JSON text with a number in place of each selected value that is not null. */
@@ -25,6 +27,7 @@ export class ProduceBody {
     let envelope = ''
     let at = 0
     for (let index = 0; index < ranges.length; index++) {
+      if (bytes[ranges[index]!.start] === NULL_START) continue
       envelope += bytes.toString('utf8', at, ranges[index]!.start) + index
       at = ranges[index]!.end
     }

@@ -8,7 +8,7 @@ import type { ProxyNode } from './proxy-node.ts'
 import { errorBodyOf, RestError } from './rest-error.ts'
 
 export interface PeerReply {
-  readonly body?: string
+  readonly body?: string | Buffer
   readonly type?: string
   readonly cursor?: string
   /** The caller must report with this ticket whether the body reached the HTTP client. */
@@ -29,7 +29,7 @@ export async function callPeer(
   if (bytes === null) return null
   const end = bytes.indexOf('\n')
   const { error, ...reply } = JSON.parse(bytes.toString('utf8', 0, end)) as PeerReply
-  if (error === undefined) return { ...reply, body: bytes.toString('utf8', end + 1) }
+  if (error === undefined) return { ...reply, body: Buffer.from(bytes.subarray(end + 1)) }
   throw new RestError(error.code, error.message, error.status === 429 ? { 'retry-after': '1' } : {})
 }
 
@@ -44,5 +44,5 @@ export async function replyToPeer(
     logger.warn({ err: failure }, 'A forwarded REST Proxy request failed unexpectedly')
     return { error: { status: 500, code: 500, message: "The request failed unexpectedly; see the nodes' logs" } }
   })
-  return Buffer.from(`${JSON.stringify(head)}\n${body}`)
+  return Buffer.concat([Buffer.from(`${JSON.stringify(head)}\n`), typeof body === 'string' ? Buffer.from(body) : body])
 }

@@ -19,33 +19,48 @@ const INVALID = -1
 /** Selects members by their name and by the number of objects and arrays around them. */
 export interface MemberSelector {
   readonly depth: number
+  /** A name must not contain a backslash. */
   readonly names: readonly Buffer[]
 }
 
 export interface JsonRange {
+  /** The index of the member's name in the selector. */
+  readonly name: number
   readonly start: number
   readonly end: number
   /** Whether it has white space between its tokens. */
   readonly hasSpace: boolean
 }
 
-/** Returns the values of the selected members, except `null`. Returns null if the JSON is invalid. */
+const DOCUMENT: MemberSelector = { depth: 0, names: [] }
+
+/** `spaced` JSON has white space outside its strings. The encoding of strings is not checked. */
+export function jsonLayoutOf(bytes: Buffer): 'compact' | 'spaced' | 'invalid' {
+  const range = scanJson(bytes, DOCUMENT)?.[0]
+  if (range === undefined) return 'invalid'
+  return range.hasSpace || range.end - range.start < bytes.length ? 'spaced' : 'compact'
+}
+
+/** Returns the values of the selected members, or the whole document for depth 0. Null if the JSON is invalid. */
 export function scanJson(bytes: Buffer, { depth, names }: MemberSelector): JsonRange[] | null {
   const ranges: JsonRange[] = []
   const closers: number[] = []
   let closer = 0
-  let start = INVALID
+  let at = afterSpace(bytes, 0)
+  let start = depth === 0 ? at : INVALID
+  let name = INVALID
   let hasSpace = false
-  for (let at = afterSpace(bytes, 0); ;) {
+  for (;;) {
     if (closer === CLOSE_OBJECT) {
       const nameEnd = bytes[at] === QUOTE ? stringEnd(bytes, at) : INVALID
       if (nameEnd === INVALID) return null
-      const isSelected = closers.length === depth && isOneOf(names, bytes, at, nameEnd)
+      if (closers.length === depth) name = indexOfName(names, bytes, at, nameEnd)
+      const isSelected = closers.length === depth && name !== INVALID
       const colon = afterSpace(bytes, nameEnd)
       if (bytes[colon] !== COLON) return null
       at = afterSpace(bytes, colon + 1)
       hasSpace = !isSelected && (hasSpace || at > nameEnd + 1)
-      if (isSelected && bytes[at] !== NULL[0]) start = at
+      if (isSelected) start = at
     }
     const first = bytes[at]
     if (first === OPEN_OBJECT || first === OPEN_ARRAY) {
@@ -62,7 +77,7 @@ export function scanJson(bytes: Buffer, { depth, names }: MemberSelector): JsonR
     // A value ends here, and may be the last one of several containers.
     for (;;) {
       if (start !== INVALID && closers.length === depth) {
-        ranges.push({ start, end: at, hasSpace })
+        ranges.push({ name, start, end: at, hasSpace })
         start = INVALID
       }
       const next = afterSpace(bytes, at)
@@ -87,11 +102,12 @@ function afterSpace(bytes: Buffer, from: number): number {
   return at
 }
 
-function isOneOf(names: readonly Buffer[], bytes: Buffer, start: number, end: number): boolean {
-  for (const name of names) if (wordEnd(name, bytes, start + 1) === end - 1) return true
+function indexOfName(names: readonly Buffer[], bytes: Buffer, start: number, end: number): number {
+  for (let index = 0; index < names.length; index++)
+    if (wordEnd(names[index]!, bytes, start + 1) === end - 1) return index
   let at = start
   while (at < end && bytes[at] !== BACKSLASH) at++
-  return at < end && names.map(String).includes(JSON.parse(bytes.toString('utf8', start, end)) as string)
+  return at < end ? names.map(String).indexOf(JSON.parse(bytes.toString('utf8', start, end)) as string) : INVALID
 }
 
 function scalarEnd(bytes: Buffer, start: number): number {

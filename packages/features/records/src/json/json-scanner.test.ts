@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import { scanJson } from './json-scanner.ts'
+import { jsonLayoutOf, scanJson } from './json-scanner.ts'
 import { compact, isJson } from './json-text.ts'
 
 const selector = { depth: 1, names: [Buffer.from('a')] }
@@ -11,6 +11,7 @@ const found = (text: string): (readonly [string, boolean])[] | undefined => {
 test('finds the exact text of members at one depth, also under an escaped name', () => {
   expect(found(' { "a": 9223372036854775807, "ab": {"a": 1}, "a": null, "\\u0061" : {"a":[1.10 ,"é}"]} } ')).toEqual([
     ['9223372036854775807', false],
+    ['null', false],
     ['{"a":[1.10 ,"é}"]}', true],
   ])
 })
@@ -30,6 +31,8 @@ test('agrees with JSON.parse after any edit of a text', async () => {
     fc.property(fc.array(edit, { maxLength: 3 }), (edits) => {
       const text = edits.reduce((all, [at, count, added]) => all.slice(0, at) + added + all.slice(at + count), valid)
       const members = found(text)
+      const layout = !isJson(text) ? 'invalid' : compact(text) === text ? 'compact' : 'spaced'
+      if (jsonLayoutOf(Buffer.from(text)) !== layout) return false
       if (members === undefined) return !isJson(text)
       return isJson(text) && members.every(([json, hasSpace]) => isJson(json) && hasSpace === (compact(json) !== json))
     }),
