@@ -7,10 +7,14 @@ const UNIT_BYTES_MAX = 3
 const TEXT_RUN = 8192
 
 export class PrintBuffer {
-  #bytes = Buffer.allocUnsafe(FIRST_BYTES)
+  #bytes: Buffer
   #length = 0
   /** Follows the bytes. */
   #text = ''
+
+  constructor(capacity = FIRST_BYTES) {
+    this.#bytes = Buffer.allocUnsafe(capacity)
+  }
 
   get length(): number {
     return this.#length

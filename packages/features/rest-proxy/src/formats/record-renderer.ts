@@ -16,6 +16,8 @@ import { decoderFor, registryFor } from './schema-access.ts'
 
 /** A response stops growing at this size, even if `max_bytes` is larger. */
 export const RESPONSE_BYTES_MAX = 4 * 1024 * 1024
+/** The usual size of a record's JSON without its value. */
+const FIELDS_BYTES = 128
 
 /** A value that already is compact JSON stays bytes. */
 type Json = string | Buffer
@@ -73,7 +75,8 @@ export class RecordRenderer {
    * is not in the format. If that is the first record, a 422 error is thrown, so that no record is skipped silently.
    */
   async renderFirst(records: readonly ConsumerRecord[], bytesMax: number): Promise<RenderedPage> {
-    const output = new PrintBuffer()
+    const expectedBytes = records.reduce((sum, { value }) => sum + FIELDS_BYTES + (value?.length ?? 0), FIELDS_BYTES)
+    const output = new PrintBuffer(Math.min(expectedBytes, RESPONSE_BYTES_MAX))
     let [bytes, count] = [0, 0]
     // The text between two values is encoded in one call.
     let pending = '['

@@ -1,4 +1,8 @@
-const [QUOTE, BACKSLASH, OPEN_OBJECT, CLOSE_OBJECT, SPACE] = Buffer.from('"\\{} ')
+const QUOTE = 0x22
+const BACKSLASH = 0x5c
+const OPEN_OBJECT = 0x7b
+const CLOSE_OBJECT = 0x7d
+const SPACE = 0x20
 /** Each of several concatenated files can start with one. */
 const BYTE_ORDER_MARK = Buffer.from('\uFEFF')
 
@@ -30,7 +34,7 @@ export class ObjectSplitter {
       if (this.#depth === 0) {
         const byte = chunk[index]!
         if (byte === OPEN_OBJECT) [start, this.#depth] = [index, 1]
-        else if (byte > SPACE! && !BYTE_ORDER_MARK.includes(byte)) this.fault = 'not-an-object'
+        else if (byte > SPACE && !BYTE_ORDER_MARK.includes(byte)) this.fault = 'not-an-object'
         index++
         continue
       }
