@@ -28,7 +28,8 @@ export const exportRoute = (node: ConsoleNode): Route =>
       const isDecoded = query.decode === 'true'
       // An export of the original bytes must also select the same records as the search.
       const decoder = access !== null && (query.filter || isDecoded) ? scanDecoder(access) : undefined
-      const plan = { ...planned, decoder, isWhole: true }
+      const includesSuccessors = query.until === undefined && query.ranges === undefined && query.cursor === undefined
+      const plan = { ...planned, decoder, isWhole: true, includesSuccessors }
       const file = { contentType: CONTENT_TYPES[query.format], fileName: `${topic}.${query.format}` }
       if (query.format === 'csv') {
         const lineOf = isDecoded ? (record: ConsumerRecord) => decodedCsvLine(record, decoder) : csvLine

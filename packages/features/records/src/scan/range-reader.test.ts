@@ -49,3 +49,24 @@ test.each([
   expect(isBackward ? offsets.toReversed() : offsets).toEqual(all.slice(30, -50))
   expect(reader.remaining).toBe(0)
 })
+
+test.each([
+  ['grows past a gap', 50_050, true, 50_199, []],
+  ['keeps its end without a gap', 250, true, 249, []],
+  ['reports a gap if it must not grow', 50_050, false, 50_049, ['compacted']],
+])('while a log is written and compacted, a range %s', async (_, end, includesSuccessors, lastOffset, expected) => {
+  const missed: string[] = []
+  const reader = new RangeReader(
+    kafka,
+    { topic: 'orders', partition: 0, start: 30, end },
+    {
+      ...{ isBackward: false, bufferBytes: 1_000_000, fetchBytes: 1_000, isolation: 'read_uncommitted' },
+      includesSuccessors,
+      onMissed: (_partition, cause) => missed.push(cause),
+      pace: async () => {},
+    },
+  )
+  let last = -1
+  for (await reader.fill(); reader.head !== undefined; await reader.fill()) last = reader.take().offset
+  expect([last, missed, reader.remaining]).toEqual([lastOffset, expected, 0])
+})

@@ -1,7 +1,7 @@
 /** Reads a range of one partition in either direction with a bounded buffer. */
 import { ClientError, detached, leaderSource, memoryOf, readRecordQueue } from '@kavka/client'
 import type { ConsumerRecord, KafkaClient, PartitionSource, RecordQueue } from '@kavka/client'
-import { topicPartitionName } from '@kavka/protocol'
+import { batchBaseOffset, batchMagic, batchRecordCount, topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 
 export interface OffsetRange extends TopicPartition {
@@ -14,6 +14,13 @@ export interface ReadOptions {
   readonly isBackward: boolean
   readonly isolation: 'read_uncommitted' | 'read_committed'
   readonly isWhole?: boolean
+  /**
+   * For a forward read to the end of the log. Compaction can remove a record because of a successor that was written
+   * after the range was chosen. The range then grows to include all such successors, so that no key is missing.
+   */
+  readonly includesSuccessors?: boolean
+  /** Reports records that a forward read lacks: deleted ones, or successors that it does not include. */
+  readonly onMissed?: (partition: TopicPartition, cause: 'deleted' | 'compacted') => void
   readonly fetchBytes: number
   /** A batch can be much larger than this. Its further records are then dropped and fetched again. */
   readonly bufferBytes: number
@@ -49,13 +56,25 @@ export class RangeReader {
   /** The fetched records from `#start` on, in a forward read. */
   #queue: RecordQueue | null = null
   #window = FIRST_WINDOW
+  /** The end of the readable records at the last fetch. */
+  #visibleEnd = 0
   /** The timestamp of the next record. It stays valid after `dropIfOversized`. */
   timestamp = 0
 
   constructor(kafka: KafkaClient, range: OffsetRange, options: ReadOptions) {
     this.range = range
     const leader = leaderSource(kafka, range, READ_TIMEOUT)
-    this.#source = { ...leader, fetch: (...fetch) => options.pace().then(() => leader.fetch(...fetch)) }
+    this.#source = {
+      ...leader,
+      fetch: async (offset, read) => {
+        await options.pace()
+        const data = await leader.fetch(offset, read)
+        if (!('restartOffset' in data))
+          this.#visibleEnd = options.isolation === 'read_committed' ? data.lastStableOffset : data.highWatermark
+        else if (data.restartOffset > offset) options.onMissed?.(range, 'deleted')
+        return data
+      },
+    }
     this.#options = options
     this.#start = range.start
     this.#end = range.end
@@ -69,11 +88,11 @@ export class RangeReader {
   get position(): number {
     const { head } = this
     if (this.#options.isBackward) return head === undefined ? this.#end : head.offset + 1
-    return head?.offset ?? Math.min(this.#start, this.range.end)
+    return head?.offset ?? Math.min(this.#start, this.#end)
   }
 
   get remaining(): number {
-    return Math.max(0, this.#options.isBackward ? this.position - this.range.start : this.range.end - this.position)
+    return Math.max(0, this.#options.isBackward ? this.position - this.range.start : this.#end - this.position)
   }
 
   take(): ConsumerRecord {
@@ -155,11 +174,18 @@ export class RangeReader {
     return records
   }
 
+  #noteCompaction(): void {
+    if (this.#visibleEnd <= this.#end) return
+    if (this.#options.includesSuccessors === true) this.#end = this.#visibleEnd
+    else this.#options.onMissed?.(this.range, 'compacted')
+  }
+
   /** Returns the offset at which to continue if the fetch has no records. */
   async #fetch(offset: number): Promise<RecordQueue | number> {
     const { fetchBytes: bytesMax, isolation, isWhole = false } = this.#options
     for (let waitedMs = 0; ; waitedMs += SHORT_LOG_BACKOFF_MS) {
       const { queue, nextOffset } = await readRecordQueue(this.#source, offset, { isolation, bytesMax })
+      if (!this.#options.isBackward && hasGaps(queue, offset, this.#end)) this.#noteCompaction()
       if (queue.count > 0) return queue
       if (nextOffset > offset) return nextOffset
       if (!isWhole) return this.#end
@@ -170,6 +196,17 @@ export class RangeReader {
       await this.#source.pause(SHORT_LOG_BACKOFF_MS)
     }
   }
+}
+
+/** Whether offsets from `start` to `end` lack their records. Only compaction leaves such gaps. */
+function hasGaps({ batches }: RecordQueue, start: number, end: number): boolean {
+  let next = start
+  for (const { bytes, lastOffset } of batches) {
+    if (next >= end || batchMagic(bytes, 0) < 2) return false
+    if (lastOffset + 1 - Math.min(next, batchBaseOffset(bytes, 0)) > batchRecordCount(bytes, 0)) return true
+    next = lastOffset + 1
+  }
+  return false
 }
 
 function memoryOfAll(records: readonly ConsumerRecord[]): number {

@@ -13,7 +13,7 @@ export interface ScanMemory {
   resize(bytes: number): void
 }
 
-export interface ScanPlan {
+export interface ScanPlan extends Pick<ReadOptions, 'includesSuccessors' | 'onMissed'> {
   readonly ranges: readonly OffsetRange[]
   readonly isBackward: boolean
   readonly isolation: ReadOptions['isolation']
@@ -75,7 +75,7 @@ export class RecordScan {
   get progress(): ScanProgress {
     const total = this.#plan.ranges.reduce((sum, { start, end }) => sum + Math.max(0, end - start), 0)
     const remaining = this.#readers.reduce((sum, reader) => sum + reader.remaining, 0)
-    return { ...this.#counts, fraction: total === 0 ? 1 : 1 - remaining / total }
+    return { ...this.#counts, fraction: total === 0 ? 1 : Math.max(0, 1 - remaining / total) }
   }
 
   /** The offset at which each partition continues. Null if all partitions have been read completely. */

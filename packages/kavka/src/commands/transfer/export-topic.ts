@@ -19,7 +19,7 @@ export async function exportTopic(
   file: string,
   options: SelectOptions,
 ): Promise<CommandResult> {
-  const selected = await selectTopic(client, topic, options)
+  const selected = await selectTopic(client, topic, options, true)
   const scan = selected.scan(selected.ranges)
   using progress = new ProgressLine('Exported')
   let records = 0

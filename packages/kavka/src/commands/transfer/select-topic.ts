@@ -3,7 +3,7 @@ import type { KafkaClient } from '@kavka/client'
 import { chosenPartitions, existingTopics } from '@kavka/operations'
 import { topicPartitionName } from '@kavka/protocol'
 import { heldBackPartitions, parseFilter, predicateOf, RecordDecoder, RecordScan } from '@kavka/records'
-import type { SelectedTopic } from '@kavka/records'
+import type { ScanPlan, SelectedTopic } from '@kavka/records'
 import { offsetsOf, parsePosition } from '../positions.ts'
 import type { RegistryOptions } from '../../session/registry-options.ts'
 import { warnOnce } from '../../session/warn-once.ts'
@@ -18,7 +18,13 @@ export interface SelectOptions extends RegistryOptions {
   readonly readUncommitted?: true
 }
 
-export async function selectTopic(client: KafkaClient, topic: string, options: SelectOptions): Promise<SelectedTopic> {
+/** A copy checks its records before it writes them, so its ranges cannot grow. */
+export async function selectTopic(
+  client: KafkaClient,
+  topic: string,
+  options: SelectOptions,
+  mayGrow = false,
+): Promise<SelectedTopic> {
   const { filter = '' } = options
   const parsed = parseFilter(filter)
   if (!parsed.ok) throw new UsageError(`kavka: invalid --filter: ${parsed.error}`)
@@ -42,6 +48,17 @@ export async function selectTopic(client: KafkaClient, topic: string, options: S
       : undefined
   const decoder = schemas && new RecordDecoder(schemas, { logicalTypes: 'readable' })
   const plan = { isBackward: false, isolation, matches: predicateOf(parsed.value), limit: Infinity, decoder } as const
+  const isToEnd = until.kind === 'end'
+  const onMissed: ScanPlan['onMissed'] = (partition, cause) => {
+    const name = topicPartitionName(partition)
+    if (cause === 'deleted')
+      warnOnce(`Records of ${name} were deleted before they could be read. They are not included.`)
+    else if (isToEnd)
+      warnOnce(
+        `${name} is compacted and has newer records, which may replace missing ones. Run this again to add them.`,
+      )
+  }
+  const whole = { isWhole: true, includesSuccessors: mayGrow && isToEnd, onMissed }
   const { clusterId } = client.cluster
   return {
     topic,
@@ -51,7 +68,7 @@ export async function selectTopic(client: KafkaClient, topic: string, options: S
     from: options.offset,
     ranges,
     scan: (wanted) => {
-      const scan = new RecordScan(client, { ...plan, ranges: wanted, isWhole: true }, new AbortController().signal)
+      const scan = new RecordScan(client, { ...plan, ...whole, ranges: wanted }, new AbortController().signal)
       return {
         get progress() {
           return scan.progress
