@@ -94,6 +94,15 @@ export function exactJsonOf(text: string): string {
   return JSON.stringify(parseExactly(text))
 }
 
+/** The same text for all spellings of a value: without white space, and with sorted members. */
+export function canonicalJsonOf(text: string): string {
+  return JSON.stringify(parseExactly(text), (_key, value: unknown) =>
+    isObject(value) && !('rawJSON' in value)
+      ? Object.fromEntries(Object.entries(value).toSorted(([one], [other]) => (one < other ? -1 : 1)))
+      : value,
+  )
+}
+
 /** An inexact number keeps its source text. */
 function parseExactly(text: string): JsonObject {
   const { rawJSON } = JSON as unknown as { readonly rawJSON: (text: string) => unknown }

@@ -18,6 +18,7 @@ const ENTRIES_MAX = 50
 const DIGEST_CHARS = 16
 const LINE_BYTES_MAX = 268_435_456
 const LF = 0x0a
+const CR = 0x0d
 
 export function fileSource(file: RereadableFile): TransferSource {
   return {
@@ -117,7 +118,9 @@ class FilePass implements SourcePass {
   }
 
   /** Counts a record. False if an earlier run has written it. */
-  #isNew(bytes: Buffer): boolean {
+  #isNew(line: Buffer): boolean {
+    // The same file with other line endings is the same import.
+    const bytes = line.at(-1) === CR ? line.subarray(0, -1) : line
     if (this.#records === 0) this.#findEarlier(bytes)
     if (this.#exported !== null) this.#exported++
     this.#hash.update(bytes)

@@ -21,5 +21,5 @@ export function addSelectOptions(command: Command): Command {
     .option('-o, --offset <position>', 'start position, as for `kavka consume`', 'start')
     .option('-u, --until <position>', 'stop before this position', 'end')
     .option('-p, --partition <number>', 'read only this partition; may be repeated', appendedPartition)
-    .option('--filter <expression>', "select records with the console's filter language")
+    .option('-F, --filter <expression>', "select records with the console's filter language")
 }

@@ -17,7 +17,7 @@ import {
 import type { Change, Effect, Refusal, Target, TopicReaders } from '@kavka/operations'
 import { buildBatch, ConfigResourceType, isInternalTopic } from '@kavka/protocol'
 import type { ProduceResponse } from '@kavka/protocol'
-import { isBinaryText, storedRecords } from '@kavka/records'
+import { canonicalJsonOf, isBinaryText, isJson, storedRecords } from '@kavka/records'
 import type { RecordDecoder } from '@kavka/records'
 
 export interface KeyErasure {
@@ -143,7 +143,7 @@ async function findKeys(
   decoder: RecordDecoder | null,
 ): Promise<Pick<ErasureEvidence, 'stored' | 'hasOpaqueKeys'>> {
   const byBytes = new Map(keys.map((key) => [Buffer.from(key, isHex ? 'hex' : 'utf8').toString('latin1'), key]))
-  const byJson = new Map(keys.flatMap((key) => [[key, key] as const, [JSON.stringify(key), key] as const]))
+  const byJson = new Map(keys.flatMap((key) => jsonSpellingsOf(key).map((json) => [json, key] as const)))
   const stored = new Map<string, StoredKey>()
   let hasOpaqueKeys = false
   for await (const records of storedRecords(client, topic, { matches: ({ key }) => key !== null })) {
@@ -154,7 +154,7 @@ async function findKeys(
       if (key === undefined && !isHex && (isBinaryText(text) || !isUtf8(bytes))) {
         const json = (await decoder?.decodePart(record, 'key'))?.json ?? null
         if (json === null) hasOpaqueKeys = true
-        else key = byJson.get(json)
+        else key = byJson.get(canonicalJsonOf(json))
       }
       if (key === undefined) continue
       const { partition, offset: lastOffset } = record
@@ -166,6 +166,11 @@ async function findKeys(
     }
   }
   return { stored: [...stored.values()], hasOpaqueKeys }
+}
+
+/** A key is the text of a JSON string, or any JSON value. */
+function jsonSpellingsOf(key: string): string[] {
+  return [JSON.stringify(key), ...(isJson(key) ? [canonicalJsonOf(key)] : [])]
 }
 
 /** A cluster cannot see the clusters that link to it, or the topics that applications derive. */

@@ -43,8 +43,9 @@ async function erase(topic: string, given: readonly string[], options: EraseOpti
       const rewrittenKeys =
         isCompacted && tombstones.length > 0 ? await keysWithValues(client, input, decoder ?? null) : []
       const isErased = isCompacted && rewrittenKeys.length === 0
-      if (!isErased && options.embedding === undefined) process.exitCode = 1
       const missing = missingKeys(keys, tombstones)
+      // A misspelled key must not look like an erased one.
+      if ((!isErased || missing.length > 0) && options.embedding === undefined) process.exitCode = 1
       const notErased = [
         ...state.keptPaths.map(({ broker, path }) => `Not erased: ${path} on broker ${broker}, until you remove it.`),
         ...effects.map(({ text }) => text).filter((text) => text.startsWith('Not erased')),
@@ -54,13 +55,15 @@ async function erase(topic: string, given: readonly string[], options: EraseOpti
       const subject = found.length === 1 ? `key ${found[0]}` : counted(found.length, 'key')
       const where = `${numbered('partition', partitions)} of ${topic}`
       const outcome = isErased
-        ? [`Erased ${subject} in ${where}. No replica has its values; the tombstone still holds the key.`]
+        ? [`Erased ${subject} in ${where}. No replica has the values. A tombstone still holds its key.`]
         : isCompacted
           ? [`Not erased: a producer has written ${enumerated(rewrittenKeys)} again. Stop it first.`, AGAIN]
           : [`Deleted ${subject} in ${where}, but replicas may still have values:`, ...pendingLines(state), AGAIN]
       const lines = [
         ...(found.length > 0 ? outcome : []),
-        ...(missing.length > 0 ? [`No record of ${topic} has the key ${enumerated(missing)}.`] : []),
+        ...(missing.length > 0
+          ? [`No record of ${topic} has the key ${enumerated(missing)}. \`kavka consume --format %k\` prints the keys.`]
+          : []),
         ...notErased,
       ]
       const json = {
