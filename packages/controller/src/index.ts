@@ -239,3 +239,4 @@ export {
   VITALS_INTERVAL_MS,
   WINDOW_MS,
 } from './metadata/degradation/thresholds.ts'
+export { hostedShareOf, imageBytes } from './metadata/memory-use.ts'

@@ -35,7 +35,6 @@ export type {
 export type { GroupCoordinator } from './group/group-coordinator.ts'
 export { LogBackedGroupCoordinator } from './group/group-coordinator.ts'
 export type { Rebalance } from './group/rebalance-history.ts'
-export { groupBytesMaxOf } from './group/group-memory.ts'
 export type { GroupMemoryUse } from './group/group-memory.ts'
 export { defaultGroupOptions } from './group/group-options.ts'
 export { ShareGroups } from './group/share-groups.ts'

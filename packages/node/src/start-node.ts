@@ -2,7 +2,7 @@
  * Assembles and starts a node: logs, quorum and listeners, then a broker's registration and heartbeats until it is
  * unfenced. Each step starts as soon as its dependencies are ready.
  */
-import { AssertionError, failure, success } from '@kavka/kernel'
+import { AssertionError, failure, HeapBudget, success } from '@kavka/kernel'
 import type { ListenerLayout, Result } from '@kavka/kernel'
 import { AUDIT_LOGGER, AuditTrail, emptyImage, modeOf } from '@kavka/controller'
 import type { ClusterClock } from '@kavka/controller'
@@ -172,6 +172,7 @@ interface SharedServices extends NodeDependencies, SecuredNode {
   readonly incarnation: Incarnation
   readonly clients: ClientGate
   readonly shares: FairShares
+  readonly heapBudget: HeapBudget
   readonly disks: DiskMeter
   readonly dynamicConfig: DynamicConfig
   readonly voters: ReturnType<typeof votersOf>
@@ -218,6 +219,7 @@ async function openState(
     incarnation: newIncarnation(world.random),
     clients: new ClientGate(),
     accountants: new DiskAccountants(),
+    heapBudget: new HeapBudget(world.process.lastingHeapBytesMax, world.scheduler),
   }
   stops.add(() => deps.batchWorkers.stop())
   const { incarnation } = deps

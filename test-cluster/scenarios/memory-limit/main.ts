@@ -7,11 +7,12 @@ import { LimitedNode, TOPIC } from './limited-node.ts'
 import type { Rejection, SweepCase } from './limited-node.ts'
 import { MemoryCgroup } from './memory-cgroup.ts'
 import { metadataCases } from './metadata-cases.ts'
+import { mixedCases } from './mixed-cases.ts'
 
 const MIB = 2 ** 20
 const FILL_MS_MAX = 180_000
 
-const cases = { ...metadataCases, ...brokerCases }
+const cases = { ...metadataCases, ...brokerCases, ...mixedCases }
 const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(cases)
 const unknown = names.find((name) => !Object.hasOwn(cases, name))
 if (unknown !== undefined) {

@@ -1,5 +1,5 @@
 /** The input and output types of decisions, the pure functions that handle controller requests. */
-import type { BrokerConfig, Random } from '@kavka/kernel'
+import type { BrokerConfig, HeapLimit, Random } from '@kavka/kernel'
 import type { NodeId, UserScramCredentialRecord, Uuid } from '@kavka/protocol'
 import type { Requester } from './acls/standard-authorizer.ts'
 import type { TopicImage } from './image.ts'
@@ -37,7 +37,7 @@ export interface ControllerSettings {
   /** Whether the node's settings leave `min.insync.replicas` to the size of the cluster. */
   readonly isMinIsrUnset?: boolean
   /** The memory limit for the metadata (`memory-use.ts`). Absent if there is none. */
-  readonly metadataBytesMax?: number
+  readonly metadataBytesMax?: HeapLimit
   /** The initial SCRAM users, used only when the cluster is bootstrapped. */
   readonly firstUsers?: readonly UserScramCredentialRecord[]
 }

@@ -2,6 +2,7 @@
  * Estimates the memory that the metadata needs on a node. The figures include the temporary copies for snapshots,
  * scrapes and lists. `test-cluster/scenarios/memory-limit` checks them.
  */
+import type { NodeId } from '@kavka/protocol'
 import { resourceKey, resourceOf } from './image.ts'
 import type { MetadataImage } from './image.ts'
 import { quotaEntityKey } from './quotas/quotas-part.ts'
@@ -16,7 +17,11 @@ const ENTRY_BYTES = 2_000
 const CONFIG_BYTES = 400
 const CHARACTER_BYTES = 8
 
-/** `hostedShare` is the fraction of all replicas that the node hosts. */
+/** The fraction of all replicas that a node hosts. A dedicated controller does not know the heap of the brokers. */
+export function hostedShareOf(image: MetadataImage, nodeId: NodeId): number {
+  return image.brokers.has(nodeId) ? 1 / image.brokers.size : 0
+}
+
 export function imageBytes(image: MetadataImage, hostedShare: number): number {
   let bytes = 0
   for (const { name, partitions } of image.topics.byId.values())

@@ -12,7 +12,10 @@ test('at the limit, only requests that grow the metadata are rejected, until som
   const cluster = new TestCluster()
   const limit = new MetadataLimit({ monotonicMs: () => 0 })
   const send = (record: MetadataRecord, apiKey: number = ApiKey.IncrementalAlterConfigs, principal = 'User:alice') => {
-    const context = { ...cluster.context, settings: { ...cluster.settings, metadataBytesMax: 100_000 } }
+    const context = {
+      ...cluster.context,
+      settings: { ...cluster.settings, metadataBytesMax: (headroom = 1) => 100_000 * headroom },
+    }
     const request = { apiKey, apiVersion: 1, principal, body: { resources: [{}], topics: [{}] } }
     return cluster.apply(limit.admit(context, request, decided([record], 'accepted')))
   }

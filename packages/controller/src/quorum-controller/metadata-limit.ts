@@ -7,7 +7,7 @@ import { ApiKey, ErrorCode, isInternalTopic } from '@kavka/protocol'
 import { isOfNode } from '../metadata/access/permissions.ts'
 import { decided } from '../metadata/decision.ts'
 import type { Decision, DecisionContext } from '../metadata/decision.ts'
-import { growthOf, imageBytes } from '../metadata/memory-use.ts'
+import { growthOf, hostedShareOf, imageBytes } from '../metadata/memory-use.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
 import { refusalOfAll } from '../metadata/rejection.ts'
 import type { ControllerRequest } from '../ports.ts'
@@ -49,10 +49,11 @@ export class MetadataLimit {
 
   #checked(context: DecisionContext, request: LimitedRequest, decision: Decision<unknown>): Decision<unknown> {
     const { image, settings } = context
-    const bytesMax = (settings.metadataBytesMax ?? Infinity) * (LIMIT_SHARES.get(request.apiKey) ?? Infinity)
-    if (bytesMax === Infinity || (isOfNode(request) && createsOnlyInternalTopics(decision.records))) return decision
-    // A dedicated controller does not know the heap of the brokers.
-    const hostedShare = image.brokers.has(settings.nodeId) ? 1 / image.brokers.size : 0
+    const headroom = LIMIT_SHARES.get(request.apiKey)
+    if (headroom === undefined || (isOfNode(request) && createsOnlyInternalTopics(decision.records))) return decision
+    const bytesMax = settings.metadataBytesMax?.(headroom) ?? Infinity
+    if (bytesMax === Infinity) return decision
+    const hostedShare = hostedShareOf(image, settings.nodeId)
     const growth = decision.records.reduce((sum, record) => sum + growthOf(record, image, hostedShare), 0)
     if (growth === 0) return decision
     const atMs = this.#clock.monotonicMs()
@@ -66,7 +67,7 @@ export class MetadataLimit {
       this.#bytes += growth
       return decision
     }
-    const message = `The metadata memory limit is reached: topics, partitions, configs, ACLs, users, quotas and tokens would need ${mebibytes(this.#bytes + growth)}, and node ${settings.nodeId} allows ${mebibytes(bytesMax)}. Delete unused ones, or increase the heap of the nodes`
+    const message = `The metadata memory limit is reached: topics, partitions, configs, ACLs, users, quotas and tokens would need ${mebibytes(this.#bytes + growth)}, and node ${settings.nodeId} allows ${mebibytes(bytesMax)}. Groups and schemas share this memory. Delete unused ones, or increase the heap of the nodes`
     return decided([], refusalOfAll(request, ErrorCode.POLICY_VIOLATION, message))
   }
 }

@@ -1,5 +1,5 @@
 import { RejectionLog } from '@kavka/kernel'
-import type { Logger, Random, Scheduler } from '@kavka/kernel'
+import type { HeapLimit, Logger, Random, Scheduler } from '@kavka/kernel'
 import { coordinatorPartitionFor, ErrorCode, GROUP_METADATA_TOPIC } from '@kavka/protocol'
 import { isLiveOrRestorable, lostTopicIds, replacedTopicIds } from '@kavka/controller'
 import type { MetadataChanges, MetadataImage, MetadataPublisher } from '@kavka/controller'
@@ -34,7 +34,7 @@ export interface GroupCoordinatorOptions extends GroupOptions {
   readonly offsetsCommitTimeoutMs: number
   readonly offsetsLoadBufferSize: number
   /** The heap limit for all groups of this broker, including their offsets. Infinity disables it. */
-  readonly groupBytesMax: number
+  readonly groupBytesMax: HeapLimit
 }
 
 export interface GroupCoordinatorDependencies {
@@ -70,7 +70,7 @@ export class LogBackedGroupCoordinator implements GroupCoordinator, MetadataPubl
     const { replicas, scheduler, calendar = scheduler, random, logger } = dependencies
     this.#options = options
     this.#dependencies = dependencies
-    this.#memory = new GroupMemory({ bytesMax: options.groupBytesMax }, { count: () => this.#countBytes() })
+    this.#memory = new GroupMemory({ bytesMax: options.groupBytesMax }, { count: () => this.countBytes() })
     this.#refusals = new RejectionLog({ logger, clock: scheduler })
     this.#coordinator = new LogBackedCoordinator(
       {
@@ -176,7 +176,7 @@ export class LogBackedGroupCoordinator implements GroupCoordinator, MetadataPubl
     if (this.#memory.take(bytes, whose, this.#dependencies.scheduler.monotonicMs())) return false
     this.#refusals.write(
       { group: groupId },
-      `Rejected a request for a ${whose} group: the group memory limit is reached; delete unused groups or increase the node's heap`,
+      `Rejected a request for a ${whose} group: the group memory limit is reached; delete unused groups, topics or schemas, or increase the node's heap`,
     )
     return true
   }
@@ -241,10 +241,15 @@ export class LogBackedGroupCoordinator implements GroupCoordinator, MetadataPubl
 
   /** The heap usage of this broker's groups, and the number of requests rejected by the limit. */
   get memory(): GroupMemoryUse {
-    return { bytes: this.#countBytes(), bytesMax: this.#options.groupBytesMax, refusedTotal: this.#memory.refusedTotal }
+    return {
+      bytes: this.countBytes(),
+      bytesMax: this.#options.groupBytesMax(),
+      refusedTotal: this.#memory.refusedTotal,
+    }
   }
 
-  #countBytes(): number {
+  /** Scans all groups to estimate their heap usage. */
+  countBytes(): number {
     let bytes = 0
     for (const core of this.#coordinator.cores()) bytes += core.memoryBytes
     return bytes

@@ -3,9 +3,11 @@
  * Existing groups have some headroom for more members and offsets. When the headroom is used up, the groups keep
  * working but cannot grow. The limit does not apply when groups are loaded from the log.
  */
+import type { HeapLimit } from '@kavka/kernel'
+
 export interface GroupMemoryOptions {
   /** The limit for new groups. Infinity disables it. */
-  readonly bytesMax: number
+  readonly bytesMax: HeapLimit
 }
 
 export interface GroupMemoryUse {
@@ -13,17 +15,6 @@ export interface GroupMemoryUse {
   readonly bytesMax: number
   /** The number of rejected requests. */
   readonly refusedTotal: number
-}
-
-/** The heap that a node needs without any groups. */
-const OWN_HEAP_BYTES = 32 * 2 ** 20
-/** The fraction of the remaining heap that groups may use. A fuller heap would cause constant garbage collection. */
-const GROUPS_SHARE = 3 / 4
-/** The minimum share of the whole heap, for very small heaps. */
-const GROUPS_SHARE_MIN = 1 / 4
-
-export function groupBytesMaxOf(lastingHeapBytesMax: number): number {
-  return Math.max(lastingHeapBytesMax * GROUPS_SHARE_MIN, (lastingHeapBytesMax - OWN_HEAP_BYTES) * GROUPS_SHARE)
 }
 
 /**
@@ -59,7 +50,7 @@ export class GroupMemory {
 
   /** Returns false if the limit would be exceeded. */
   take(bytes: number, whose: 'new' | 'known', nowMs: number): boolean {
-    const bytesMax = this.#options.bytesMax * (whose === 'new' ? 1 : KNOWN_GROUPS_SHARE)
+    const bytesMax = this.#options.bytesMax(whose === 'new' ? 1 : KNOWN_GROUPS_SHARE)
     if (bytesMax === Infinity) return true
     const seemsFull = this.#bytes + bytes > bytesMax
     if (nowMs - this.#countedMs >= (seemsFull ? FULL_COUNT_INTERVAL_MS : COUNT_INTERVAL_MS)) {

@@ -38,6 +38,11 @@ export class BuiltInRegistry implements SchemaRegistry {
     }
   }
 
+  /** The estimated heap usage of the loaded schemas. */
+  get memoryBytes(): number {
+    return this.#store.follower.current.state.bytes
+  }
+
   get revision(): number {
     return this.#store.follower.revision
   }

@@ -2,13 +2,12 @@
 import type { CounterFamily } from '@kavka/kernel'
 import type { LogFollower } from './log/log-follower.ts'
 import type { RegistryNode, RegistryOptions } from './registry-node.ts'
-import { writableBytesMax } from './state/memory-use.ts'
 import type { StoredVersion } from './state/registry-state.ts'
 import { SCHEMA_TYPES } from './state/schema-content.ts'
 
 /** Returns the counter of writes. */
 export function registerMetrics(
-  { nodeId, heapBytesMax }: RegistryOptions,
+  { nodeId, writableBytesMax }: RegistryOptions,
   node: RegistryNode,
   follower: LogFollower,
 ): CounterFamily {
@@ -56,7 +55,7 @@ export function registerMetrics(
   metrics.gauge({
     name: 'kavka_schema_registry_memory_max_bytes',
     help: 'Heap memory limit for schemas, above which new schemas are rejected.',
-    collect: () => [[writableBytesMax(heapBytesMax)]],
+    collect: () => [[writableBytesMax()]],
   })
   return metrics.counter({
     name: 'kavka_schema_registry_writes_total',

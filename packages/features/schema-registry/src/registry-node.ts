@@ -1,7 +1,7 @@
 /** What the registry needs from the node that runs it. */
 import type { FetchedRecords, KafkaClient } from '@kavka/client'
 import type { Peers } from '@kavka/http'
-import type { Logger, Metrics, Result, Scheduler, Signal } from '@kavka/kernel'
+import type { HeapLimit, Logger, Metrics, Result, Scheduler, Signal } from '@kavka/kernel'
 import type { ReserveSchemaIdsRequest, SchemaIdReservationRecord } from '@kavka/protocol'
 import type { RegistryCaller } from './schema-registry.ts'
 
@@ -13,8 +13,10 @@ export interface RegistryOptions {
   /** May change while the node runs. */
   readonly replicationFactor: number
   readonly isReadOnly: boolean
-  /** The node's heap limit, from which the memory limits follow. */
+  /** The node's heap limit, from which the limits for loading and caching follow. */
   readonly heapBytesMax: number
+  /** Above this size, the writer rejects new schemas. */
+  readonly writableBytesMax: HeapLimit
 }
 
 /** The topic and its first partition, as this node's metadata shows them. */

@@ -2,7 +2,7 @@
  * The memory of all HTTP readers of a node: fetched batches, decoded records and unsent responses. A reader that waits
  * holds nothing, so readers cannot deadlock.
  */
-import { formatBytes } from '@kavka/kernel'
+import { formatBytes, HEAP_SHARES } from '@kavka/kernel'
 import type { GaugeSample, Metrics, Scheduler } from '@kavka/kernel'
 import { tooManyRequests } from '../http-error.ts'
 
@@ -31,7 +31,6 @@ interface Waiter {
   readonly admit: () => void
 }
 
-const HEAP_SHARE = 1 / 4
 const WAIT_MS = 2_000
 
 export class ReadBudget {
@@ -46,7 +45,7 @@ export class ReadBudget {
   #rejections = 0
 
   constructor(heapBytesMax: number, { scheduler, metrics }: { scheduler: Scheduler; metrics: Metrics }) {
-    this.#bytesMax = Math.floor(heapBytesMax * HEAP_SHARE)
+    this.#bytesMax = Math.floor(heapBytesMax * HEAP_SHARES.httpReads)
     this.#scheduler = scheduler
     metrics.gauge({
       name: 'kavka_http_read_memory_bytes',

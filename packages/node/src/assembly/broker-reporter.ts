@@ -2,6 +2,7 @@
 import { BrokerReporter } from '@kavka/broker'
 import type { DynamicConfig, RequestQuotas, TopicMeters } from '@kavka/broker'
 import { minInsyncReplicas } from '@kavka/controller'
+import { HEAP_SHARES } from '@kavka/kernel'
 import type { Logger, Random, Scheduler } from '@kavka/kernel'
 import type { Listener } from '@kavka/network'
 import type { NodeId } from '@kavka/protocol'
@@ -11,9 +12,6 @@ import { conditionReports } from './condition-reports.ts'
 import { loadReports } from './load-reports.ts'
 import type { MetadataSide } from './metadata-side.ts'
 import { strayReports } from './stray-reports.ts'
-
-/** The share of the heap for the lag histories of groups. */
-const LAG_HISTORY_SHARE = 1 / 16
 
 interface ReporterDependencies {
   readonly process: { readonly lastingHeapBytesMax: number }
@@ -40,7 +38,7 @@ export function createReporter(nodeId: NodeId, broker: BrokerSide, deps: Reporte
     scheduler,
     random,
     logger: deps.logger,
-    lagHistoryBytesMax: deps.process.lastingHeapBytesMax * LAG_HISTORY_SHARE,
+    lagHistoryBytesMax: deps.process.lastingHeapBytesMax * HEAP_SHARES.lagHistories,
     topicMeters,
     image,
     imageChanges: deps.metadata.imageChanges,

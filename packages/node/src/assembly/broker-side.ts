@@ -1,6 +1,6 @@
 /** Assembles the broker role: logs, replicas, coordinators and cluster membership. */
 import { formatLevel, FormatLevel, scaledStallMs, SUSPECT_STALL_MS } from '@kavka/controller'
-import { failure, isCordonedPath, LONG_MAX, Signal, success } from '@kavka/kernel'
+import { failure, HEAP_SHARES, isCordonedPath, LONG_MAX, Signal, success } from '@kavka/kernel'
 import type { BrokerConfig, Logger, Result } from '@kavka/kernel'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
 import { lineageRules } from '@kavka/lineage'
@@ -61,11 +61,9 @@ interface BrokerSideDependencies extends FeatureDependencies {
   readonly fail: (cause: Error) => void
 }
 
-/** The share of the heap for producer state. */
-const PRODUCERS_SHARE = 1 / 16
+/** The memory of one producer's state in a partition. */
 const PRODUCER_BYTES = 414
-/** The share of the heap for fetch sessions, and the memory of one partition in a session. */
-const FETCH_SESSIONS_SHARE = 1 / 16
+/** The memory of one partition in a fetch session. */
 const SESSION_PARTITION_BYTES = 350
 
 /** Opens and recovers the logs. The error is a message for the operator. */
@@ -100,7 +98,7 @@ export async function openLogs(
       flushCheckIntervalMs: Math.min(FLUSH_CHECK_INTERVAL_MS, config.logFlushSchedulerIntervalMs),
       producerIdExpirationMs: () => dynamicConfig.current.producerIdExpirationMs,
       producerIdExpirationCheckIntervalMs: config.producerIdExpirationCheckIntervalMs,
-      producersMax: Math.floor((deps.process.heapBytesMax * PRODUCERS_SHARE) / PRODUCER_BYTES),
+      producersMax: Math.floor((deps.process.heapBytesMax * HEAP_SHARES.producers) / PRODUCER_BYTES),
       tailCacheBytesMax: config.kavkaTailCacheBytes,
       overwritesReleasedMemory: settings.overwritesReleasedMemory ?? false,
       readCache: { ...logManagerDefaults.readCache, bytesMax: config.kavkaReadCacheBytes },
@@ -207,7 +205,7 @@ function membershipDependencies(
 }
 
 function createFetchSessions({ config }: NodeSettings, { random, process }: BrokerSideDependencies): FetchSessionCache {
-  const partitionsMax = (process.lastingHeapBytesMax * FETCH_SESSIONS_SHARE) / SESSION_PARTITION_BYTES
+  const partitionsMax = (process.lastingHeapBytesMax * HEAP_SHARES.fetchSessions) / SESSION_PARTITION_BYTES
   const sessionsMax = config.maxIncrementalFetchSessionCacheSlots
   return new FetchSessionCache({ sessionsMax, partitionsMax, evictionMs: FETCH_SESSION_EVICTION_MS }, { random })
 }

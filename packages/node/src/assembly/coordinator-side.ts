@@ -12,9 +12,9 @@ import { placeableHostCount } from '@kavka/controller'
 import type { ClientGate, ControllerGateway, DynamicConfig, Incarnation, TopicCreation } from '@kavka/broker'
 import { PRODUCER_ID_GAP } from '@kavka/controller'
 import type { AuditTrail, MetadataImage, VoterDirectory } from '@kavka/controller'
-import { groupBytesMaxOf, LogBackedGroupCoordinator, ProducerIdManager, ShareCoordinator } from '@kavka/coordinator'
+import { LogBackedGroupCoordinator, ProducerIdManager, ShareCoordinator } from '@kavka/coordinator'
 import type { LogBackedTransactionCoordinator } from '@kavka/coordinator'
-import type { Metrics, Signal } from '@kavka/kernel'
+import type { HeapBudget, Metrics, Signal } from '@kavka/kernel'
 import type { NodeTrust } from '@kavka/network'
 import { nodeId as brandedNodeId, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
 import type { ReplicaManager } from '@kavka/replication'
@@ -57,6 +57,7 @@ export interface CoordinatorSideDependencies
   readonly voters: VoterDirectory<unknown>
   readonly incarnation: Incarnation
   readonly clients: ClientGate
+  readonly heapBudget: HeapBudget
 }
 
 interface BrokerParts {
@@ -83,6 +84,7 @@ export function createCoordinatorSide(
   const parts = createSharedParts(settings, metadata, broker, deps)
   const { channels, gateway, catchUp, dynamicConfig } = parts
   const groups = createGroupCoordinator(settings, parts, deps)
+  deps.heapBudget.track('groups', () => groups.countBytes())
   const producerIds = new ProducerIdManager(
     { nodeId: brandedNodeId(settings.config.nodeId) },
     {
@@ -158,10 +160,10 @@ function createSharedParts(
 function createGroupCoordinator(
   { config }: NodeSettings,
   { replicas, image, dynamicConfig, isCurrentBroker, meters }: SharedParts,
-  { scheduler, calendar, random, loggers, process }: CoordinatorSideDependencies,
+  { scheduler, calendar, random, loggers, heapBudget }: CoordinatorSideDependencies,
 ): LogBackedGroupCoordinator {
   return new LogBackedGroupCoordinator(
-    { ...config, groupBytesMax: groupBytesMaxOf(process.lastingHeapBytesMax) },
+    { ...config, groupBytesMax: heapBudget.limitOf('groups') },
     {
       replicas,
       scheduler,

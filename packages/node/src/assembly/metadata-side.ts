@@ -1,6 +1,6 @@
 /** Assembles a node's metadata quorum voter or observer and, with the controller role, its controller. */
 import { makeDirectoryDurably, Signal } from '@kavka/kernel'
-import type { KeyValueStore, ListenerLayout, Logger, QuorumFile } from '@kavka/kernel'
+import type { HeapBudget, KeyValueStore, ListenerLayout, Logger, QuorumFile } from '@kavka/kernel'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
 import type { LostQuorum, NodeId, Uuid } from '@kavka/protocol'
 import {
@@ -41,6 +41,7 @@ import { handOver } from './controller-hand-over.ts'
 import { logIdNoter, setAsideCorruptLog } from './corrupt-metadata.ts'
 import { keptLogsIn } from './kept-metadata-logs.ts'
 import { readFirstUsers } from './first-users.ts'
+import { metadataCounter } from './metadata-counter.ts'
 import { holdsMetadata, METADATA_FOLDER, missingMetadataError, noteSecondLog } from './metadata-directory.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
 import { voterAddressesOf } from './voter-addresses.ts'
@@ -82,13 +83,14 @@ interface MetadataSideSettings extends NodeSettings {
 }
 
 interface MetadataSideDependencies
-  extends PartDependencies, Pick<World, 'fs' | 'openStore' | 'random' | 'controllerRandom' | 'process'> {
+  extends PartDependencies, Pick<World, 'fs' | 'openStore' | 'random' | 'controllerRandom'> {
   readonly logger: Logger
   readonly voters: VoterDirectory<NodeAddress>
   readonly transport: NodeTransport
   readonly clusterClock: ClusterClock
   readonly audit: AuditTrail
   readonly accountants: DiskAccountants
+  readonly heapBudget: HeapBudget
   readonly incarnation: { readonly id: Uuid; readonly brokerEpoch: number }
   /** Reports a fatal error. */
   readonly fail: (cause: Error) => void
@@ -102,6 +104,7 @@ export async function createMetadataSide(
   const { store, isNew } = await openStore(settings, deps)
   const loaderLog = loggers.get('org.apache.kafka.image.loader.MetadataLoader')
   const loader = new MetadataLoader({ codec: protobufRecordCodec, scheduler, log: loaderLog })
+  deps.heapBudget.track('metadata', metadataCounter(loader, idOf(settings)))
   const imageChanges = new Signal()
   loader.addPublisher({ publish: () => imageChanges.notify() })
   const roleChanges = new Signal()
@@ -247,12 +250,18 @@ function createQuorum(
 }
 
 /** Returns null without the controller role. */
-/** The share of the heap for the metadata, and for the replicas that it assigns to this node. */
-const METADATA_SHARE = 1 / 2
-
 function createController(
   settings: NodeSettings,
-  { scheduler, random, controllerRandom = random, loggers, audit, fs, clusterClock, process }: MetadataSideDependencies,
+  {
+    scheduler,
+    random,
+    controllerRandom = random,
+    loggers,
+    audit,
+    fs,
+    clusterClock,
+    heapBudget,
+  }: MetadataSideDependencies,
   parts: {
     readonly quorum: QuorumDriver
     readonly loader: MetadataLoader
@@ -263,7 +272,7 @@ function createController(
   const { config, layout, clusterId } = settings
   if (!layout.isController) return null
   const isMinIsrUnset = !settings.explicit.has('min.insync.replicas')
-  const metadataBytesMax = process.lastingHeapBytesMax * METADATA_SHARE
+  const metadataBytesMax = heapBudget.limitOf('metadata')
   const own = {
     clusterId,
     nodeId: idOf(settings),

@@ -37,8 +37,10 @@ export function schemaRegistryService(config: BrokerConfig): ServiceDeclaration 
         },
         isReadOnly: readOnly,
         heapBytesMax: deps.process.lastingHeapBytesMax,
+        writableBytesMax: deps.heapBudget.limitOf('schemas'),
       }
       const registry = new BuiltInRegistry(options, registryNodeOf(settings, deps))
+      deps.heapBudget.track('schemas', () => registry.memoryBytes)
       deps.schemaRegistry.current = registry
       deps.schemaRegistry.recordSchemas = recordSchemasOf(registry)
       return registry.service

@@ -2,7 +2,7 @@
 import type { BrokerConnector, HttpService, Peers, ReadBudget, Route } from '@kavka/http'
 import type { ClientDeps } from '@kavka/client'
 import type { AuditTrail } from '@kavka/controller'
-import type { Metrics } from '@kavka/kernel'
+import type { HeapBudget, Metrics } from '@kavka/kernel'
 import type { FailedAttempts, FairShares, HttpLogins, NodeSecurity } from '@kavka/network'
 import type { PeerServices } from '@kavka/broker'
 import type { AdminHttp } from '../http/admin-http.ts'
@@ -20,6 +20,7 @@ export interface HttpApisDependencies
   readonly schemaRegistry: SchemaRegistrySlot
   readonly audit: AuditTrail
   readonly metrics: Metrics
+  readonly heapBudget: HeapBudget
   readonly nodeSecurity: NodeSecurity
   readonly shares: FairShares
   readonly guesses: FailedAttempts

@@ -2,6 +2,7 @@
  * Assembles a broker's transaction support: the coordinator, the marker sender, and verification for the partitions
  * that it leads.
  */
+import { HEAP_SHARES } from '@kavka/kernel'
 import type { MetadataImage } from '@kavka/controller'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
 import type { ReplicaManager } from '@kavka/replication'
@@ -39,8 +40,7 @@ interface TransactionSideDependencies extends PartDependencies, Pick<World, 'cal
   readonly isCurrentBroker: () => boolean
 }
 
-/** The share of the heap for transactional IDs. */
-const IDS_SHARE = 1 / 16
+/** The memory of one transactional ID. */
 const ID_BYTES = 441
 
 export function createTransactionSide({ config }: NodeSettings, deps: TransactionSideDependencies): TransactionSide {
@@ -66,7 +66,7 @@ export function createTransactionSide({ config }: NodeSettings, deps: Transactio
     storeOutcomes: deps.storeOutcomes,
     channel: markerChannel(nodeId, brokers, writerServices),
   })
-  const transactionalIdsMax = Math.floor((deps.process.heapBytesMax * IDS_SHARE) / ID_BYTES)
+  const transactionalIdsMax = Math.floor((deps.process.heapBytesMax * HEAP_SHARES.transactionalIds) / ID_BYTES)
   const coordinator = new LogBackedTransactionCoordinator(
     { ...config, transactionalIdsMax },
     {

@@ -1,6 +1,6 @@
 /** Tests the memory limit for groups against a client that keeps creating new ones. */
 import { ErrorCode, streamsGroupHeartbeatRequestCodec, ZERO_UUID } from '@kavka/protocol'
-import { groupBytesMaxOf, groupOperations as operations } from '@kavka/coordinator'
+import { groupOperations as operations } from '@kavka/coordinator'
 import type { GroupOperation, GroupRequest } from '@kavka/coordinator'
 import { orders, setUp } from '../../handlers/groups/testing/group-world.ts'
 
@@ -166,12 +166,4 @@ test('member metadata counts toward the limit', async () => {
   expect(await commits('new')).toBe(ErrorCode.NONE)
   await run(operations.leaveGroup, { groupId: 'one', members: [{ memberId, groupInstanceId: null, reason: null }] })
   expect(groups.memory.bytes).toBeLessThan(10_000)
-})
-
-test.each([
-  [4_000, 2_976],
-  [256, 168],
-  [40, 10],
-])('with a heap of %i MiB, groups may use %i MiB', (heapMegabytes, expected) => {
-  expect(groupBytesMaxOf(heapMegabytes * 2 ** 20)).toBe(expected * 2 ** 20)
 })

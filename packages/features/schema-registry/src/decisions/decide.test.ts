@@ -183,7 +183,7 @@ describe("another registry's topic", () => {
 })
 
 test('a full registry rejects new schemas, and still finds, configures and deletes the others', () => {
-  registry.contents = { ...registry.contents, bytesMax: 10_000 }
+  registry.contents = { ...registry.contents, bytesMax: (headroom = 1) => 10_000 * headroom }
   const results = Array.from({ length: 10 }, (_, index) => registry.register(`s${index}`, documented(index)))
   expect([results[0], results[9], registry.register('s0', documented(0))]).toEqual(['1/1', 42205, '1/1'])
   expect(registry.run('setMode', { subject: 's0', mode: 'READWRITE', force: false }).ok).toBe(true)

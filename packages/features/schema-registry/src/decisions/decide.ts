@@ -19,13 +19,13 @@ const SETTINGS_HEADROOM = 9 / 8
 export function* decide<Name extends CommandName>(contents: Contents, command: Command<Name>): Steps<Decision<Name>> {
   const decision: Decision<Name> = yield* stepsOf(DECISIONS[command.name](contents, command.arguments))
   if (!decision.ok) return decision
-  const { state, bytesMax = Infinity } = contents
+  const { state, bytesMax } = contents
   const growth = decision.value.changes.reduce((sum, change) => sum + state.growthOf(change), 0)
-  if (growth <= 0 || state.bytes + growth <= bytesMax * (command.name === 'register' ? 1 : SETTINGS_HEADROOM))
-    return decision
+  if (growth <= 0 || bytesMax === undefined) return decision
+  if (state.bytes + growth <= bytesMax(command.name === 'register' ? 1 : SETTINGS_HEADROOM)) return decision
   return rejected(
     'NOT_PERMITTED',
-    `The schema registry is full: its contents use ${mebibytes(state.bytes)}, and the limit is ${mebibytes(bytesMax)}. Permanently delete unused subjects, or increase the heap of the brokers`,
+    `The schema registry is full: its contents use ${mebibytes(state.bytes)}, and the limit is ${mebibytes(bytesMax())}. Groups and topics share this memory. Permanently delete unused subjects, or increase the heap of the brokers`,
   )
 }
 

@@ -8,7 +8,6 @@ import { decide, isCommand } from '../decisions/decide.ts'
 import type { RegistryNode, RegistryOptions, SchemasTopic } from '../registry-node.ts'
 import type { RegistryResult } from '../schema-registry.ts'
 import { rejected } from '../state/errors.ts'
-import { writableBytesMax } from '../state/memory-use.ts'
 import type { RecordText } from '../state/records.ts'
 import type { IdReservation } from './id-reservation.ts'
 import { unavailable } from './leader-client.ts'
@@ -80,7 +79,7 @@ export class LeaderService {
     // Other catch-ups advance the replay during the waits below.
     const replay = { ...this.#follower.current }
     if (topic === null || topic.id !== replay.topicId) return this.#notLeader()
-    const bytesMax = writableBytesMax(this.#options.heapBytesMax)
+    const bytesMax = this.#options.writableBytesMax
     const contents = { ...replay, idFloor: this.#reservation.floorOf(topic.id), bytesMax }
     const decision = await inSlices(this.#node.scheduler, decide(contents, command))
     if (!decision.ok) return success(decision)

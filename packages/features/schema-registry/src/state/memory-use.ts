@@ -7,11 +7,6 @@ const SETTING_BYTES = 200
 /** Metadata, rules and references are kept as small objects, which take more memory than their JSON. */
 const BYTES_PER_JSON_CHARACTER = 3
 
-/** Above this size, the writer rejects new schemas. It leaves room for a reload, and for a list of all schemas. */
-export function writableBytesMax(heapBytes: number): number {
-  return heapBytes / 8
-}
-
 /** A topic from a larger node loads up to this size. Beyond it, the registry fails, so that the broker survives. */
 export function loadableBytesMax(heapBytes: number): number {
   return heapBytes * 0.6

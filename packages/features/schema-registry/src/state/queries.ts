@@ -1,4 +1,5 @@
 /** Finds stored versions, with the error that Confluent's API returns for a miss. */
+import type { HeapLimit } from '@kavka/kernel'
 import { success } from '@kavka/kernel'
 import type { Steps } from '@kavka/schemas'
 import type { RegistryResult } from '../schema-registry.ts'
@@ -13,7 +14,7 @@ export interface Contents {
   /** A purged topic may have assigned the IDs up to this one. Only the writer knows it. */
   readonly idFloor?: number
   /** The memory limit for the contents. Only the writer enforces it. */
-  readonly bytesMax?: number
+  readonly bytesMax?: HeapLimit
 }
 
 /** A query that parses or compares schemas returns steps, which run in time slices. */

@@ -82,7 +82,7 @@ export async function setUp(
       offsetsTopicNumPartitions: 50,
       offsetsCommitTimeoutMs: 5_000,
       offsetsLoadBufferSize: 1_000_000,
-      groupBytesMax: options.groupBytesMax ?? Infinity,
+      groupBytesMax: (headroom = 1) => (options.groupBytesMax ?? Infinity) * headroom,
     },
     {
       replicas: replicas.asReplicaManager,
