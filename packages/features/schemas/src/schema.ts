@@ -88,6 +88,8 @@ export interface Schema {
   readonly references: readonly ResolvedReference[]
   /** The text that the registry stores and compares. */
   readonly canonicalText: string
+  /** The estimated heap usage after the first use. Set if it can be far more than the length of the text suggests. */
+  readonly compiledBytes?: number
   /** The text that `normalize=true` stores and compares. */
   normalizedText(): string
   normalizedTextInSteps(): Steps<string>

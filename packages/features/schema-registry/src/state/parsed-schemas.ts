@@ -1,4 +1,5 @@
 /** Parses schemas with their references, and caches the stored ones. */
+import { HEAP_SHARES } from '@kavka/kernel'
 import { parseSchemaInSteps, SCHEMA_LIMITS } from '@kavka/schemas'
 import type { ParseOptions, ResolvedReference, Schema, Steps } from '@kavka/schemas'
 import type { RegistryResult } from '../schema-registry.ts'
@@ -8,9 +9,10 @@ import { digestOf } from './schema-content.ts'
 import type { SchemaContent } from './schema-content.ts'
 import { contextOf, qualified } from './subject-name.ts'
 
-/** A parsed schema takes many times the memory of its text. */
-const CACHED_CHARACTERS_MAX = 8 * 1024 * 1024
-const HEAP_BYTES_PER_CACHED_CHARACTER = 256
+const CACHED_BYTES_MAX = 512 * 2 ** 20
+/** Measured after the first use, which compiles the closures that encode, decode and validate. */
+const SCHEMA_BYTES = 5_000
+const CHARACTER_BYTES = 60
 /** Parsing this much takes a few milliseconds. */
 const QUICK_CHARACTERS_MAX = 8 * 1024
 
@@ -22,6 +24,11 @@ export type TextForm = 'canonical' | 'equivalence'
 interface Entry {
   readonly steps: Steps<Parsed>
   result: Parsed | null
+  /** The estimated heap usage, without the references. */
+  bytes: number
+  readonly references: readonly Entry[]
+  /** The cache, and the held entries that reference this one. An evicted entry stays in memory while it is held. */
+  holders: number
 }
 
 export class ParsedSchemas {
@@ -32,11 +39,12 @@ export class ParsedSchemas {
     canonical: new WeakMap<StoredVersion, string | null>(),
     equivalence: new WeakMap<StoredVersion, string | null>(),
   }
-  readonly #charactersMax: number
-  #cachedCharacters = 0
+  readonly #bytesMax: number
+  /** The sum over all held entries. */
+  #bytes = 0
 
   constructor(state: RegistryState, heapBytesMax = Infinity) {
-    this.#charactersMax = Math.min(CACHED_CHARACTERS_MAX, heapBytesMax / HEAP_BYTES_PER_CACHED_CHARACTER)
+    this.#bytesMax = Math.min(CACHED_BYTES_MAX, heapBytesMax * HEAP_SHARES.parsedSchemas)
     this.#state = state
   }
 
@@ -71,13 +79,13 @@ export class ParsedSchemas {
     if (entry === undefined) {
       const references = yield* this.#resolved(version, contextOf(version.subject), used, level)
       if (!Array.isArray(references)) return references
-      entry = this.#cache.get(version) ?? this.#add(version, parse(version, references, { isStored: true }))
+      entry = this.#cache.get(version) ?? this.#add(version, parse(version, references, { isStored: true }), used)
     }
     used.set(version, entry)
     while (entry.result === null) {
       const step = entry.steps.next()
       // Steps that have thrown in another request end without a value.
-      if (step.done) entry.result = step.value ?? invalid('the parser failed')
+      if (step.done) this.#complete(entry, step.value ?? invalid('the parser failed'))
       else yield
     }
     return entry.result
@@ -105,16 +113,42 @@ export class ParsedSchemas {
     return resolved
   }
 
-  #add(version: StoredVersion, steps: Steps<Parsed>): Entry {
-    for (const oldest of this.#cache.keys()) {
-      if (this.#cachedCharacters <= this.#charactersMax) break
+  /** `used` has the entries of the references. */
+  #add(version: StoredVersion, steps: Steps<Parsed>, used: ReadonlyMap<StoredVersion, Entry>): Entry {
+    for (const [oldest, entry] of this.#cache) {
+      if (this.#bytes <= this.#bytesMax) break
       this.#cache.delete(oldest)
-      this.#cachedCharacters -= oldest.schema.length
+      this.#release(entry)
     }
-    const entry = { steps, result: null }
+    const context = contextOf(version.subject)
+    const references = version.references.flatMap((reference) => {
+      const target = this.#state.version(qualified(reference.subject, context), reference.version)
+      return (target && used.get(target)) ?? []
+    })
+    const bytes = SCHEMA_BYTES + CHARACTER_BYTES * version.schema.length
+    const entry = { steps, result: null, bytes, references, holders: 0 }
     this.#cache.set(version, entry)
-    this.#cachedCharacters += version.schema.length
+    this.#hold(entry)
     return entry
+  }
+
+  #complete(entry: Entry, result: Parsed): void {
+    const growth = result.ok ? Math.max(0, (result.value.compiledBytes ?? 0) - entry.bytes) : 0
+    entry.result = result
+    entry.bytes += growth
+    if (entry.holders > 0) this.#bytes += growth
+  }
+
+  #hold(entry: Entry): void {
+    if (entry.holders++ > 0) return
+    this.#bytes += entry.bytes
+    for (const reference of entry.references) this.#hold(reference)
+  }
+
+  #release(entry: Entry): void {
+    if (--entry.holders > 0) return
+    this.#bytes -= entry.bytes
+    for (const reference of entry.references) this.#release(reference)
   }
 }
 

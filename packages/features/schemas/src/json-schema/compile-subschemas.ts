@@ -8,12 +8,18 @@ import { Keywords, type SubschemaGraph } from './read-keywords.ts'
 import type { Resource, SchemaDocument } from './schema-document.ts'
 import type { Subschema } from './subschema.ts'
 
+/** The heap usage after the first use: of a subschema, and of one character of an expanded pattern. */
+const SUBSCHEMA_BYTES = 1_500
+const PATTERN_CHARACTER_BYTES = 500
+
 export interface CompiledSchema {
   readonly root: Subschema
   /** Whether a dynamic reference has more than one possible target. */
   readonly isDynamic: boolean
   /** Whether `appliesLaterKeywords` would make a difference. */
   readonly hasLaterKeywords: boolean
+  /** The estimated heap usage. Each schema compiles its own copy of the subschemas that it references. */
+  readonly bytes: number
 }
 
 export interface CompileOptions {
@@ -28,7 +34,7 @@ export function* compileSubschemas(document: SchemaDocument, options: CompileOpt
   // A work list, because a chain of `$ref` can be longer than the stack is deep.
   yield* walkAll(graph.pending, (keywords) => keywords.read())
   yield* graph.compilePatterns()
-  return { root, isDynamic: graph.isDynamic(), hasLaterKeywords: graph.hasLaterKeywords }
+  return { root, isDynamic: graph.isDynamic(), hasLaterKeywords: graph.hasLaterKeywords, bytes: graph.bytes }
 }
 
 function isSchema(json: Json): boolean {
@@ -54,6 +60,10 @@ class Graph implements SubschemaGraph {
     const names = [...this.#dynamicAnchors.values()].flatMap((anchors) => [...anchors.keys()])
     const used = names.filter((name) => this.usedAnchors.has(name))
     return new Set(used).size < used.length
+  }
+
+  get bytes(): number {
+    return this.#subschemas.size * SUBSCHEMA_BYTES + this.#patternSize * PATTERN_CHARACTER_BYTES
   }
 
   /** Patterns are compiled on first use. If there are many, one payload would have to compile them without a pause. */

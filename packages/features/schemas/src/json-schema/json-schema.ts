@@ -54,6 +54,7 @@ class JsonSchema extends SchemaBase implements Schema {
   readonly type = 'JSON'
   readonly references: readonly ResolvedReference[]
   readonly canonicalText: string
+  readonly compiledBytes: number
   readonly document: SchemaDocument
   readonly #compiled: CompiledSchema
   readonly #root: Subschema
@@ -67,6 +68,7 @@ class JsonSchema extends SchemaBase implements Schema {
     super()
     this.references = references
     this.canonicalText = canonicalText
+    this.compiledBytes = compiled.bytes
     this.document = document
     this.#compiled = compiled
     this.#root = compiled.root
