@@ -33,6 +33,7 @@ function setUp(groupCount: number, lagHistoryBytesMax = Infinity) {
     memberCount: Number(groupId === 'active'),
     offsets: offsets(),
     offsetCount: () => 100,
+    offsetTopics: () => [...byName.keys()],
     subscribedTopics: () => [],
     clients: () => [],
   })

@@ -266,10 +266,7 @@ function visibility({ topics, diagnosis }: GroupReport, viewer: GroupViewer): 'a
 }
 
 function reportFor(view: GroupView, known: Known | undefined, viewer: GroupViewer): GroupReport {
-  if (known === undefined) {
-    const topics = new Set(Array.from(view.offsets, ({ topic }) => topic))
-    return reportWithoutLag(view, [...topics], viewer)
-  }
+  if (known === undefined) return reportWithoutLag(view, view.offsetTopics(), viewer)
   const { report, evidence } = known
   const visible = visibility(report, viewer) === 'all' ? report : evidence && groupReport(evidence, viewer)
   if (visible !== null) return { ...visible, type: view.type, state: view.state, memberCount: view.memberCount }

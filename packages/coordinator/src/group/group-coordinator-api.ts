@@ -302,6 +302,8 @@ export interface GroupView {
   readonly memberCount: number
   readonly offsets: Iterable<OffsetView>
   offsetCount(): number
+  /** The topics of `offsets`, without a scan of their partitions. */
+  offsetTopics(): readonly string[]
   /** Empty for share and streams groups. */
   subscribedTopics(): Iterable<string>
   clients(): Iterable<{ readonly clientId: string; readonly clientHost: string }>

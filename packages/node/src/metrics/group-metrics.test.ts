@@ -26,6 +26,7 @@ const group: GroupView = {
   subscribedTopics: () => [],
   clients: () => [],
   offsetCount: () => 3,
+  offsetTopics: () => ['orders'],
   offsets: [offsetOf('orders', 0, 7), offsetOf('orders', 1, 30), offsetOf('orders', 2, 5)],
 }
 

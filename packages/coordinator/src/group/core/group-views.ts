@@ -18,6 +18,7 @@ export function groupView(table: GroupTable, group: Group): GroupView {
     generationId: group.epoch,
     memberCount: group.memberCount,
     offsetCount: () => offsetCountOf(table, group.groupId),
+    offsetTopics: () => offsetTopicsOf(table, group.groupId),
     offsets: offsetViews(table, group.groupId),
     subscribedTopics: () => subscribedTopicsOf(group),
     clients: () => group.members.values(),
@@ -56,6 +57,10 @@ function* offsetViews(table: GroupTable, groupId: string): Iterable<OffsetView> 
       commitTimestampMs: committed.commitTimestampMs,
     }
   }
+}
+
+function offsetTopicsOf(table: GroupTable, groupId: string): string[] {
+  return [...(table.offsets(groupId)?.topics().keys() ?? [])].filter((topic) => !isTrashedName(topic))
 }
 
 function offsetCountOf(table: GroupTable, groupId: string): number {
