@@ -17,6 +17,8 @@ export const HEAP_SHARES = {
   lagHistories: 1 / 16,
   parsedSchemas: 1 / 8,
   httpReads: 1 / 4,
+  /** New connections are rejected at this limit. Clients can use three quarters of it. */
+  connections: 2 / 3,
 } as const
 
 /** The heap that a node needs without any stored state. */

@@ -24,12 +24,17 @@ const unlimited: ConnectionLimitsOptions = {
   connectionsMaxOfListeners: new Map(),
 }
 
-function limitsOf(options: Partial<ConnectionLimitsOptions>, descriptorsMax = Infinity): ConnectionLimits {
+function limitsOf(
+  options: Partial<ConnectionLimitsOptions>,
+  descriptorsMax = Infinity,
+  heapBytesMax = Infinity,
+): ConnectionLimits {
   return new ConnectionLimits(
     { connectionsMax: 3, connectionsPerIpMax: 2, perIpOverrides: [], connectionsMaxOfListeners: new Map(), ...options },
     {
       logger: silentLogger,
       descriptorsMax,
+      heapBytesMax,
       lookUp: async (host) => addresses.get(host) ?? Promise.reject(new Error(`ENOTFOUND ${host}`)),
     },
   )
@@ -140,6 +145,13 @@ test('a dynamic change applies once its hosts resolve, and is ignored if one doe
 
 describe('file descriptors', () => {
   const plenty = { connectionsMax: 1_000, connectionsPerIpMax: 1_000 }
+
+  test('a small heap limits connections before the descriptors do, and nodes can still connect', () => {
+    const limits = limitsOf(plenty, 1_000_000, 1_024 * 9_000)
+    for (let count = 0; count < 768; count++) expect(limits.admit('10.0.0.1', clients)).toBeNull()
+    expect(limits.admit('10.0.0.1', clients)).toContain('increase the heap')
+    expect(limits.admit('10.0.0.2', internal)).toBeNull()
+  })
 
   test('descriptors are reserved for logs and for inter-node connections', () => {
     const limits = limitsOf(plenty, 1_024)

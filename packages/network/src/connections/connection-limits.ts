@@ -4,7 +4,7 @@
  * Connections are also limited to a share of the file descriptors, because the node must stop if it cannot write its
  * logs.
  */
-import { assert } from '@kavka/kernel'
+import { assert, HEAP_SHARES } from '@kavka/kernel'
 import type { HostLimit, Logger } from '@kavka/kernel'
 import { sharesOf } from './descriptor-shares.ts'
 import type { DescriptorShares } from './descriptor-shares.ts'
@@ -16,6 +16,8 @@ import { WaitingClients } from './waiting-clients.ts'
 
 /** A few free descriptors do not end a shortage. */
 const FULL_SHARE = 0.9
+/** The heap usage of an idle connection. */
+const CONNECTION_BYTES = 6_000
 
 export interface ConnectionLimitsOptions {
   readonly connectionsMax: number
@@ -31,6 +33,8 @@ export interface ConnectionLimitsDeps {
   readonly logger: Logger
   /** `ulimit -n`, or Infinity if unlimited. */
   readonly descriptorsMax: number
+  /** The heap limit. If it allows fewer connections than `descriptorsMax`, it is divided in the same way. */
+  readonly heapBytesMax?: number
 }
 
 /**
@@ -59,12 +63,15 @@ export class ConnectionLimits {
   readonly #waiting = new WaitingClients<LimitedListener>()
   readonly #silent = new SilentConnections()
   readonly #shares: DescriptorShares
+  readonly #isLimitedByHeap: boolean
 
   constructor(options: ConnectionLimitsOptions, deps: ConnectionLimitsDeps) {
     this.#options = options
     this.#perIp = { max: options.connectionsPerIpMax, ofHosts: new Map() }
     this.#deps = deps
-    this.#shares = sharesOf(deps.descriptorsMax)
+    const affordable = ((deps.heapBytesMax ?? Infinity) * HEAP_SHARES.connections) / CONNECTION_BYTES
+    this.#isLimitedByHeap = affordable < deps.descriptorsMax
+    this.#shares = sharesOf(Math.min(affordable, deps.descriptorsMax))
   }
 
   get total(): number {
@@ -155,7 +162,7 @@ export class ConnectionLimits {
 
   #refuse(others: number): string {
     this.#refused++
-    return outOfDescriptors(others, this.#deps.descriptorsMax)
+    return this.#isLimitedByHeap ? outOfHeap(others) : outOfDescriptors(others, this.#deps.descriptorsMax)
   }
 
   #serve(listener: LimitedListener, begin: () => void): void {
@@ -203,6 +210,10 @@ export class ConnectionLimits {
       this.#served.set(listener, this.#served.get(listener)! - 1)
     this.#letWaitingBegin()
   }
+}
+
+function outOfHeap(others: number): string {
+  return `${others} connections are open, which is the limit for this heap size: increase the heap`
 }
 
 function outOfDescriptors(others: number, descriptorsMax: number): string {

@@ -78,6 +78,7 @@ export function createListeners(settings: NodeSettings, deps: NodeListenersDepen
     lookUp: (host) => net.lookUp(host),
     logger,
     descriptorsMax: deps.process.descriptorsMax,
+    heapBytesMax: deps.process.lastingHeapBytesMax,
   })
   const refusals = new RejectionLog({ logger, clock: scheduler })
   const frames = new FrameMemory({ overwritesReleased: settings.overwritesReleasedMemory ?? false }, deps)
