@@ -32,7 +32,7 @@ function offsets(groupCount: number, partitionCount: number, metadataLength: num
 
 type Member = { groupId: string; memberId: string; memberEpoch: number; rebalanceTimeoutMs: number; rackId: string }
 
-function members(join: (node: LimitedNode, members: Member[]) => Promise<Rejection>, rackLength = 0): SweepCase {
+function members(join: (node: LimitedNode, members: Member[]) => Promise<Rejection>, rackLength = 8): SweepCase {
   const member = { memberId: 'member', memberEpoch: 0, rebalanceTimeoutMs: SESSION_MS, rackId: 'r'.repeat(rackLength) }
   return {
     properties: LONG_SESSIONS,
@@ -141,6 +141,16 @@ export const brokerCases: Readonly<Record<string, SweepCase>> = {
       // Most partitions do not exist. A session keeps them too.
       await Promise.all(times(25, () => node.send('Fetch', fetch)))
       return null
+    },
+  },
+  connections: {
+    list: '/clients',
+    round: async (node) => {
+      const results = await Promise.allSettled(times(250, () => node.connect()))
+      const error: unknown = results.find((result) => result.status === 'rejected')?.reason
+      // The client's own limits are no rejection.
+      if (/EMFILE|EADDRNOTAVAIL/.test(String(error))) throw error
+      return error instanceof Error ? error.message : null
     },
   },
   schemas: schemas(50, 2_000, 10),
