@@ -196,7 +196,7 @@ export class Listener {
     this.#deps.shares.accepted()
     const address = remoteAddressOf(socket)
     const evict = (): void => {
-      this.#refused(address, 'it sent no data, and file descriptors are exhausted: raise ulimit -n')
+      this.#refused(address, 'it sent no data, and the connection limit is reached: raise ulimit -n or the heap')
       socket.destroy()
     }
     const refusal = this.#rejection ?? this.#deps.limits.admit(address, this.#options, evict)
