@@ -33,7 +33,9 @@ function offsets(groupCount: number, partitionCount: number, metadataLength: num
 type Member = { groupId: string; memberId: string; memberEpoch: number; rebalanceTimeoutMs: number; rackId: string }
 
 function members(join: (node: LimitedNode, members: Member[]) => Promise<Rejection>, rackLength = 8): SweepCase {
-  const member = { memberId: 'member', memberEpoch: 0, rebalanceTimeoutMs: SESSION_MS, rackId: 'r'.repeat(rackLength) }
+  // One character outside Latin-1 doubles the memory of a string.
+  const rackId = 'ř'.padEnd(rackLength, 'r')
+  const member = { memberId: 'member', memberEpoch: 0, rebalanceTimeoutMs: SESSION_MS, rackId }
   return {
     properties: LONG_SESSIONS,
     list: '/groups',

@@ -48,7 +48,7 @@ export function unusualBytes(payload: unknown): number {
 
 /** The estimated size of all nested strings and buffers. */
 export function contentBytes(value: unknown): number {
-  if (typeof value === 'string') return VALUE_BYTES + value.length
+  if (typeof value === 'string') return VALUE_BYTES + value.length * CHARACTER_BYTES
   if (Buffer.isBuffer(value)) return BUFFER_BYTES + value.length
   if (typeof value !== 'object' || value === null) return 0
   const parts: readonly unknown[] = Object.values(value)
