@@ -7,7 +7,7 @@ const BYTES: Readonly<Record<GroupTypeName, { readonly empty: number; readonly m
   classic: { empty: 2_100, member: 2_000 },
   consumer: { empty: 3_500, member: 950 },
   share: { empty: 2_500, member: 700 },
-  streams: { empty: 3_400, member: 1_350 },
+  streams: { empty: 7_000, member: 1_350 },
 }
 /** The temporary copies of a group's summary while the console lists all groups. */
 const LISTED_BYTES = 900
