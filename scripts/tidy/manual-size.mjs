@@ -1,6 +1,6 @@
 // Keeps the manual short enough to read. The generated reference and the release notes do not count.
 
-const WORDS_LIMIT = 63_000
+const WORDS_LIMIT = 62_000
 const COUNTED_PAGE = /^docs\/(?!releases\/|reference\/(commands|configuration|metrics)\.md$).*\.md$/
 
 /** Counts words as `wc -w` does. `texts` holds the text files as `{ path, text }`. */
