@@ -41,7 +41,7 @@ function loadCommand(file, word) {
 }
 
 /**
- * Maglev's on-stack replacement miscompiles loops in Node.js 26 (docs/contribute/optimizations.md). The flag applies to
+ * Maglev's on-stack replacement miscompiles loops in Node.js 26 (packages/kavka/README.md). The flag applies to
  * all threads. Set it late, because V8 rejects every code cache that was written with other flags.
  */
 function disableMaglevOsr() {

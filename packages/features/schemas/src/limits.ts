@@ -1,4 +1,4 @@
-/** Limits on untrusted schemas and payloads. docs/reference/schema-compatibility.md lists them for users. */
+/** Limits on untrusted schemas and payloads. The package's README lists them. */
 export const SCHEMA_LIMITS = {
   /** The size of a new schema's text in UTF-8. */
   textBytes: 1024 * 1024,

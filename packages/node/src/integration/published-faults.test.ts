@@ -1,5 +1,5 @@
 /**
- * Tests a running node against vulnerabilities (CVEs) of Apache Kafka. docs/reference/published-faults.md lists all of
+ * Tests a running node against vulnerabilities (CVEs) of Apache Kafka. .github/SECURITY.md lists all of
  * them, and this package's README names their tests.
  */
 import { createServer } from 'node:net'
