@@ -177,8 +177,13 @@ export interface PositionsReport {
   readonly reads?: number
 }
 
-/** A page has this many groups in the order of their IDs, unless it is the last. Release 0.7.0 returns all groups. */
+/** The weight of a page, unless it is the last. It has the groups in the order of their IDs. 0.7.0 returns all. */
 export const GROUPS_PER_PAGE = 10_000
+
+/** A group with many topics counts as several toward the size of a page. */
+export function pageWeightOf({ topics }: Pick<GroupReport, 'topics'>): number {
+  return 1 + (topics.length >> 2)
+}
 
 export interface GroupPageQuery {
   /** The last ID of the previous page. */

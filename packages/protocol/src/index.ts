@@ -141,7 +141,7 @@ export { BACKOFF_FROM_COUNT, REDELIVERY_BACKOFF_MS_MAX, redeliveryBackoffMs } fr
 export { DLQ_HEADER_PREFIX, redriveGroupOf } from './redrive-group.ts'
 export { offsetBefore, offsetsBetween } from './offset-gaps.ts'
 export type { OffsetGap } from './offset-gaps.ts'
-export { GROUPS_PER_PAGE, LAG_CAUSES, reportIn, reportRequest } from './broker-reports.ts'
+export { GROUPS_PER_PAGE, LAG_CAUSES, pageWeightOf, reportIn, reportRequest } from './broker-reports.ts'
 export type {
   ClientReport,
   FailingRecords,

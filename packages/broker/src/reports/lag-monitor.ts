@@ -6,7 +6,7 @@
 import type { GroupView } from '@kavka/coordinator'
 import { sleep, TimeSlicer } from '@kavka/kernel'
 import type { Logger, Scheduler, TimerHandle } from '@kavka/kernel'
-import { GROUPS_PER_PAGE } from '@kavka/protocol'
+import { GROUPS_PER_PAGE, pageWeightOf } from '@kavka/protocol'
 import type { GroupPageQuery, GroupReport } from '@kavka/protocol'
 import { GroupMeasurer } from './group-measurer.ts'
 import type { GroupMeasurerDependencies } from './group-measurer.ts'
@@ -105,13 +105,15 @@ export class LagMonitor {
     }
     await this.#gatherEvidence(withoutEvidence)
     const reports: GroupReport[] = []
-    const countMax = page === null ? Infinity : GROUPS_PER_PAGE
-    if (ids.length >= countMax) ids.sort()
+    let weightLeft = page === null ? Infinity : GROUPS_PER_PAGE
+    if (page !== null) ids.sort()
     for (const id of ids) {
-      if (reports.length === countMax) break
+      if (weightLeft <= 0) break
       if (slicer.isOver) await slicer.next()
       const view = this.#groups.group(id)
-      if (view !== null) reports.push(reportFor(view, this.#known.get(id), viewer))
+      if (view === null) continue
+      reports.push(reportFor(view, this.#known.get(id), viewer))
+      weightLeft -= pageWeightOf(reports.at(-1)!)
     }
     return reports
   }

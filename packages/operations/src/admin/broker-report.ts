@@ -2,7 +2,7 @@
 import type { KafkaClient } from '@kavka/client'
 import { throwUnlessNone, UnsupportedVersionError } from '@kavka/client'
 import { inSlices, parseInSteps, pushAll } from '@kavka/kernel'
-import { GROUPS_PER_PAGE, reportRequest } from '@kavka/protocol'
+import { GROUPS_PER_PAGE, pageWeightOf, reportRequest } from '@kavka/protocol'
 import type { GroupReport, QueryOf, ReportKind, ReportOf } from '@kavka/protocol'
 
 const TIMEOUT_MS = 3_000
@@ -43,6 +43,6 @@ export async function groupReports(
     const ignoresPages = after !== null && page.some(({ id }) => id === after)
     if (ignoresPages) return page
     pushAll(reports, page)
-    if (page.length !== GROUPS_PER_PAGE) return reports
+    if (page.reduce((sum, one) => sum + pageWeightOf(one), 0) < GROUPS_PER_PAGE) return reports
   }
 }
