@@ -174,7 +174,7 @@ test(
       await run('txn terminate billing')
       await run('produce invoices plain')
       expect(await run('consume invoices --num 1 --read-committed')).toBe('plain\n')
-      expect(await run('consume invoices --end')).toBe('open\nhanging\nplain\n')
+      expect(await run('consume invoices --end --read-uncommitted')).toBe('open\nhanging\nplain\n')
     } finally {
       producer.abort()
       client.close()
