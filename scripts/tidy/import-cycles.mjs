@@ -9,8 +9,8 @@ const relativeImport = /(?:from|import\()\s*'(\.[^']+)'/g
 const isProduct = (path) => /^src\/.*\.ts$/.test(packageAt(path)?.file) && !isTestCode(path)
 
 /**
- * The published declarations of these files must not reference other files. The files therefore declare the types of
- * the implementations that they load.
+ * The published declarations of these files must not reference the implementations that they load. The files
+ * therefore declare the types of those implementations.
  */
 const PUBLIC_ENTRIES = ['packages/kavka/src/index.ts', 'packages/kavka/src/testing.ts']
 
