@@ -75,8 +75,12 @@ export interface ClusterNode {
   isolate(): void
   /** Undoes `isolate`. */
   rejoin(): void
-  /** Makes every write fail with ENOSPC, which stops the node. Call `freeDisk` before starting it again. */
+  /**
+   * Takes all free space of the node's disk, as another program would. The node stays up and serves consumers. Its
+   * partitions fail over if enough in-sync replicas have space. Otherwise producers get a retriable error.
+   */
   fillDisk(): void
+  /** Undoes `fillDisk`. The node accepts records again without a restart. */
   freeDisk(): void
 }
 

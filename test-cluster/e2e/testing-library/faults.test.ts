@@ -1,7 +1,6 @@
 import { startWatchedCluster as startCluster } from './watched-cluster.ts'
 import type { Cluster } from '@kavka/kavka/testing'
 import { openConnection } from '../../support/client/open-connection.ts'
-import { eventually } from '../../support/process/eventually.ts'
 
 const TEST_MS_MAX = 60_000
 /** Short timeouts, so that an unresponsive node is fenced within a second. */
@@ -98,14 +97,16 @@ test(
 )
 
 test(
-  'a node exits when its disk is full, and restarts once space is freed',
+  'a leader with a full disk stays up and fails over, and catches up once space is freed',
   async () => {
     const full = cluster.leader('orders')
     full.fillDisk()
     await cluster.produce('orders', 'elsewhere')
-    await eventually(() => !full.isUp, { what: 'the node has ended' })
+    expect(cluster.leader('orders')).not.toBe(full)
+    expect(full.isUp).toBe(true)
     full.freeDisk()
-    await full.start()
+    // With min.insync.replicas=2, the next record needs the node that was full.
+    await cluster.nodes.find((node) => node !== full && node !== cluster.leader('orders'))!.stop()
     await cluster.produce('orders', 'again')
     expect(await values()).toEqual(['before', 'elsewhere', 'again'])
   },

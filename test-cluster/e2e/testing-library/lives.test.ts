@@ -1,7 +1,27 @@
 /** Tests killing, stopping and starting a node, including overlapping calls. */
+import { once } from 'node:events'
+import { createServer } from 'node:net'
+import type { ClusterNode } from '@kavka/kavka/testing'
+import { buildBatch, errorName } from '@kavka/protocol'
+import { openConnection } from '../../support/client/open-connection.ts'
 import { startWatchedCluster as startCluster } from './watched-cluster.ts'
 
 const TEST_MS_MAX = 60_000
+
+const portOf = ({ address }: ClusterNode): number => Number(address.split(':')[1])
+
+/** Returns the name of the error. */
+async function produceOnce(node: ClusterNode, value: string): Promise<string> {
+  const connection = await openConnection('127.0.0.1', portOf(node))
+  try {
+    const records = buildBatch([{ timestamp: Date.now(), key: null, value: Buffer.from(value) }])
+    const topicData = [{ name: 'orders', partitionData: [{ index: 0, records }] }]
+    const { responses } = await connection.requestInVersion('Produce', 9, { acks: -1, timeoutMs: 5_000, topicData })
+    return errorName(responses[0]!.partitionResponses[0]!.errorCode)
+  } finally {
+    connection.close()
+  }
+}
 
 test(
   'a single node keeps its data after a kill',
@@ -67,11 +87,33 @@ test(
     await using cluster = await startCluster()
     const node = cluster.node(1)
     await node.kill()
-    node.fillDisk()
+    const other = createServer().listen(portOf(node), '127.0.0.1')
+    await once(other, 'listening')
     await expect(node.start()).rejects.toThrow('node 1 cannot start: ')
-    node.freeDisk()
+    await other[Symbol.asyncDispose]()
     await node.start()
     expect(node.isUp).toBe(true)
+  },
+  TEST_MS_MAX,
+)
+
+test.each(['wall', 'manual'] as const)(
+  'a node with a full disk rejects records until space is freed, also after a restart (%s clock)',
+  async (clock) => {
+    await using cluster = await startCluster({ clock })
+    const node = cluster.node(1)
+    await cluster.produce('orders', 'before')
+    node.fillDisk()
+    expect(await produceOnce(node, 'rejected')).toBe('KAFKA_STORAGE_ERROR')
+    node.freeDisk()
+    expect(await produceOnce(node, 'between')).toBe('NONE')
+    node.fillDisk()
+    await node.restart()
+    expect(await cluster.records('orders', { count: 2 })).toHaveLength(2)
+    expect(await produceOnce(node, 'rejected')).toBe('KAFKA_STORAGE_ERROR')
+    node.freeDisk()
+    await cluster.produce('orders', 'after')
+    expect((await cluster.records('orders')).map(({ value }) => value)).toEqual(['before', 'between', 'after'])
   },
   TEST_MS_MAX,
 )

@@ -204,6 +204,21 @@ export class Member {
     this.#current?.net.resume()
   }
 
+  fillDisk(): void {
+    this.disk.otherProgram.takeAll('bytes')
+    this.#reviewSpace()
+  }
+
+  freeDisk(): void {
+    this.disk.otherProgram.returnAll()
+    this.#reviewSpace()
+  }
+
+  /** A node measures its disk every second, which a test should not wait for and a manual clock never reaches. */
+  #reviewSpace(): void {
+    this.parts?.broker?.logs.space.review()
+  }
+
   async #end(how: 'stopped' | 'killed'): Promise<void> {
     const current = this.#current
     if (current === null) return

@@ -158,7 +158,6 @@ export class TestCluster implements Cluster {
       if (this.#isStopped) throw new Error(`cluster.node(${member.id}).start: the cluster is stopped`)
       await member.start()
     }
-    let freeDisk = (): void => {}
     return {
       id: member.id,
       get address() {
@@ -178,11 +177,8 @@ export class TestCluster implements Cluster {
       resume: () => member.resume(),
       isolate: () => this.#networkFaults.isolate(member.id),
       rejoin: () => this.#networkFaults.rejoin(member.id),
-      fillDisk: () => {
-        freeDisk()
-        freeDisk = member.disk.inject({ operation: 'write', code: 'ENOSPC' })
-      },
-      freeDisk: () => freeDisk(),
+      fillDisk: () => member.fillDisk(),
+      freeDisk: () => member.freeDisk(),
     }
   }
 }
