@@ -55,6 +55,10 @@ export class FaultInjector {
     return this.#faults.size
   }
 
+  has(code: FileErrorCode): boolean {
+    return this.#faults.values().some(({ fault }) => fault.code === code)
+  }
+
   inject(fault: FileFault): () => void {
     const active = { fault, timesLeft: fault.times ?? Infinity }
     this.#faults.add(active)

@@ -69,6 +69,11 @@ export class MemoryFileSystem implements FileSystem {
     return this.#faults.size
   }
 
+  /** Whether an injected fault can still fail an operation as on a full disk. */
+  get hasSpaceFault(): boolean {
+    return this.#faults.has('ENOSPC') || this.#faults.has('EDQUOT')
+  }
+
   /**
    * Simulates power loss. Open files fail with EIO and unsynced changes are lost. With `random`, a random subset of the
    * unsynced writes (possibly torn) and directory changes survives.

@@ -85,7 +85,7 @@ export class SimulatedNode {
     this.store = deps.store
     this.#settings = settings
     this.#deps = deps
-    this.#blocking = new BlockingCalls(deps.world, deps.process, () => this.isServing)
+    this.#blocking = new BlockingCalls(deps.world, deps.process, deps.disk, () => this.isServing)
     deps.world.note(`node ${this.id} starts (${incarnation})`)
   }
 

@@ -2,36 +2,71 @@ import { success } from '@kavka/kernel'
 import { buildBatch } from '@kavka/protocol'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
 import type { LogManager, PartitionLog } from '@kavka/storage'
-import { SimulatedProcess } from '@kavka/testkit'
+import { MemoryFileSystem, SimulatedProcess } from '@kavka/testkit'
 import { World } from '../../world/world.ts'
 import {
   BlockingCalls,
   CALLS_PER_BATCH_MAX,
   CALLS_PER_TICK_MAX,
+  SYNCS_PER_EVICTION,
   SYNCS_PER_TICK_MAX,
-  SYNCS_PER_TRUNCATION_COUNTED,
+  SYNCS_PER_TRUNCATED_SEGMENT,
+  SYNCS_PER_TRUNCATION,
 } from './blocking-calls.ts'
 
 function servingNode() {
   const world = new World({ seed: 1 })
   const process = new SimulatedProcess('node-1', world)
-  const calls = new BlockingCalls(world, process, () => true)
-  const block = (kind: 'call' | 'sync', count: number): void => {
-    for (let index = 0; index < count; index++) calls.note(kind, '/data/orders-0')
+  const disk = new MemoryFileSystem()
+  const calls = new BlockingCalls(world, process, disk, () => true)
+  const block = (kind: 'call' | 'sync', count: number, path = '/data/orders-0'): void => {
+    for (let index = 0; index < count; index++) calls.note(kind, path)
   }
-  return { world, process, calls, block }
+  const watch = (parts: object, evictor: object = {}): PartitionLog => {
+    const log = Object.assign(parts, { corruption: null }) as PartitionLog
+    calls.watch({ logs: () => [log], getOrCreate: () => success(log), trash: { evictor } } as unknown as LogManager)
+    return log
+  }
+  return { world, process, disk, block, watch }
 }
+
+const append = (log: PartitionLog): unknown =>
+  log.appendAsFollower(buildBatch([{ timestamp: 0, key: null, value: null }]), 0 as LeaderEpoch)
 
 test.each([
   ['sync', 1, 'S17 AppendsNeverSync'],
   ['call', CALLS_PER_BATCH_MAX + 1, 'S17 AppendsNeverSync'],
   ['call', CALLS_PER_BATCH_MAX, undefined],
 ] as const)('an append that blocks (%s, %i times) violates %s', (kind, count, violation) => {
-  const { world, calls, block } = servingNode()
-  const log = { corruption: null, appendAsFollower: () => block(kind, count) } as unknown as PartitionLog
-  calls.watch({ logs: () => [log], getOrCreate: () => success(log) } as unknown as LogManager)
-  log.appendAsFollower(buildBatch([{ timestamp: 0, key: null, value: null }]), 0 as LeaderEpoch)
+  const { world, block, watch } = servingNode()
+  append(watch({ appendAsFollower: () => block(kind, count) }))
   expect(world.violation?.name).toBe(violation)
+})
+
+const shortages = {
+  nothing: () => {},
+  bytes: (disk: MemoryFileSystem) => disk.otherProgram.takeAll('bytes'),
+  inodes: (disk: MemoryFileSystem) => disk.otherProgram.takeAll('inodes'),
+  quota: (disk: MemoryFileSystem) => void disk.inject({ operation: 'write', code: 'EDQUOT' }),
+}
+
+test.each([
+  ['bytes', SYNCS_PER_EVICTION, 0, undefined],
+  ['inodes', SYNCS_PER_EVICTION, 0, undefined],
+  ['quota', SYNCS_PER_EVICTION, 0, undefined],
+  ['nothing', 1, 0, 'S17 AppendsNeverSync'],
+  ['bytes', SYNCS_PER_EVICTION + 1, 0, 'S17 AppendsNeverSync'],
+  ['bytes', 1, 1, 'S17 AppendsNeverSync'],
+] as const)('a disk lacks %s: %i syncs of an eviction and %i of its append violate %s', (lack, syncs, own, name) => {
+  const { world, disk, block, watch } = servingNode()
+  shortages[lack](disk)
+  const evictor = { evictNow: () => block('sync', syncs, '/data/old-0.1f-delete') }
+  const appendAsFollower = (): void => {
+    evictor.evictNow()
+    block('sync', own)
+  }
+  append(watch({ appendAsFollower }, evictor))
+  expect(world.violation?.name).toBe(name)
 })
 
 test.each([
@@ -45,11 +80,28 @@ test.each([
   expect(world.violation?.name).toBe('S18 TicksAreShort')
 })
 
-test('a tick may truncate a log of many segments, but not many logs', () => {
-  const { world, calls, block } = servingNode()
-  const log = { truncateTo: () => block('sync', 2 * SYNCS_PER_TICK_MAX) } as unknown as PartitionLog
-  calls.watch({ logs: () => [log], getOrCreate: () => success(log) } as unknown as LogManager)
-  for (let count = 0; count < SYNCS_PER_TICK_MAX / SYNCS_PER_TRUNCATION_COUNTED; count++)
+test.each([
+  [1, 0, undefined],
+  [1, 1, 'S18 TicksAreShort'],
+  [100, 0, undefined],
+  [100, 1, 'S18 TicksAreShort'],
+])('a truncation of %i segments with %i syncs too many violates %s', (segments, excess, violation) => {
+  const { world, block, watch } = servingNode()
+  const log = {
+    segmentCount: 200,
+    truncateTo: () => {
+      log.segmentCount -= segments - 1
+      block('sync', SYNCS_PER_TRUNCATION + SYNCS_PER_TRUNCATED_SEGMENT * segments + excess)
+    },
+  }
+  watch(log).truncateTo(0 as Offset)
+  expect(world.violation?.name).toBe(violation)
+})
+
+test('a tick may not truncate many logs', () => {
+  const { world, block, watch } = servingNode()
+  const log = watch({ segmentCount: 1, truncateTo: () => block('sync', SYNCS_PER_TRUNCATION) })
+  for (let count = 0; count < SYNCS_PER_TICK_MAX / SYNCS_PER_TRUNCATION; count++)
     log.truncateTo(0 as Offset, 'link-rewind')
   expect(world.violation).toBeNull()
   log.truncateTo(0 as Offset, 'link-rewind')

@@ -1,6 +1,6 @@
 /** Checks the disk calls that block the event loop of one process. They take no virtual time, so they are counted. */
 import type { LogManager, PartitionLog } from '@kavka/storage'
-import type { SimulatedProcess } from '@kavka/testkit'
+import type { MemoryFileSystem, SimulatedProcess } from '@kavka/testkit'
 import type { World } from '../../world/world.ts'
 
 /** A roll creates three files and a producer snapshot. An append may also open its segment and read its indexes. */
@@ -8,28 +8,54 @@ export const CALLS_PER_BATCH_MAX = 200
 /** Time slices do not end in virtual time, so these limits hold for all partitions of a simulated node together. */
 export const SYNCS_PER_TICK_MAX = 200
 /**
- * A truncation removes its segments durably and in order, so that a crash leaves no gap. Simulated segments are tiny,
- * so only this many syncs of one truncation count.
+ * The syncs of a truncation that do not depend on its length: a pending segment swap (7), the set-aside directory (3),
+ * the cut segment and its indexes (10), and six checkpoint files (12). Emptying the log afterwards repeats some (18).
+ * Simulated segments are tiny, so only this many syncs of one truncation count towards the limit of its tick.
  */
-export const SYNCS_PER_TRUNCATION_COUNTED = 50
+export const SYNCS_PER_TRUNCATION = 50
+/** Three syncs set a segment aside. The fourth makes its removal durable, so that a crash leaves no gap. */
+export const SYNCS_PER_TRUNCATED_SEGMENT = 4
+/** An unreadable segment gets a set-aside directory of its own. */
+const SYNCS_PER_ASIDE_DIRECTORY = 3
+/** One sync before a topic's files are erased, and one after its manifest is removed. */
+export const SYNCS_PER_EVICTION = 2
+/** A Windows drive renames an open file, or its directory, in durable steps. */
+const SYNCS_PER_STEPWISE_RENAME = 8
+/**
+ * The trash is evicted when two margins of bytes (1/40 each), or one and a half of inodes (1/8 each), are left beside
+ * the reserves. The rest of these shares allows for three spent reserves and for staged records.
+ */
+const FULL_DISK_FREE_SHARE = { bytes: 1 / 4, inodes: 3 / 8 }
 /** Without the calls of appends, which have their own limit. */
 export const CALLS_PER_TICK_MAX = 4_000
+
+interface Append {
+  /** Without those of evictions, like `synced`. */
+  calls: number
+  readonly synced: string[]
+  /** An injected fault can expire before the eviction that it causes. */
+  readonly hadSpaceFault: boolean
+}
 
 export class BlockingCalls {
   readonly #world: World
   readonly #process: SimulatedProcess
+  readonly #disk: MemoryFileSystem
   readonly #isServing: () => boolean
   readonly #watched = new WeakSet<PartitionLog>()
   #tick = { callbacks: 0, atMs: 0, calls: 0, syncs: 0 }
   /** Non-null during an append. */
-  #append: { calls: number; readonly synced: string[]; evictsTrash: boolean } | null = null
-  /** Non-null during a truncation. */
-  #truncation: { syncs: number } | null = null
+  #append: Append | null = null
+  /** The synced paths. Non-null during a truncation. */
+  #truncation: string[] | null = null
+  /** The synced paths. Non-null during an eviction from the trash. */
+  #eviction: string[] | null = null
 
   /** Startup and shutdown may block, because the node serves nobody then. */
-  constructor(world: World, process: SimulatedProcess, isServing: () => boolean) {
+  constructor(world: World, process: SimulatedProcess, disk: MemoryFileSystem, isServing: () => boolean) {
     this.#world = world
     this.#process = process
+    this.#disk = disk
     this.#isServing = isServing
   }
 
@@ -40,11 +66,11 @@ export class BlockingCalls {
     if (this.#tick.callbacks !== callbacks || this.#tick.atMs !== atMs)
       this.#tick = { callbacks, atMs, calls: 0, syncs: 0 }
     const tick = this.#tick
-    if (this.#append !== null && path.endsWith('-delete')) this.#append.evictsTrash = true
+    const [append, truncation] = this.#eviction === null ? [this.#append, this.#truncation] : [null, null]
     if (kind === 'sync') {
-      if (this.#truncation === null || ++this.#truncation.syncs <= SYNCS_PER_TRUNCATION_COUNTED) tick.syncs++
-      this.#append?.synced.push(path)
-    } else (this.#append ?? tick).calls++
+      for (const synced of [append?.synced, truncation, this.#eviction]) synced?.push(path)
+      if ((truncation?.length ?? 0) <= SYNCS_PER_TRUNCATION) tick.syncs++
+    } else (append ?? tick).calls++
     const isBounded = tick.syncs <= SYNCS_PER_TICK_MAX && tick.calls <= CALLS_PER_TICK_MAX
     this.#world.judge('S18 TicksAreShort', isBounded, () => ({ process: name, path, ...tick }))
   }
@@ -58,6 +84,9 @@ export class BlockingCalls {
       if (opened.ok) this.#watchLog(opened.value)
       return opened
     }
+    const { evictor } = manager.trash
+    const { evictNow } = evictor
+    evictor.evictNow = (directory) => this.#evicting(directory, () => evictNow.call(evictor, directory))
   }
 
   #watchLog(log: PartitionLog): void {
@@ -66,24 +95,53 @@ export class BlockingCalls {
     const { appendAsLeader, appendAsFollower, truncateTo, truncateFullyAndStartAt } = log
     log.appendAsLeader = (...args) => this.#appending(log, args[0], () => appendAsLeader.apply(log, args))
     log.appendAsFollower = (...args) => this.#appending(log, args[0], () => appendAsFollower.apply(log, args))
-    log.truncateTo = (...args) => this.#truncating(() => truncateTo.apply(log, args))
-    log.truncateFullyAndStartAt = (...args) => this.#truncating(() => truncateFullyAndStartAt.apply(log, args))
+    log.truncateTo = (...args) => this.#truncating(log, () => truncateTo.apply(log, args))
+    log.truncateFullyAndStartAt = (...args) => this.#truncating(log, () => truncateFullyAndStartAt.apply(log, args))
   }
 
-  #truncating(truncate: () => void): void {
-    const outer = this.#truncation
-    this.#truncation ??= { syncs: 0 }
+  #truncating(log: PartitionLog, truncate: () => void): void {
+    if (this.#truncation !== null) return truncate()
+    const { segmentCount, directory } = log
+    const synced: string[] = (this.#truncation = [])
     try {
       truncate()
     } finally {
-      this.#truncation = outer
+      this.#truncation = null
+      // The last segment is cut or replaced, which leaves the count unchanged.
+      const segments = Math.max(0, segmentCount - log.segmentCount) + 1
+      const asideDirectories = Math.min(segments, countOf(synced, '-aside/partition.metadata'))
+      const syncsMax =
+        SYNCS_PER_TRUNCATION + SYNCS_PER_TRUNCATED_SEGMENT * segments + SYNCS_PER_ASIDE_DIRECTORY * asideDirectories
+      const syncs = ownSyncsOf(synced)
+      this.#world.judge('S18 TicksAreShort', syncs <= syncsMax, () => ({ directory, segments, syncs, syncsMax }))
     }
+  }
+
+  /** On a full disk, an append would fail unless it waited for the trash. Each eviction erases at least one topic. */
+  #evicting(directory: string, evict: () => boolean): boolean {
+    if (this.#append === null || this.#eviction !== null) return evict()
+    const isFull = this.#append.hadSpaceFault || this.#isDiskFull()
+    const synced: string[] = (this.#eviction = [])
+    try {
+      return evict()
+    } finally {
+      this.#eviction = null
+      const isBounded = ownSyncsOf(synced) <= (isFull ? SYNCS_PER_EVICTION : 0)
+      this.#world.judge('S17 AppendsNeverSync', isBounded, () => ({ directory, isFull, synced }))
+    }
+  }
+
+  /** Asks the disk, because the node's own account is what the invariant checks. */
+  #isDiskFull(): boolean {
+    const { usableBytes, totalBytes, freeInodes = 0, totalInodes = 0 } = this.#disk.space('/')
+    const { bytes, inodes } = FULL_DISK_FREE_SHARE
+    return this.#disk.hasSpaceFault || usableBytes < bytes * totalBytes || freeInodes < inodes * totalInodes
   }
 
   #appending<Outcome>(log: PartitionLog, records: Buffer, append: () => Outcome): Outcome {
     if (this.#append !== null) return append()
     const { corruption, logEndOffset, directory } = log
-    const seen = (this.#append = { calls: 0, synced: [] as string[], evictsTrash: false })
+    const seen: Append = (this.#append = { calls: 0, synced: [], hadSpaceFault: this.#disk.hasSpaceFault })
     try {
       return append()
     } finally {
@@ -92,12 +150,20 @@ export class BlockingCalls {
       // These appends also repair or truncate the log.
       const isRestarted = log.logStartOffset === logEndOffset && batches > 0 && records.readBigInt64BE() < logEndOffset
       const hasLoss = seen.synced.some((path) => path.includes('lost-offsets-checkpoint'))
-      // On a full disk, the append would fail unless it waited for the trash to release its space.
-      const isExempt = corruption !== null || isRestarted || hasLoss || seen.evictsTrash
+      const isExempt = corruption !== null || isRestarted || hasLoss
       const isQuick = seen.synced.length === 0 && seen.calls <= CALLS_PER_BATCH_MAX * batches
       this.#world.judge('S17 AppendsNeverSync', isQuick || isExempt, () => ({ directory, batches, ...seen }))
     }
   }
+}
+
+function countOf(paths: readonly string[], part: string): number {
+  return paths.filter((path) => path.includes(part)).length
+}
+
+/** Leaves out the syncs of stepwise renames, each of which syncs one marker file. */
+function ownSyncsOf(synced: readonly string[]): number {
+  return synced.length - SYNCS_PER_STEPWISE_RENAME * countOf(synced, '/.pending-rename-')
 }
 
 function batchCountOf(records: Buffer): number {
