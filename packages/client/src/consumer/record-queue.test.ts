@@ -29,7 +29,8 @@ test('skips records before the fetch offset, aborted records and markers', () =>
 
 test('reports the partition and offset of a corrupt batch', () => {
   const records = buildBatch([record('a')], { baseOffset: 3 })
-  records[records.length - 1]! ^= 1
+  // Only the checksum reveals a changed value.
+  records[records.lastIndexOf('a')]! ^= 1
   expect(() => readFetched(partition, { records, abortedTransactions: null }, 3)).toThrow(
     'Record for partition t-0 at offset 3 is invalid',
   )

@@ -88,18 +88,18 @@ test.each([
   expect(await logIn({ change })).toMatchObject({ kind: 'refused' })
 })
 
-test('accepts the repeated client nonce of older librdkafka versions', () => {
+test.each([
+  ['the repeated client nonce of older librdkafka versions', 'clientclientserver', { kind: 'accepted', user: 'ada' }],
+  ['another nonce', 'clientother', { kind: 'refused', reason: 'SCRAM nonce mismatch' }],
+])('checks a valid proof with %s', (_, nonce, outcome) => {
   const credential = credentialOf('SCRAM-SHA-256', 'pencil', { salt, iterations: 4096 })
   const server = new ScramServer('SCRAM-SHA-256', { credentialOf: () => credential, nonce: 'server' })
   server.step(Buffer.from('n,,n=ada,r=client'))
-  const withoutProof = 'c=biws,r=clientclientserver'
+  const withoutProof = `c=biws,r=${nonce}`
   const signed = `n=ada,r=client,r=clientserver,s=${salt.toString('base64')},i=4096,${withoutProof}`
   const clientKey = keyedHashOf('SCRAM-SHA-256', pbkdf2Sync('pencil', salt, 4096, 32, 'sha256'), 'Client Key')
   const proof = xor(clientKey, keyedHashOf('SCRAM-SHA-256', credential.storedKey, signed))
-  expect(server.step(Buffer.from(`${withoutProof},p=${proof.toString('base64')}`))).toMatchObject({
-    kind: 'accepted',
-    user: 'ada',
-  })
+  expect(server.step(Buffer.from(`${withoutProof},p=${proof.toString('base64')}`))).toMatchObject(outcome)
 })
 
 test('rejects an authorization ID that differs from the user', () => {
@@ -122,6 +122,13 @@ test.each([
   const client = new ScramClient('SCRAM-SHA-256', { name: 'ada', password: 'pencil' }, { nonce: 'client' })
   await expect(client.final(Buffer.from(text))).rejects.toThrow(problem)
   expect(() => client.verify(Buffer.from('v=AAAA'))).toThrow(ScramError)
+})
+
+test('the client rejects a server that does not know the password', async () => {
+  const client = new ScramClient('SCRAM-SHA-256', { name: 'ada', password: 'pencil' }, { nonce: 'client' })
+  await client.final(Buffer.from('r=clientserver,s=AAAA,i=4096'))
+  const serverFinal = Buffer.from(`v=${Buffer.alloc(32).toString('base64')}`)
+  expect(() => client.verify(serverFinal)).toThrow('invalid SCRAM server signature')
 })
 
 test('parses or rejects arbitrary messages', async () => {

@@ -16,3 +16,24 @@ test('waits for the journal of every log directory, also if the log has left thi
   expect(advance('it is moving the log')).toBe('it is moving the log')
   expect(advance()).toContain('journal')
 })
+
+test('waits for the tombstone, the compaction and the removal of the replaced segments', () => {
+  const cleaner = { isCompacted: true, cleanedEndOffset: 9, problem: null, request: jest.fn() }
+  const log = { cleaner, logStartOffset: 0, highWatermark: 9, lastStableOffset: 10, config: { minCompactionLagMs: 0 } }
+  const files = ['00000000000000000000.log', '00000000000000000000.log.deleted']
+  const compactions = new RequestedCompactions({
+    fs: { list: () => files },
+    removals: { hurry: () => {} },
+    find: () => ({ log, store: { directory: { state: 'online' } } }),
+    startCleaner: () => true,
+  } as unknown as RequestedCompactionsDependencies)
+  const advance = () => compactions.advance({ topic: 'users', partition: 0 }, 10)
+  expect(advance()).toBe('it has not replicated the tombstone')
+  log.highWatermark = 10
+  expect(advance()).toBe('it is compacting')
+  expect(cleaner.request).toHaveBeenCalledWith(10)
+  cleaner.cleanedEndOffset = 10
+  expect(advance()).toBe('it is removing the replaced segments')
+  files.pop()
+  expect(advance()).toBeNull()
+})

@@ -59,11 +59,12 @@ async function startController(
   clusterId = 'cluster',
   allowed: AllowedServices = 'controller',
   nodeId = controllerId,
+  proven: NodeId | null = null,
 ): Promise<{ service: FakeController; port: number; stop(): Promise<void> }> {
   const service = new FakeController()
   const adapter = new ControllerServiceAdapter({ clusterId, nodeId }, { service, logger: silentLogger })
   const listener = await listenOnLoopback(
-    { allowed },
+    { allowed, proven },
     new GrpcEndpoint({ providers: [adapter] }, { scheduler: systemScheduler }),
   )
   running.push(listener)
@@ -209,6 +210,18 @@ test("a different node at the controller's address rejects requests and sessions
     channel.openSession({ brokerId: ownId, brokerEpoch: 1 }, resolve)
   })
   expect([service.requests, service.sessions]).toEqual([[], []])
+})
+
+test.each([
+  [ownId, 1],
+  [otherId, 0],
+])('a broker must claim the node ID that it authenticated with (%i)', async (proven, requestCount) => {
+  const { service, port } = await startController('cluster', 'controller', controllerId, proven)
+  service.reply = () => Promise.resolve({ kind: 'answered', body: heartbeatResponse })
+  const channel = makeChannel([[controllerId, port]])
+  channel.setLeader(controllerId, EPOCH)
+  await channel.request(heartbeat, 5_000)
+  expect(service.requests).toHaveLength(requestCount)
 })
 
 test('the controller of this process is called directly', async () => {

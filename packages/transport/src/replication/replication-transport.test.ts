@@ -54,6 +54,7 @@ afterEach(async () => {
 async function startLeader(
   allowed: AllowedServices = 'replication',
   clusterId = 'cluster',
+  proven: NodeId | null = null,
 ): Promise<{ port: number; accepted: Accepted[] }> {
   const leader = new GrpcReplicationTransport({ clusterId, nodeId: leaderId }, deps)
   const accepted: Accepted[] = []
@@ -71,7 +72,7 @@ async function startLeader(
     }
   })
   const listener = await listenOnLoopback(
-    { allowed },
+    { allowed, proven },
     new GrpcEndpoint({ providers: [leader] }, { scheduler: systemScheduler }),
   )
   listeners.push(listener)
@@ -252,9 +253,19 @@ test.each([
 ])('a follower that expects %s is rejected', async (_case, greeting, reason) => {
   const { port, accepted } = await startLeader()
   const follower = openStream(port, greeting)
-  await until(() => follower.closed.length === 1)
-  expect(follower.closed[0]).toContain(reason)
+  await until(() => follower.closed.length + accepted.length > 0)
   expect(accepted).toEqual([])
+  expect(follower.closed).toEqual([expect.stringContaining(reason)])
+})
+
+test('a follower must claim the node ID that it authenticated with', async () => {
+  const { port, accepted } = await startLeader('replication', 'cluster', hello.followerId)
+  const other = openStream(port, { ...hello, followerId: 3 as NodeId })
+  await until(() => other.closed.length + accepted.length > 0)
+  expect(other.closed).toEqual([expect.stringContaining('authenticated with a different node ID')])
+  openStream(port)
+  await until(() => accepted.length > 0)
+  expect(accepted.map((follower) => follower.hello.followerId)).toEqual([hello.followerId])
 })
 
 test('a cluster id may be any text', async () => {
