@@ -6,8 +6,11 @@ import { runTests } from './run-tests.ts'
 
 const USAGE = `npm run mutants -- [TEXT…] [--sample N] [--shard I/N] [--verbose]
     Checks that each mutant's test passes without the mutant and fails with it.
-    TEXT: only mutants whose name or source file contains it; --sample: only N of them, evenly spaced;
+    TEXT: only mutants whose name or source file contains it; --sample: only N with quick tests, evenly spaced;
     --shard: only part I of N equal parts; --verbose: show how each test fails.`
+
+/** Tests that start a cluster or a node, or that `npm test` leaves out. */
+const SLOW_TEST = /^test-cluster\/|\/integration\/|^packages\/kavka\/|\.long\.test\.ts$/
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -23,7 +26,8 @@ if (values.help === true) console.log(USAGE)
 else process.exitCode = check(select()) ? 0 : 1
 
 function select(): Mutant[] {
-  const matching = mutants.filter(
+  const affordable = mutants.filter(({ test }) => values.sample === undefined || !SLOW_TEST.test(test))
+  const matching = affordable.filter(
     ({ name, file }) => positionals.length === 0 || positionals.some((text) => `${name} ${file}`.includes(text)),
   )
   const length = Math.min(Number(values.sample ?? Infinity), matching.length)
