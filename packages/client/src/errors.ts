@@ -138,3 +138,14 @@ export function throwFirstError(outcomes: readonly Outcome[]): void {
 function textOf(cause: unknown): string {
   return cause instanceof Error ? cause.message : String(cause)
 }
+
+/** A `catch` handler for a detail that the caller can do without. Rethrows any error that is not the client's. */
+export function nullIfFailed(error: unknown): null {
+  if (error instanceof ClientError) return null
+  throw error
+}
+
+/** Like `nullIfFailed`, for a list. */
+export function noneIfFailed(error: unknown): readonly never[] {
+  return nullIfFailed(error) ?? []
+}

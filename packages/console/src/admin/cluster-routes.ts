@@ -1,5 +1,5 @@
 /** Brokers, the quorum, reassignments and connected clients. */
-import { describeCluster, describeLogDirs, listReassignments, requestQuorum } from '@kavka/client'
+import { describeCluster, describeLogDirs, listReassignments, nullIfFailed, requestQuorum } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { route } from '@kavka/http'
 import type { Route, RouteContext } from '@kavka/http'
@@ -9,7 +9,7 @@ import type { ConsoleNode } from '../console-node.ts'
 import * as contract from '../contracts/cluster.ts'
 import { getTop } from '../contracts/top.ts'
 import { changeRoutes } from './change-routes.ts'
-import { BROKER_TIMEOUT, fromEveryBroker, nullIfFailed, reportsOf } from './every-broker.ts'
+import { BROKER_TIMEOUT, fromEveryBroker, reportsOf } from './every-broker.ts'
 import { READ_TIMEOUT } from './partitions.ts'
 
 function known(value: number | undefined): number | null {

@@ -46,9 +46,3 @@ function nullIfUnavailable(error: unknown): null {
   if (isDenied || !(error instanceof ClientError)) throw error
   return null
 }
-
-/** For a detail that a page can do without. */
-export function nullIfFailed(error: unknown): null {
-  if (error instanceof ClientError) return null
-  throw error
-}

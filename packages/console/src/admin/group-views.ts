@@ -1,5 +1,5 @@
 /** Groups of every type. Lag comes from the coordinator's report, members from Kafka's describe APIs. */
-import { BrokerError, describeConfigs, requestClassicGroup, throwUnlessNone } from '@kavka/client'
+import { BrokerError, describeConfigs, nullIfFailed, requestClassicGroup, throwUnlessNone } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { TimeSlicer } from '@kavka/kernel'
 import { brokerReport, groupMembership } from '@kavka/operations'
@@ -9,7 +9,7 @@ import type { GroupDetailReport, GroupReport } from '@kavka/protocol'
 import type { ConsoleNode } from '../console-node.ts'
 import type { GroupDetail, GroupList, GroupSummary } from '../contracts/groups.ts'
 import { completenessOf } from './completeness.ts'
-import { groupsOfEveryBroker, nullIfFailed } from './every-broker.ts'
+import { groupsOfEveryBroker } from './every-broker.ts'
 import { READ_TIMEOUT } from './partitions.ts'
 
 type Membership = Pick<GroupMembership, 'assignor' | 'members'>

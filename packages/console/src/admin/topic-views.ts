@@ -1,5 +1,12 @@
 /** The topic list and the details of one topic. */
-import { BrokerError, describeLogDirs, listOffsets, OffsetTime, producersFromLeaders } from '@kavka/client'
+import {
+  BrokerError,
+  describeLogDirs,
+  listOffsets,
+  nullIfFailed,
+  OffsetTime,
+  producersFromLeaders,
+} from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { isReadOnlyCopy, tierBytes, tierOf } from '@kavka/controller'
 import type { Tier } from '@kavka/controller'
@@ -10,7 +17,7 @@ import type { ConsoleNode } from '../console-node.ts'
 import type { TopicDetail, TopicGroups, TopicList, TopicProducers, TopicSummary } from '../contracts/topics.ts'
 import type { TimelineRecorder } from '../overview/timeline-recorder.ts'
 import { completenessOf } from './completeness.ts'
-import { BROKER_TIMEOUT, fromEveryBroker, groupsOfEveryBroker, nullIfFailed, reportsOf } from './every-broker.ts'
+import { BROKER_TIMEOUT, fromEveryBroker, groupsOfEveryBroker, reportsOf } from './every-broker.ts'
 import { existingTopic, partitionsOf } from './partitions.ts'
 
 interface Placed {

@@ -1,5 +1,5 @@
 /** Reads what a file can declare from a cluster, with a few requests and only Kafka's APIs. */
-import { BrokerError, ClientError, describeConfigs, listAcls, listReassignments } from '@kavka/client'
+import { BrokerError, describeConfigs, listAcls, listReassignments, noneIfFailed } from '@kavka/client'
 import type { Acl, KafkaClient, Quota, ScramUser } from '@kavka/client'
 import { ConfigResourceType, ErrorCode, isInternalTopic, REST_PROXY_STATE_TOPIC } from '@kavka/protocol'
 
@@ -117,11 +117,6 @@ export async function readRules(client: KafkaClient): Promise<ClusterRules> {
     schemasTopic: valueOf('kavka.schema.registry.topic') ?? '_schemas',
     deadLetterPrefix: valueOf('errors.deadletterqueue.topic.name.prefix') ?? '',
   }
-}
-
-export function noneIfFailed(error: unknown): readonly never[] {
-  if (error instanceof ClientError) return []
-  throw error
 }
 
 async function readOverrides(client: KafkaClient, type: number, names: readonly string[], onDenied: OnDenied) {

@@ -1,5 +1,12 @@
 /** Reads everything that `kavka export` writes, and says what it leaves out. */
-import { ClientError, describeQuotas, listGroups, listUsers, UnsupportedVersionError } from '@kavka/client'
+import {
+  ClientError,
+  describeQuotas,
+  listGroups,
+  listUsers,
+  noneIfFailed,
+  UnsupportedVersionError,
+} from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { describeLinks, listed } from '@kavka/operations'
 import { referencedSubject } from '@kavka/schemas'
@@ -7,15 +14,7 @@ import { inBatches, path } from '../registry/registry-client.ts'
 import type { RegistryClient } from '../registry/registry-client.ts'
 import { errorMessageOf } from '../session/failures.ts'
 import { UsageError } from '../usage-error.ts'
-import {
-  configuredGroups,
-  isReservedTopic,
-  noneIfFailed,
-  readAcls,
-  readGroups,
-  readRules,
-  readTopics,
-} from './cluster-state.ts'
+import { configuredGroups, isReservedTopic, readAcls, readGroups, readRules, readTopics } from './cluster-state.ts'
 import { exportContent, exportText } from './export-content.ts'
 
 export interface Exported {

@@ -1,8 +1,8 @@
 /** Notes on declarations that can be applied, but do not work as they read. */
-import { describeUsers, listGroups, listUsers } from '@kavka/client'
+import { describeUsers, listGroups, listUsers, noneIfFailed } from '@kavka/client'
 import type { Acl, KafkaClient } from '@kavka/client'
 import type { Effect } from '@kavka/operations'
-import { noneIfFailed, OPTIONAL } from './cluster-state.ts'
+import { OPTIONAL } from './cluster-state.ts'
 import type { Declaration } from './declaration.ts'
 import { remark } from './stage.ts'
 import type { Stage } from './stage.ts'

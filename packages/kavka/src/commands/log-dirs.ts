@@ -1,4 +1,4 @@
-import { ClientError, describeLogDirs } from '@kavka/client'
+import { describeLogDirs, nullIfFailed } from '@kavka/client'
 import type { KafkaClient, LogDir } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
 
@@ -6,15 +6,10 @@ import type { TopicPartition } from '@kavka/protocol'
 const TIMEOUT = { timeoutMs: 3_000 } as const
 
 /** Returns a broker's log directories. Null if the broker did not respond or denied the request. */
-export async function logDirsOf(
+export function logDirsOf(
   client: KafkaClient,
   broker: number,
   partitions: readonly TopicPartition[] | null = null,
 ): Promise<readonly LogDir[] | null> {
-  try {
-    return await describeLogDirs(client, broker, partitions, TIMEOUT)
-  } catch (error) {
-    if (error instanceof ClientError) return null
-    throw error
-  }
+  return describeLogDirs(client, broker, partitions, TIMEOUT).catch(nullIfFailed)
 }

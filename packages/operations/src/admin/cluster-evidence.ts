@@ -2,10 +2,10 @@
 import type { KafkaClient } from '@kavka/client'
 import {
   activeController,
-  ClientError,
   describeTopicSetting,
   fencedBrokers,
   listReassignments,
+  nullIfFailed,
   UnsupportedVersionError,
 } from '@kavka/client'
 import { reportIn, reportRequest, topicPartitionName } from '@kavka/protocol'
@@ -86,9 +86,4 @@ async function evidenceFromKafkaApis(client: KafkaClient): Promise<ClusterEviden
       })),
     operation: null,
   }
-}
-
-function nullIfFailed(error: unknown): null {
-  if (error instanceof ClientError) return null
-  throw error
 }

@@ -1,5 +1,5 @@
 /** The dead-letter queue (DLQ) of a share group. */
-import { ClientError, describeConfigs, fetchCommitted } from '@kavka/client'
+import { describeConfigs, fetchCommitted, nullIfFailed } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { ConfigResourceType, redriveGroupOf, topicPartitionName } from '@kavka/protocol'
 import { progressOf } from '../changes/redrive/progress.ts'
@@ -42,9 +42,4 @@ async function countAwaiting(client: KafkaClient, topic: string, groupId: string
     count += retainedLag({ offset: Math.max(offset, groups.get(groupId) ?? 0) }, extent)!
   }
   return count
-}
-
-function nullIfFailed(error: unknown): null {
-  if (error instanceof ClientError) return null
-  throw error
 }

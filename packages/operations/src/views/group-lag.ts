@@ -1,5 +1,5 @@
 /** The members, offsets and lag of a group. Only its `report` needs more than Kafka's APIs. */
-import { BrokerError, ClientError, describeShareGroupOffsets, fetchCommitted, listGroups } from '@kavka/client'
+import { BrokerError, describeShareGroupOffsets, fetchCommitted, listGroups, nullIfFailed } from '@kavka/client'
 import type { DescribedGroup, KafkaClient } from '@kavka/client'
 import { similarNames } from '@kavka/kernel'
 import type { GroupDetailReport, TopicPartition } from '@kavka/protocol'
@@ -56,10 +56,7 @@ export async function describeGroupLag(client: KafkaClient, groupId: string): Pr
     a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1,
   )
   const extents = await logExtents(client, sorted, 5_000)
-  const report = await brokerReport(client, coordinatorId, 'group', groupId).catch((error: unknown) => {
-    if (error instanceof ClientError) return null
-    throw error
-  })
+  const report = await brokerReport(client, coordinatorId, 'group', groupId).catch(nullIfFailed)
   const ages = new Map(report?.partitions.map((one) => [keyOf(one), one.lagSeconds]))
   return {
     ...group,

@@ -1,4 +1,4 @@
-import { ClientError, describeShareGroupOffsets, fetchCommitted } from '@kavka/client'
+import { describeShareGroupOffsets, fetchCommitted, noneIfFailed } from '@kavka/client'
 import type { KafkaClient, ListedGroup } from '@kavka/client'
 import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
@@ -12,10 +12,10 @@ export async function totalLags(
   client: KafkaClient,
   groups: readonly ListedGroup[],
 ): Promise<ReadonlyMap<string, number | null>> {
-  const stored = await Promise.all(groups.map((group) => offsetsOf(client, group).catch(emptyIfFailed)))
+  const stored = await Promise.all(groups.map((group) => offsetsOf(client, group).catch(noneIfFailed)))
   const partitions = [...new Map(stored.flat().map((one) => [topicPartitionName(one), one])).values()]
   const extents = new Map(
-    partitions.length === 0 ? [] : await logExtents(client, partitions, TIMEOUT.timeoutMs).catch(emptyIfFailed),
+    partitions.length === 0 ? [] : await logExtents(client, partitions, TIMEOUT.timeoutMs).catch(noneIfFailed),
   )
   return new Map(
     groups.map(({ groupId }, index) => [
@@ -38,9 +38,4 @@ async function offsetsOf(
 
 function totalOf(lags: readonly (number | null)[]): number | null {
   return lags.length === 0 || lags.includes(null) ? null : lags.reduce<number>((sum, lag) => sum + lag!, 0)
-}
-
-function emptyIfFailed(error: unknown): readonly never[] {
-  if (error instanceof ClientError) return []
-  throw error
 }

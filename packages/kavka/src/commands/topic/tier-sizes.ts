@@ -1,5 +1,5 @@
 /** The sizes of tiered topics. They are unknown with Apache Kafka, or without Describe on the cluster. */
-import { ClientError } from '@kavka/client'
+import { nullIfFailed } from '@kavka/client'
 import type { KafkaClient, TopicView } from '@kavka/client'
 import { brokerReport, numbered } from '@kavka/operations'
 import { reportIn, reportRequest } from '@kavka/protocol'
@@ -25,9 +25,4 @@ export async function localSizes(client: KafkaClient, views: readonly TopicView[
   }
   const complete = views.filter(({ name, partitions }) => sums.get(name)?.[1] === partitions.length)
   return new Map(complete.map(({ name }) => [name, sums.get(name)![0]]))
-}
-
-function nullIfFailed(error: unknown): null {
-  if (error instanceof ClientError) return null
-  throw error
 }

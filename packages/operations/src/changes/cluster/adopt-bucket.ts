@@ -1,9 +1,8 @@
 /** Makes a new or emptied bucket the bucket of the cluster. */
-import { describeConfigs, throwUnlessNone, UnsupportedVersionError } from '@kavka/client'
+import { describeConfigs, nullIfFailed, throwUnlessNone, UnsupportedVersionError } from '@kavka/client'
 import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
 import { CHECK_BUCKET_LIMITS, chooseBucketBroker } from '../../admin/bucket-requests.ts'
 import type { Change } from '../change.ts'
-import { nullIfFailed } from './optional-evidence.ts'
 
 interface Adoption {
   readonly broker: number

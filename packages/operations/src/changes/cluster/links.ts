@@ -1,11 +1,11 @@
 /** Creates, changes, pauses, resumes and deletes cluster links. The brokers plan the cutovers themselves. */
+import { nullIfFailed } from '@kavka/client'
 import { formatBytes } from '@kavka/kernel'
 import type { AlterLinkRequest, LinkCheck, LinkResults, LinkStatus } from '@kavka/protocol'
 import { alterLink, describeLinks } from '../../admin/links.ts'
 import { counted, enumerated } from '../../diagnosis/wording.ts'
 import type { Change } from '../change.ts'
 import type { Effect, Refusal } from '../plan.ts'
-import { nullIfFailed } from './optional-evidence.ts'
 
 type Action = 'create' | 'set' | 'pause' | 'resume' | 'delete'
 type Fields = Partial<AlterLinkRequest>

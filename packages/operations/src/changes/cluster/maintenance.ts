@@ -1,5 +1,5 @@
 /** Moves brokers into and out of maintenance. */
-import { activeController, describeTopicSetting, fencedBrokers } from '@kavka/client'
+import { activeController, describeTopicSetting, fencedBrokers, nullIfFailed } from '@kavka/client'
 import type { ActiveController } from '@kavka/client'
 import { topicPartitionName } from '@kavka/protocol'
 import type { PlacementStatusReport } from '@kavka/protocol'
@@ -8,7 +8,7 @@ import { placementStatus, sendPlacementCommand } from '../../admin/placement-req
 import { counted, enumerated, numbered } from '../../diagnosis/wording.ts'
 import type { Change } from '../change.ts'
 import type { Effect, Refusal } from '../plan.ts'
-import { nullIfFailed, visiblePartitions } from './optional-evidence.ts'
+import { visiblePartitions } from './optional-evidence.ts'
 import type { NamedPartition } from './optional-evidence.ts'
 
 export interface Maintenance {

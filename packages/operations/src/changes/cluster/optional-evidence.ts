@@ -1,13 +1,7 @@
 /** Evidence that a change can do without. The controller enforces its limits, so only a preview is lost. */
-import { ClientError } from '@kavka/client'
 import type { KafkaClient, PartitionView } from '@kavka/client'
 
 export type NamedPartition = PartitionView & { readonly topic: string }
-
-export function nullIfFailed(error: unknown): null {
-  if (error instanceof ClientError) return null
-  throw error
-}
 
 /** The partitions of the topics that the principal may describe. */
 export async function visiblePartitions(client: KafkaClient): Promise<readonly NamedPartition[]> {

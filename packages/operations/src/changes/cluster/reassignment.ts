@@ -5,6 +5,7 @@ import {
   describeTopicSetting,
   fencedBrokers,
   listReassignments,
+  nullIfFailed,
   throwFirstError,
 } from '@kavka/client'
 import type { Reassignment } from '@kavka/client'
@@ -14,7 +15,6 @@ import { counted, numbered } from '../../diagnosis/wording.ts'
 import type { Change } from '../change.ts'
 import type { Effect, Refusal, Target } from '../plan.ts'
 import { chosenPartitions, existingTopics, READ_TIMEOUT, topicTarget } from '../topics/existing-topics.ts'
-import { nullIfFailed } from './optional-evidence.ts'
 
 const WRITE_TIMEOUT = { timeoutMs: 15_000 } as const
 

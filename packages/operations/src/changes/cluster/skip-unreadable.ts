@@ -1,9 +1,8 @@
 /** Gives up the records of a partition that no replica can read. */
-import { BrokerError, throwUnlessNone } from '@kavka/client'
+import { BrokerError, nullIfFailed, throwUnlessNone } from '@kavka/client'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import { clusterEvidence } from '../../admin/cluster-evidence.ts'
 import type { Change } from '../change.ts'
-import { nullIfFailed } from './optional-evidence.ts'
 
 interface Skip {
   /** Such as `orders-0`. */

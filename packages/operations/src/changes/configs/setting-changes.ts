@@ -1,8 +1,9 @@
 /** Reads settings with the values behind them, and computes the value that a change makes effective. */
+import { nullIfFailed } from '@kavka/client'
 import type { ConfigEntry, ConfigResource, KafkaClient } from '@kavka/client'
 import { ConfigResourceType } from '@kavka/protocol'
 import { READ_TIMEOUT } from '../topics/existing-topics.ts'
-import { isFailure, nullIfFailed } from '../topics/topic-batches.ts'
+import { isFailure } from '../topics/topic-batches.ts'
 
 export interface ResourceSettings extends ConfigResource {
   /** Values can have units, such as `7d`. Null removes the override. */

@@ -1,10 +1,10 @@
 /** Deletes the records of a topic before a position. */
 import {
   BrokerError,
-  ClientError,
   deleteRecords,
   describeConfigs,
   listedOffsetsAt,
+  noneIfFailed,
   positionIn,
   resolvePosition,
 } from '@kavka/client'
@@ -149,9 +149,4 @@ export function parsedPosition(text: string, nowMs: number): Position {
   if (position !== null) return position
   const forms = 'start, end, an offset (42), -10 for the last ten records, or a time (@2026-12-31T12:00Z, @-2h)'
   throw new BrokerError(ErrorCode.INVALID_REQUEST, `Invalid position '${text}': use ${forms}`)
-}
-
-function noneIfFailed(error: unknown): readonly never[] {
-  if (error instanceof ClientError) return []
-  throw error
 }

@@ -1,5 +1,5 @@
 /** Deletes topics, to the trash or for good. */
-import { BrokerError, deleteTopics } from '@kavka/client'
+import { BrokerError, deleteTopics, nullIfFailed } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { formatDuration } from '@kavka/kernel'
 import {
@@ -18,7 +18,7 @@ import type { Effect } from '../plan.ts'
 import { existingTopics, READ_TIMEOUT, topicsText } from './existing-topics.ts'
 import { countRecords, isComplete, recordsText, totalRecords, uncountedTexts } from './record-counts.ts'
 import type { PartitionCount } from './record-counts.ts'
-import { batchesOf, isFailure, limitOf, nullIfFailed, sendBatches } from './topic-batches.ts'
+import { batchesOf, isFailure, limitOf, sendBatches } from './topic-batches.ts'
 import type { BatchOptions, NamedOutcome } from './topic-batches.ts'
 import { NO_READERS, readerEffects, topicReaders } from './topic-readers.ts'
 import type { TopicReaders } from './topic-readers.ts'

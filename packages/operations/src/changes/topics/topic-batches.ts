@@ -88,11 +88,6 @@ export function isFailure({ errorCode }: Outcome): boolean {
   return errorCode !== ErrorCode.NONE
 }
 
-export function nullIfFailed(error: unknown): null {
-  if (error instanceof ClientError) return null
-  throw error
-}
-
 function reasonOf({ errorCode, errorMessage }: Outcome): string {
   return sentence(new BrokerError(errorCode, errorMessage).message)
 }

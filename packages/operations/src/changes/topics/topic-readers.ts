@@ -1,5 +1,5 @@
 /** The groups that a change of topics affects. */
-import { ClientError } from '@kavka/client'
+import { nullIfFailed } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
 import { groupReports } from '../../admin/broker-report.ts'
@@ -27,12 +27,7 @@ export const NO_READERS: TopicReaders = { readers: [], unknown: [] }
 export async function topicReaders(client: KafkaClient, topics: readonly string[]): Promise<TopicReaders> {
   const { brokers } = await client.refresh([])
   const reports = await Promise.all(
-    brokers.map(({ nodeId }) =>
-      groupReports(client, nodeId, 'totals').catch((error: unknown) => {
-        if (error instanceof ClientError) return null
-        throw error
-      }),
-    ),
+    brokers.map(({ nodeId }) => groupReports(client, nodeId, 'totals').catch(nullIfFailed)),
   )
   const wanted = new Set(topics)
   const readers = reports

@@ -1,11 +1,11 @@
 /** The erased records that groups have not read. */
+import { nullIfFailed } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { offsetsBetween } from '@kavka/protocol'
 import type { OffsetGap, TopicPartition } from '@kavka/protocol'
 import { counted } from '../../diagnosis/wording.ts'
 import type { Effect } from '../plan.ts'
 import { storedOffsets } from './stored-offsets.ts'
-import { nullIfFailed } from './topic-batches.ts'
 import { topicReaders } from './topic-readers.ts'
 import type { TopicReaders } from './topic-readers.ts'
 

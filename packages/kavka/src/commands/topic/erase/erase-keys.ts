@@ -1,6 +1,6 @@
 /** Writes a tombstone to each partition that holds a value of the keys. */
 import { isUtf8 } from 'node:buffer'
-import { ClientError, describeConfigs, throwUnlessNone } from '@kavka/client'
+import { describeConfigs, nullIfFailed, throwUnlessNone } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import {
   backupStatus,
@@ -255,9 +255,4 @@ async function writeTombstones(
   )
   throwUnlessNone(resultOf(response).errorCode, resultOf(response).errorMessage)
   return resultOf(response).baseOffset
-}
-
-function nullIfFailed(error: unknown): null {
-  if (error instanceof ClientError) return null
-  throw error
 }
