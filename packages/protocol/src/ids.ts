@@ -50,3 +50,8 @@ export interface TopicPartition {
 export function topicPartitionName(topicPartition: TopicPartition): string {
   return `${topicPartition.topic}-${topicPartition.partition}`
 }
+
+/** Orders by topic, then by partition number. */
+export function comparePartitions(a: TopicPartition, b: TopicPartition): number {
+  return a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1
+}

@@ -1,5 +1,13 @@
 /** Encodes and decodes the Kafka wire protocol. This package performs no I/O. */
-export { DEBUGGING_REPLICA_ID, leaderEpoch, nodeId, offset, topicPartitionName, ZERO_UUID } from './ids.ts'
+export {
+  comparePartitions,
+  DEBUGGING_REPLICA_ID,
+  leaderEpoch,
+  nodeId,
+  offset,
+  topicPartitionName,
+  ZERO_UUID,
+} from './ids.ts'
 export type { BrokerEpoch, LeaderEpoch, NodeId, Offset, PartitionEpoch, TopicPartition, Uuid } from './ids.ts'
 export { DecodeError, EncodeError } from './wire/errors.ts'
 export { Reader, READER_ELEMENTS_MAX } from './wire/reader.ts'

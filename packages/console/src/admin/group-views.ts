@@ -4,7 +4,13 @@ import type { KafkaClient } from '@kavka/client'
 import { TimeSlicer } from '@kavka/kernel'
 import { brokerReport, groupMembership } from '@kavka/operations'
 import type { GroupMembership } from '@kavka/operations'
-import { ConfigResourceType, ErrorCode, GROUP_METADATA_TOPIC, topicPartitionName } from '@kavka/protocol'
+import {
+  comparePartitions,
+  ConfigResourceType,
+  ErrorCode,
+  GROUP_METADATA_TOPIC,
+  topicPartitionName,
+} from '@kavka/protocol'
 import type { GroupDetailReport, GroupReport } from '@kavka/protocol'
 import type { ConsoleNode } from '../console-node.ts'
 import type { GroupDetail, GroupList, GroupSummary } from '../contracts/groups.ts'
@@ -102,9 +108,7 @@ export async function describeGroup(
       partitions.set(name, { ...(partitions.get(name) ?? { ...one, ...uncommitted }), memberId })
     }
   }
-  const sorted = [...partitions.values()].toSorted((a, b) =>
-    a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1,
-  )
+  const sorted = [...partitions.values()].toSorted(comparePartitions)
   return {
     ...summaryOf(report),
     topics: [...new Set(sorted.map(({ topic }) => topic))],

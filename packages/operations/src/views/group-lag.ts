@@ -3,7 +3,7 @@ import { BrokerError, describeShareGroupOffsets, fetchCommitted, listGroups, nul
 import type { DescribedGroup, KafkaClient } from '@kavka/client'
 import { similarNames } from '@kavka/kernel'
 import type { GroupDetailReport, TopicPartition } from '@kavka/protocol'
-import { ErrorCode, topicPartitionName as keyOf } from '@kavka/protocol'
+import { comparePartitions, ErrorCode, topicPartitionName as keyOf } from '@kavka/protocol'
 import { brokerReport } from '../admin/broker-report.ts'
 import { deadLetterQueueOf } from './dead-letter-queue.ts'
 import type { DeadLetterQueue } from './dead-letter-queue.ts'
@@ -52,9 +52,7 @@ export async function describeGroupLag(client: KafkaClient, groupId: string): Pr
     ),
   ]
   const partitions = new Map(read.map(({ topic, partition }) => [keyOf({ topic, partition }), { topic, partition }]))
-  const sorted = [...partitions.values()].toSorted((a, b) =>
-    a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1,
-  )
+  const sorted = [...partitions.values()].toSorted(comparePartitions)
   const extents = await logExtents(client, sorted, 5_000)
   const report = await brokerReport(client, coordinatorId, 'group', groupId).catch(nullIfFailed)
   const ages = new Map(report?.partitions.map((one) => [keyOf(one), one.lagSeconds]))

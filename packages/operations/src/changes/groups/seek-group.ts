@@ -9,14 +9,14 @@ import {
   resolvePosition,
 } from '@kavka/client'
 import type { KafkaClient, Position, ResolvedPosition } from '@kavka/client'
-import { ErrorCode, offsetsBetween, topicPartitionName } from '@kavka/protocol'
+import { comparePartitions, ErrorCode, offsetsBetween, topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { counted, enumerated } from '../../diagnosis/wording.ts'
 import type { Change } from '../change.ts'
 import type { Effect, Refusal, Target } from '../plan.ts'
 import { parsedPosition } from '../topics/delete-records.ts'
 import { chosenPartitions, existingTopics, READ_TIMEOUT, topicTarget } from '../topics/existing-topics.ts'
-import { byPartition, storedOffsets } from '../topics/stored-offsets.ts'
+import { storedOffsets } from '../topics/stored-offsets.ts'
 import { absentRefusal, groupState, groupTarget, membersRefusal } from './group-state.ts'
 import type { GroupState } from './group-state.ts'
 import { nextRecordOffset } from './next-record.ts'
@@ -91,7 +91,7 @@ export const seekGroupChange: Change<Seek, SeekEvidence, Steps, readonly OffsetM
       topics.length > 0 ? topics : [...new Set(stored.map(({ topic }) => topic))],
     )
     const partitions = selected(
-      topics.length > 0 ? chosenPartitions(views).toSorted(byPartition) : stored,
+      topics.length > 0 ? chosenPartitions(views).toSorted(comparePartitions) : stored,
       input.partitions,
     )
     const resolved = await resolvePosition(partitions, position, (time) =>

@@ -1,6 +1,7 @@
 /** Reads the offsets of a group of any type. */
 import { describeShareGroupOffsets, fetchCommitted } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
+import { comparePartitions } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 
 /** A committed offset, or the start offset of a share group. */
@@ -23,9 +24,5 @@ export async function storedOffsets(
             startOffset === null ? [] : [{ topic, partition, offset: startOffset, metadata: '' }],
         )
       : await fetchCommitted(client, id, null, { requireStable })
-  return offsets.toSorted(byPartition)
-}
-
-export function byPartition(a: TopicPartition, b: TopicPartition): number {
-  return a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1
+  return offsets.toSorted(comparePartitions)
 }

@@ -2,7 +2,7 @@
 import { describeConsumerGroup, fetchCommitted, listOffsets, OffsetTime } from '@kavka/client'
 import type { CommittedOffset, DescribedGroup, ListedOffset } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
-import { offsetsBetween } from '@kavka/protocol'
+import { comparePartitions, offsetsBetween } from '@kavka/protocol'
 import { column, widthOf } from '../../text/columns.ts'
 import { announceState, inNameOrder } from './group-state.ts'
 import type { Context } from './context.ts'
@@ -84,22 +84,20 @@ async function describePartitions(
     { timeoutMs, withGaps: true },
   )
   const ends = new Map(answers.map(({ item, value }) => [keyOf(item), value]))
-  return partitions
-    .toSorted((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
-    .map((one) => {
-      const found = committed.get(keyOf(one))
-      const end = ends.get(keyOf(one)) ?? null
-      return {
-        ...reader,
-        group,
-        topic: one.topic,
-        partition: String(one.partition),
-        leaderEpoch: found === undefined || found.leaderEpoch < 0 ? MISSING : String(found.leaderEpoch),
-        offset: String(found?.offset ?? MISSING),
-        end: String(end?.offset ?? MISSING),
-        lag: found === undefined || end === null ? MISSING : String(toolLagOf(found.offset, end)),
-      }
-    })
+  return partitions.toSorted(comparePartitions).map((one) => {
+    const found = committed.get(keyOf(one))
+    const end = ends.get(keyOf(one)) ?? null
+    return {
+      ...reader,
+      group,
+      topic: one.topic,
+      partition: String(one.partition),
+      leaderEpoch: found === undefined || found.leaderEpoch < 0 ? MISSING : String(found.leaderEpoch),
+      offset: String(found?.offset ?? MISSING),
+      end: String(end?.offset ?? MISSING),
+      lag: found === undefined || end === null ? MISSING : String(toolLagOf(found.offset, end)),
+    }
+  })
 }
 
 /** As in Kafka's tools, the lag is negative for a committed offset beyond the end. */

@@ -1,3 +1,4 @@
+import { comparePartitions } from '@kavka/protocol'
 export interface PartitionName {
   readonly topic: string
   readonly partition: number
@@ -13,7 +14,7 @@ export function partitionName({ topic, partition }: PartitionName): string {
 
 /** Sorts by topic, then by partition number. */
 export function inOrder<Item extends PartitionName>(partitions: readonly Item[]): Item[] {
-  return partitions.toSorted((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
+  return partitions.toSorted(comparePartitions)
 }
 
 /** Formats an assignment in the tool's file format. */

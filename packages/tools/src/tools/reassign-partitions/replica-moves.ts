@@ -1,6 +1,6 @@
 import { BrokerError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { ErrorCode } from '@kavka/protocol'
+import { comparePartitions, ErrorCode } from '@kavka/protocol'
 import { Exit } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 import type { ReplicaDirectory } from './assignment-file.ts'
@@ -101,7 +101,5 @@ function replicaName({ topic, partition, broker }: ReplicaDirectory): string {
 }
 
 function inBrokerOrder(moves: readonly ReplicaDirectory[]): ReplicaDirectory[] {
-  return moves.toSorted(
-    (a, b) => a.broker - b.broker || (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1),
-  )
+  return moves.toSorted((a, b) => a.broker - b.broker || comparePartitions(a, b))
 }

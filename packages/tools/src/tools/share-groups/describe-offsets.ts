@@ -1,6 +1,7 @@
 /** `--describe --offsets`: prints the start offset and lag of each partition. */
 import { describeShareGroup, describeShareGroupOffsets } from '@kavka/client'
 import type { ShareGroupOffset } from '@kavka/client'
+import { comparePartitions } from '@kavka/protocol'
 import { column, widthOf } from '../../text/columns.ts'
 import { groupIdsOf } from './list-groups.ts'
 import type { Context } from './context.ts'
@@ -32,9 +33,7 @@ function print(groupId: string, offsets: readonly ShareGroupOffset[], { options,
   const line = (values: readonly string[], lag: string): void =>
     terminal.out(`\n${[...values.map((value, index) => column(value, widths[index]!)), lag].join(' ')}`)
   line(['GROUP', 'TOPIC', 'PARTITION', ...(options.has('verbose') ? ['LEADER-EPOCH'] : []), 'START-OFFSET'], 'LAG')
-  const sorted = offsets.toSorted((one, other) =>
-    one.topic === other.topic ? one.partition - other.partition : one.topic < other.topic ? -1 : 1,
-  )
+  const sorted = offsets.toSorted(comparePartitions)
   for (const { topic, partition, leaderEpoch, startOffset, lag } of sorted) {
     line(
       [
