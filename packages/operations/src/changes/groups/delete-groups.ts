@@ -6,9 +6,9 @@ import { counted, enumerated } from '../../diagnosis/wording.ts'
 import type { Change } from '../change.ts'
 import type { Effect, Refusal } from '../plan.ts'
 import { READ_TIMEOUT } from '../topics/existing-topics.ts'
-import { storedOffsets } from '../topics/stored-offsets.ts'
+import { storedOffsets } from '../../views/stored-offsets.ts'
 import { absentRefusal, groupState, groupTarget, membersRefusal } from './group-state.ts'
-import type { StoredOffset } from '../topics/stored-offsets.ts'
+import type { StoredOffset } from '../../views/stored-offsets.ts'
 import type { GroupState } from './group-state.ts'
 
 export interface GroupToDelete {
