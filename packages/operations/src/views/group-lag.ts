@@ -1,5 +1,5 @@
 /** The members, offsets and lag of a group. Only its `report` needs more than Kafka's APIs. */
-import { BrokerError, describeShareGroupOffsets, fetchCommitted, listGroups, nullIfFailed } from '@kavka/client'
+import { BrokerError, listGroups, nullIfFailed } from '@kavka/client'
 import type { DescribedGroup, KafkaClient } from '@kavka/client'
 import { similarNames } from '@kavka/kernel'
 import type { GroupDetailReport, TopicPartition } from '@kavka/protocol'
@@ -10,6 +10,7 @@ import type { DeadLetterQueue } from './dead-letter-queue.ts'
 import { groupMembership } from './group-membership.ts'
 import type { GroupMembership } from './group-membership.ts'
 import { logExtents, retainedLag } from './log-extents.ts'
+import { storedOffsets } from './stored-offsets.ts'
 
 /**
  * A partition of a topic that the group uses. The group uses a topic if it subscribes to the topic, is assigned the
@@ -35,7 +36,7 @@ export interface GroupLag extends GroupMembership, Pick<DescribedGroup, 'groupId
 
 export async function describeGroupLag(client: KafkaClient, groupId: string): Promise<GroupLag> {
   const group = await membershipOfAnyType(client, groupId)
-  const stored = await offsetsOf(client, groupId, group.type)
+  const stored = await storedOffsets(client, groupId, group.type)
   const coordinatorId = await client.coordinatorOf({ type: 'group', key: groupId })
   const offsets = new Map(stored.map((one) => [keyOf(one), one]))
   const assigned = group.members.flatMap((member) => member.assignment.map((one) => ({ ...one, member })))
@@ -96,17 +97,4 @@ async function membershipOfAnyType(client: KafkaClient, groupId: string): Promis
   )
   const hint = near.length > 0 ? `. Did you mean ${near.join(' or ')}?` : ''
   throw new BrokerError(ErrorCode.GROUP_ID_NOT_FOUND, `group ${groupId} does not exist${hint}`)
-}
-
-/** A share group has start offsets, and its broker reports the lag without the acknowledged records. */
-async function offsetsOf(
-  client: KafkaClient,
-  groupId: string,
-  type: GroupMembership['type'],
-): Promise<readonly (TopicPartition & { readonly offset: number; readonly lag?: number | null })[]> {
-  if (type !== 'share') return fetchCommitted(client, groupId, null)
-  const offsets = await describeShareGroupOffsets(client, groupId, { isComplete: true })
-  return offsets.flatMap(({ topic, partition, startOffset, lag }) =>
-    startOffset === null ? [] : { topic, partition, offset: startOffset, lag },
-  )
 }

@@ -1,8 +1,8 @@
-import { describeShareGroupOffsets, fetchCommitted, noneIfFailed } from '@kavka/client'
+import { noneIfFailed } from '@kavka/client'
 import type { KafkaClient, ListedGroup } from '@kavka/client'
 import { topicPartitionName } from '@kavka/protocol'
-import type { TopicPartition } from '@kavka/protocol'
 import { logExtents, retainedLag } from './log-extents.ts'
+import { storedOffsets } from './stored-offsets.ts'
 
 /** Lag is a detail of the group list, which must not wait for an offline partition. */
 const TIMEOUT = { timeoutMs: 3_000 } as const
@@ -12,7 +12,11 @@ export async function totalLags(
   client: KafkaClient,
   groups: readonly ListedGroup[],
 ): Promise<ReadonlyMap<string, number | null>> {
-  const stored = await Promise.all(groups.map((group) => offsetsOf(client, group).catch(noneIfFailed)))
+  const stored = await Promise.all(
+    groups.map(({ groupId, type }) =>
+      storedOffsets(client, groupId, type, { ...TIMEOUT, isComplete: false }).catch(noneIfFailed),
+    ),
+  )
   const partitions = [...new Map(stored.flat().map((one) => [topicPartitionName(one), one])).values()]
   const extents = new Map(
     partitions.length === 0 ? [] : await logExtents(client, partitions, TIMEOUT.timeoutMs).catch(noneIfFailed),
@@ -22,17 +26,6 @@ export async function totalLags(
       groupId,
       totalOf(stored[index]!.map((one) => retainedLag(one, extents.get(topicPartitionName(one))))),
     ]),
-  )
-}
-
-async function offsetsOf(
-  client: KafkaClient,
-  { groupId, type }: ListedGroup,
-): Promise<readonly (TopicPartition & { readonly offset: number; readonly lag?: number | null })[]> {
-  if (type.toLowerCase() !== 'share') return fetchCommitted(client, groupId, null, TIMEOUT)
-  const offsets = await describeShareGroupOffsets(client, groupId, TIMEOUT)
-  return offsets.flatMap(({ topic, partition, startOffset, lag }) =>
-    startOffset === null ? [] : { topic, partition, offset: startOffset, lag },
   )
 }
 

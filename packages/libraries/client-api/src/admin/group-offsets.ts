@@ -1,8 +1,6 @@
 /** Reads and changes the committed offsets of a group. */
-import { commitOffsets, OffsetTime, throwUnlessNone } from '@kavka/client'
+import { commitOffsets, fetchCommitted, OffsetTime } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { ErrorCode, errorCodesIn } from '@kavka/protocol'
-import type { TopicPartition } from '@kavka/protocol'
 import { invalid } from '../base/arguments.ts'
 import { checkObject } from '../base/options.ts'
 import type { Admin } from '../types/admin.ts'
@@ -12,9 +10,6 @@ import { partitionsOf } from './metadata.ts'
 import { committedOffsetsAt, positionsOf } from './topic-offsets.ts'
 import type { PartitionPosition } from './topic-offsets.ts'
 
-/** The last version with a single group. */
-const FETCH_VERSION_MAX = 7
-
 export async function fetchOffsets(
   client: KafkaClient,
   options: Parameters<Admin['fetchOffsets']>[0],
@@ -22,7 +17,9 @@ export async function fetchOffsets(
   checkObject('fetchOffsets', options)
   const groupId = textOf('groupId', options.groupId)
   const names = listOf('topics', options.topics ?? [], textOf)
-  const stored = await storedOffsets(client, groupId, names.length === 0 ? null : await partitionsOf(client, names))
+  const wanted = names.length === 0 ? null : await partitionsOf(client, names)
+  // kafkajs commits the offsets -1 and -2 in a reset.
+  const stored = await fetchCommitted(client, groupId, wanted, { requireStable: false, includesUnset: true })
   const offsets = options.resolveOffsets ? await resolved(client, stored) : stored
   // The result must be where the group starts, so the resolved offsets are committed.
   const changed = offsets.filter((one, index) => one !== stored[index])
@@ -59,31 +56,6 @@ export async function resetOffsets(client: KafkaClient, options: Parameters<Admi
   const partitions = await partitionsOf(client, [textOf('topic', options.topic)])
   const positions = partitions.map((partition) => ({ ...partition, offset }))
   await commitForEmptyGroup(client, groupId, await resolved(client, positions))
-}
-
-/** Unlike the core's `fetchCommitted`, this keeps the offsets -1 and -2, which kafkajs commits in a reset. */
-async function storedOffsets(client: KafkaClient, groupId: string, partitions: readonly TopicPartition[] | null) {
-  const topics =
-    partitions &&
-    Array.from(
-      Map.groupBy(partitions, ({ topic }) => topic),
-      ([name, ofTopic]) => ({ name, partitionIndexes: ofTopic.map(({ partition }) => partition) }),
-    )
-  const response = await client.toCoordinator(
-    { type: 'group', key: groupId },
-    'OffsetFetch',
-    { groupId, topics },
-    { versionMax: FETCH_VERSION_MAX },
-  )
-  throwUnlessNone(errorCodesIn(response)[0] ?? ErrorCode.NONE)
-  return response.topics.flatMap(({ name, partitions: found }) =>
-    found.map(({ partitionIndex, committedOffset, metadata }) => ({
-      topic: name,
-      partition: partitionIndex,
-      offset: committedOffset,
-      metadata: metadata ?? '',
-    })),
-  )
 }
 
 /** Replaces -1 and -2 with real offsets. Consumers treat a negative committed offset as none. */

@@ -64,7 +64,7 @@ export const deleteGroupsChange: Change<
 async function describe(client: KafkaClient, name: string, isShown: boolean): Promise<GroupToDelete> {
   try {
     const state = await groupState(client, name)
-    const offsets = await storedOffsets(client, name, state.type, false)
+    const offsets = await storedOffsets(client, name, state.type, { requireStable: false })
     return { name, state, offsets, lag: isShown ? await lagOf(client, offsets) : null }
   } catch (error) {
     if (error instanceof BrokerError) return { name, state: null, offsets: [], lag: null }

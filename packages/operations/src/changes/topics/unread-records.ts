@@ -24,8 +24,8 @@ export async function readersWithOffsets(client: KafkaClient, topics: readonly s
     Array.from(
       Map.groupBy(readers, ({ group }) => group),
       async ([group, some]) => {
-        const type = isShareGroup(some[0]!.type) ? 'share' : 'consumer'
-        return [group, await storedOffsets(client, group, type, false).catch(nullIfFailed)] as const
+        const stored = storedOffsets(client, group, some[0]!.type, { requireStable: false })
+        return [group, await stored.catch(nullIfFailed)] as const
       },
     ),
   )
