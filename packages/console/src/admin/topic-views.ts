@@ -1,16 +1,9 @@
 /** The topic list and the details of one topic. */
-import {
-  BrokerError,
-  describeLogDirs,
-  listOffsets,
-  nullIfFailed,
-  OffsetTime,
-  producersFromLeaders,
-} from '@kavka/client'
+import { BrokerError, describeLogDirs, nullIfFailed, producersFromLeaders } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { isReadOnlyCopy, tierBytes, tierOf } from '@kavka/controller'
 import type { Tier } from '@kavka/controller'
-import { missingReplicas } from '@kavka/operations'
+import { logBounds, missingReplicas } from '@kavka/operations'
 import { ErrorCode, GROUP_METADATA_TOPIC } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import type { ConsoleNode } from '../console-node.ts'
@@ -99,40 +92,24 @@ export async function describeTopic(
     replicas: [...replicas],
     isr: [...isr],
   }))
-  const offsets = (time: number) =>
-    listOffsets(
-      kafka,
-      partitions.map(({ partition }) => ({ topic, partition, time })),
-      { ...BROKER_TIMEOUT, isOnce: true },
-    )
-  const [
-    {
-      topics: [summary],
-      unresponsiveBrokers,
-    },
-    starts,
-    ends,
-    sizes,
-  ] = await Promise.all([
+  const wanted = partitions.map(({ partition }) => ({ topic, partition }))
+  const [{ topics, unresponsiveBrokers }, bounds, sizes] = await Promise.all([
     summarize(node, kafka, recorder, [{ name: topic, partitions }]),
-    offsets(OffsetTime.EARLIEST),
-    offsets(OffsetTime.LATEST),
-    replicaSizes(
-      kafka,
-      partitions.map(({ partition }) => ({ topic, partition })),
-    ),
+    logBounds(kafka, wanted, { ...BROKER_TIMEOUT, isOnce: true }),
+    replicaSizes(kafka, wanted),
   ])
+  const summary = topics[0]!
   const tier = tierOfTopic(node, topic)
   const partitionDetails = partitions.map((one, index) => ({
     ...one,
-    startOffset: starts[index]!.value?.offset ?? null,
-    endOffset: ends[index]!.value?.offset ?? null,
+    startOffset: bounds[index]!.start,
+    endOffset: bounds[index]!.end,
     sizeBytes: sizes.get(`${one.leader} ${one.partition}`) ?? null,
     ...(tier && {
-      remoteBytes: summary!.remoteBytes == null ? null : (tier.partitions.get(one.partition)?.sizeBytes ?? 0),
+      remoteBytes: summary.remoteBytes == null ? null : (tier.partitions.get(one.partition)?.sizeBytes ?? 0),
     }),
   }))
-  return { ...summary!, partitionDetails, unresponsiveBrokers }
+  return { ...summary, partitionDetails, unresponsiveBrokers }
 }
 
 function tierOfTopic(node: ConsoleNode, name: string): Tier | null {

@@ -10,22 +10,34 @@ export interface LogExtent {
   readonly gaps: readonly OffsetGap[] | undefined
 }
 
+/** The log start and end offset of each partition, in order. Each is null if the leader did not return it. */
+export async function logBounds(
+  client: KafkaClient,
+  partitions: readonly TopicPartition[],
+  { withGaps = false, ...call }: { readonly timeoutMs: number; readonly isOnce?: boolean; readonly withGaps?: boolean },
+) {
+  const at = (time: number) => partitions.map(({ topic, partition }) => ({ topic, partition, time }))
+  const [starts, ends] = await Promise.all([
+    listOffsets(client, at(OffsetTime.EARLIEST), call),
+    listOffsets(client, at(OffsetTime.LATEST), { ...call, withGaps }),
+  ])
+  return ends.map(({ value }, index) => ({
+    start: starts[index]!.value?.offset ?? null,
+    end: value?.offset ?? null,
+    gaps: value?.gaps,
+  }))
+}
+
 /** By partition name. A partition is missing if its leader did not respond. */
 export async function logExtents(
   client: KafkaClient,
   partitions: readonly TopicPartition[],
   timeoutMs: number,
 ): Promise<ReadonlyMap<string, LogExtent>> {
-  const at = (time: number) => partitions.map(({ topic, partition }) => ({ topic, partition, time }))
-  const [starts, ends] = await Promise.all([
-    listOffsets(client, at(OffsetTime.EARLIEST), { timeoutMs }),
-    listOffsets(client, at(OffsetTime.LATEST), { timeoutMs, withGaps: true }),
-  ])
+  const bounds = await logBounds(client, partitions, { timeoutMs, withGaps: true })
   const extents = new Map<string, LogExtent>()
-  for (const [index, { item, value }] of ends.entries()) {
-    const start = starts[index]!.value?.offset ?? 0
-    if (value != null) extents.set(topicPartitionName(item), { start, end: value.offset, gaps: value.gaps })
-  }
+  for (const [index, { start, end, gaps }] of bounds.entries())
+    if (end !== null) extents.set(topicPartitionName(partitions[index]!), { start: start ?? 0, end, gaps })
   return extents
 }
 

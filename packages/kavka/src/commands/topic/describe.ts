@@ -1,7 +1,6 @@
 import type { Command } from 'commander'
-import { listOffsets, OffsetTime } from '@kavka/client'
 import type { KafkaClient, TopicView } from '@kavka/client'
-import { counted, existingTopics, numbered } from '@kavka/operations'
+import { counted, existingTopics, logBounds, numbered } from '@kavka/operations'
 import { ConfigResourceType } from '@kavka/protocol'
 import { section, table } from '../../output/table.ts'
 import { watchableCommand } from '../../session/client-options.ts'
@@ -56,17 +55,9 @@ async function describe(client: KafkaClient, view: TopicView) {
   const changed = (await describedConfigs(client, ConfigResourceType.TOPIC, view.name)).filter(
     ({ isDefault }) => !isDefault,
   )
-  const offsetsAt = async (time: number): Promise<readonly (number | null)[]> => {
-    const results = await listOffsets(
-      client,
-      view.partitions.map(({ partition }) => ({ topic: view.name, partition, time })),
-      { timeoutMs: 5_000 },
-    )
-    return results.map(({ value }) => value?.offset ?? null)
-  }
-  const [starts, ends, sizes, tiers] = await Promise.all([
-    offsetsAt(OffsetTime.EARLIEST),
-    offsetsAt(OffsetTime.LATEST),
+  const wanted = view.partitions.map(({ partition }) => ({ topic: view.name, partition }))
+  const [bounds, sizes, tiers] = await Promise.all([
+    logBounds(client, wanted, { timeoutMs: 5_000 }),
     leaderSizes(client, view),
     remoteSizes(client, view.name),
   ])
@@ -76,8 +67,8 @@ async function describe(client: KafkaClient, view: TopicView) {
     leader: leaderId < 0 ? null : leaderId,
     replicas,
     inSync: isr,
-    start: starts[index]!,
-    end: ends[index]!,
+    start: bounds[index]!.start,
+    end: bounds[index]!.end,
     sizeBytes: sizes.get(partition) ?? null,
     ...(remote && { remoteBytes: remote[partition] ?? 0 }),
   }))
