@@ -1,13 +1,10 @@
 /** Detects log truncation after a leader change (KIP-320). */
-import { ErrorCode } from '@kavka/protocol'
+import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { BrokerError, ClientError, UnsupportedVersionError } from '../errors.ts'
 import type { AssignedPartition } from './assigned-partition.ts'
-
-interface EpochEnd {
-  readonly leaderEpoch: number
-  readonly endOffset: number
-}
+import { epochEnds } from './epoch-ends.ts'
+import type { EpochEnd } from './epoch-ends.ts'
 
 /**
  * Asks the leader where the epoch of each partition's last fetched record ends. A position beyond that offset moves
@@ -23,29 +20,22 @@ export async function validatePositions(
     one,
     seeks: one.seeks,
     query: {
-      partition: one.partition.partition,
+      ...one.partition,
       currentLeaderEpoch: client.cluster.partition(one.partition)!.leaderEpoch,
       leaderEpoch: one.fetchEpoch,
     },
   }))
-  const topics = Array.from(
-    Map.groupBy(asked, ({ one }) => one.partition.topic),
-    ([topic, ofTopic]) => ({ topic, partitions: ofTopic.map(({ query }) => query) }),
-  )
+  const queries = asked.map(({ query }) => query)
   const connection = await client.connectTo(nodeId)
   // The position stays as it is on a broker without this API.
-  const response = await connection
-    .request('OffsetForLeaderEpoch', { replicaId: -1, topics })
-    .catch((error: unknown) => {
-      if (error instanceof UnsupportedVersionError) return null
-      throw error
-    })
+  const ends = await epochEnds(connection, queries).catch((error: unknown) => {
+    if (error instanceof UnsupportedVersionError) return null
+    throw error
+  })
   let failure: Error | null = null
   for (const { one, seeks, query } of asked) {
     if (one.seeks !== seeks) continue
-    const end = response?.topics
-      .find(({ topic }) => topic === one.partition.topic)
-      ?.partitions.find(({ partition }) => partition === query.partition)
+    const end = ends?.get(topicPartitionName(query))
     if (end !== undefined && end.errorCode !== ErrorCode.NONE) failure ??= new BrokerError(end.errorCode)
     // A leader that does not know the epoch gives no evidence of truncation.
     else if (end === undefined || end.endOffset < 0 || end.endOffset >= one.fetchOffset)

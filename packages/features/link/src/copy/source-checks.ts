@@ -1,8 +1,8 @@
 /** Checks that the source still continues a partition's log, before any batch is appended. */
 import { BrokerError, offsetsAt, OffsetTime } from '@kavka/client'
+import type { EpochEnd } from '@kavka/client'
 import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import { commonEnd, epochBefore } from '../source/source-epochs.ts'
-import type { EpochEnd } from '../source/source-epochs.ts'
 import type { Source, SourceTopic } from '../source/source.ts'
 import { isRecreated } from '../source/topic-identity.ts'
 import type { LedPartition } from './led-partition.ts'

@@ -1,11 +1,10 @@
 /** Fetches the partitions that one source broker leads, with one request in flight. It ends when none is left. */
-import { throwUnlessNone, UnsupportedVersionError } from '@kavka/client'
+import { epochEnds, throwUnlessNone, UnsupportedVersionError } from '@kavka/client'
 import type { BrokerConnection } from '@kavka/client'
 import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { FetchResponse, Uuid } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
-import { epochEnds } from '../source/source-epochs.ts'
 import type { Source } from '../source/source.ts'
 import { appendFetched } from './append-fetched.ts'
 import type { CopyRate } from './copy-rate.ts'

@@ -1,6 +1,7 @@
 /** After a cutover, the source can lose copied records and reuse their offsets. Its log end offset hides that. */
 import {
   ClientError,
+  epochEnds,
   leaderSource,
   offsetsAt,
   OffsetTime,
@@ -17,7 +18,7 @@ import type { NamedPartition } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { hasBatchIn, recordsEndOf } from './range-probe.ts'
 import { compareBatch, compareNewest } from './shared-records.ts'
-import { commonEnd, epochBefore, epochEnds, hasOtherEpoch } from './source-epochs.ts'
+import { commonEnd, epochBefore, hasOtherEpoch } from './source-epochs.ts'
 
 type CutPartition = NamedPartition & { readonly cutOffset: number }
 

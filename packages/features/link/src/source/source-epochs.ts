@@ -1,16 +1,9 @@
 /** The leader epochs that the copied batches had in the source. */
-import type { BrokerConnection } from '@kavka/client'
+import type { EpochEnd } from '@kavka/client'
 import type { LinkedPartition } from '@kavka/controller'
-import { batchBaseOffset, batchLeaderEpoch, topicPartitionName } from '@kavka/protocol'
-import type { TopicPartition } from '@kavka/protocol'
+import { batchBaseOffset, batchLeaderEpoch } from '@kavka/protocol'
 
 export type SourceEpochs = LinkedPartition['sourceEpochs']
-
-export interface EpochEnd {
-  readonly errorCode: number
-  readonly leaderEpoch: number
-  readonly endOffset: number
-}
 
 /** A divergence in an older epoch is found by the comparison of batches. */
 const EPOCHS_MAX = 32
@@ -60,25 +53,5 @@ export function hasOtherEpoch(record: LinkedPartition, sourceBatch: Buffer): boo
     offset >= (record.history.reversal?.endOffset ?? 0) &&
     copiedEpoch >= 0 &&
     copiedEpoch !== batchLeaderEpoch(sourceBatch, 0)
-  )
-}
-
-/** Sends OffsetForLeaderEpoch as a consumer. The results are by partition name. */
-export async function epochEnds(
-  connection: BrokerConnection,
-  queries: readonly (TopicPartition & { readonly currentLeaderEpoch: number; readonly leaderEpoch: number })[],
-): Promise<Map<string, EpochEnd>> {
-  const topics = Array.from(
-    Map.groupBy(queries, ({ topic }) => topic),
-    ([topic, partitions]) => ({ topic, partitions }),
-  )
-  const response = await connection.request('OffsetForLeaderEpoch', (version) => ({
-    topics,
-    ...(version >= 3 ? { replicaId: -1 } : {}),
-  }))
-  return new Map(
-    response.topics.flatMap(({ topic, partitions }) =>
-      partitions.map((one) => [topicPartitionName({ topic, partition: one.partition }), one]),
-    ),
   )
 }
