@@ -1,4 +1,5 @@
 /** Resolves `--topic orders --topic payments:0,1` to partitions. A topic without a list selects all its partitions. */
+import { BrokerError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
@@ -19,6 +20,17 @@ export async function partitionsIn(
     )
   const unknownTopics = topics.filter(({ errorCode }) => errorCode !== ErrorCode.NONE).map(({ name }) => name!)
   return { partitions: [...named, ...all.toSorted((a, b) => a.partition - b.partition)], unknownTopics }
+}
+
+/** Like `partitionsIn`, but rejects if a topic is unknown. */
+export async function knownPartitionsIn(
+  client: KafkaClient,
+  topicArguments: readonly string[],
+  timeoutMs: number,
+): Promise<readonly TopicPartition[]> {
+  const { partitions, unknownTopics } = await partitionsIn(client, topicArguments, timeoutMs)
+  if (unknownTopics.length > 0) throw new BrokerError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+  return partitions
 }
 
 function somePartitions(argument: string): readonly TopicPartition[] {

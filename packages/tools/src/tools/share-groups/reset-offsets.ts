@@ -10,18 +10,11 @@ import { ErrorCode } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { inHashOrder, topicPartitionHash } from '../../text/java-hash-order.ts'
 import { Exit } from '../../tool.ts'
-import { parseDateTime } from '../consumer-groups/reset/date-time.ts'
-import {
-  checkPartitions,
-  offsetsAt,
-  offsetsInFile,
-  offsetsSince,
-  withinRange,
-} from '../consumer-groups/reset/new-offsets.ts'
+import { offsetsAt, offsetsByCommonScenario } from '../consumer-groups/reset/new-offsets.ts'
 import type { NewOffset } from '../consumer-groups/reset/new-offsets.ts'
 import { printNewOffsets } from '../consumer-groups/reset/print-new-offsets.ts'
 import { csvOf } from '../consumer-groups/reset/reset-plan.ts'
-import { partitionsIn } from '../consumer-groups/topic-arguments.ts'
+import { knownPartitionsIn } from '../consumer-groups/topic-arguments.ts'
 import type { Context } from './context.ts'
 
 export async function resetOffsets(context: Context): Promise<void> {
@@ -49,27 +42,13 @@ async function partitionsToReset(
   { client, options, timeoutMs }: Context,
   group: string,
 ): Promise<readonly TopicPartition[]> {
-  if (!options.has('topic')) return describeShareGroupOffsets(client, group, { timeoutMs })
-  const { partitions, unknownTopics } = await partitionsIn(client, options.values('topic'), timeoutMs)
-  if (unknownTopics.length > 0) throw new BrokerError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
-  return partitions
+  if (options.has('topic')) return knownPartitionsIn(client, options.values('topic'), timeoutMs)
+  return options.has('from-file') ? [] : describeShareGroupOffsets(client, group, { timeoutMs })
 }
 
 async function newOffsetsOf(context: Context, group: string): Promise<readonly NewOffset[]> {
-  const file = context.options.value('from-file')
-  if (file !== undefined) return offsetsInFile(context, group, file, true)
   const partitions = await partitionsToReset(context, group)
-  await checkPartitions(context, partitions)
-  const offset = context.options.value('to-offset')
-  if (offset !== undefined)
-    return withinRange(
-      context,
-      partitions.map((one) => ({ ...one, offset })),
-    )
-  if (context.options.has('to-current')) return currentOffsets(context, group, partitions)
-  const dateTime = context.options.value('to-datetime')
-  if (dateTime !== undefined) return offsetsSince(context, partitions, parseDateTime(dateTime))
-  return offsetsAt(context, partitions, context.options.has('to-earliest') ? OffsetTime.EARLIEST : OffsetTime.LATEST)
+  return (await offsetsByCommonScenario(context, group, partitions)) ?? currentOffsets(context, group, partitions)
 }
 
 /** A partition without a start offset is reset to its end. */

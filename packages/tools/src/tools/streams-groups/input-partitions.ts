@@ -1,8 +1,7 @@
-import { BrokerError, fetchCommitted } from '@kavka/client'
-import { ErrorCode } from '@kavka/protocol'
+import { fetchCommitted } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
 import { inHashOrder, topicPartitionHash } from '../../text/java-hash-order.ts'
-import { partitionsIn } from '../consumer-groups/topic-arguments.ts'
+import { knownPartitionsIn } from '../consumer-groups/topic-arguments.ts'
 import { describeGroup, sourceTopics } from './described-group.ts'
 import type { Context } from './context.ts'
 
@@ -20,7 +19,5 @@ export async function inputPartitions(context: Context, group: string): Promise<
     )
   }
   if (!options.has('input-topic')) return []
-  const { partitions, unknownTopics } = await partitionsIn(client, options.values('input-topic'), timeoutMs)
-  if (unknownTopics.length > 0) throw new BrokerError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
-  return inHashOrder(partitions, topicPartitionHash)
+  return inHashOrder(await knownPartitionsIn(client, options.values('input-topic'), timeoutMs), topicPartitionHash)
 }

@@ -1,14 +1,14 @@
 /** Computes the target offsets of `--reset-offsets` for the chosen scenario. */
 import { BrokerError, fetchCommitted, listOffsets, OffsetTime } from '@kavka/client'
 import { parseIsoDuration, readTextFile } from '@kavka/kernel'
-import { ErrorCode } from '@kavka/protocol'
+import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { log } from '../../../log-line.ts'
 import type { OptionSpec } from '../../../options/option-table.ts'
 import type { ParsedOptions } from '../../../options/parse-options.ts'
 import type { Context } from '../context.ts'
 import { IllegalArgument } from '../illegal-argument.ts'
-import { partitionsIn } from '../topic-arguments.ts'
+import { knownPartitionsIn } from '../topic-arguments.ts'
 import { parseDateTime } from './date-time.ts'
 import { parsePlan } from './reset-plan.ts'
 import type { resetScenarios } from './scenarios.ts'
@@ -17,8 +17,6 @@ export interface NewOffset extends TopicPartition {
   readonly offset: number
 }
 
-const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`
-
 export async function newOffsetsOf(context: Context, group: string): Promise<readonly NewOffset[]> {
   return offsetsByScenario(context, group, await partitionsToReset(context, group))
 }
@@ -26,35 +24,49 @@ export async function newOffsetsOf(context: Context, group: string): Promise<rea
 /** The context needed to request offsets from partition leaders. */
 type OffsetLookupContext = Pick<Context, 'client' | 'terminal' | 'timeoutMs'>
 
-/** The context of the reset scenarios. */
-export interface ResetContext extends OffsetLookupContext {
-  readonly options: ParsedOptions<typeof resetScenarios & { readonly group: OptionSpec<string> }>
+type Scenario = keyof typeof resetScenarios
+
+/** The context of a tool that has these reset scenarios. */
+interface ResetContext<Names extends Scenario = Scenario> extends OffsetLookupContext {
+  readonly options: ParsedOptions<Pick<typeof resetScenarios, Names> & { readonly group: OptionSpec<string> }>
 }
 
+/** Handles the scenarios that are the same for every group type. Returns null for the others. */
+export async function offsetsByCommonScenario(
+  context: ResetContext<Exclude<Scenario, 'shift-by' | 'by-duration' | 'to-current'>>,
+  group: string,
+  partitions: readonly TopicPartition[],
+): Promise<readonly NewOffset[] | null> {
+  const { options } = context
+  await checkPartitions(context, partitions)
+  const offset = options.value('to-offset')
+  if (offset !== undefined)
+    return withinRange(
+      context,
+      partitions.map((one) => ({ ...one, offset })),
+    )
+  if (options.has('to-earliest')) return offsetsAt(context, partitions, OffsetTime.EARLIEST)
+  if (options.has('to-latest')) return offsetsAt(context, partitions, OffsetTime.LATEST)
+  const dateTime = options.value('to-datetime')
+  if (dateTime !== undefined) return offsetsSince(context, partitions, parseDateTime(dateTime))
+  const file = options.value('from-file')
+  return file === undefined ? null : offsetsInFile(context, group, file, options.values('group').length === 1)
+}
+
+/** Handles every scenario of a group with committed offsets. */
 export async function offsetsByScenario(
   context: ResetContext,
   group: string,
   partitions: readonly TopicPartition[],
 ): Promise<readonly NewOffset[]> {
   const { options } = context
-  await checkPartitions(context, partitions)
-  const toOffset = options.value('to-offset')
-  if (toOffset !== undefined)
-    return withinRange(
-      context,
-      partitions.map((one) => ({ ...one, offset: toOffset })),
-    )
-  if (options.has('to-earliest')) return offsetsAt(context, partitions, OffsetTime.EARLIEST)
-  if (options.has('to-latest')) return offsetsAt(context, partitions, OffsetTime.LATEST)
+  const common = await offsetsByCommonScenario(context, group, partitions)
+  if (common !== null) return common
   const shift = options.value('shift-by')
   if (shift !== undefined) return withinRange(context, await shifted(context, group, partitions, shift))
-  const dateTime = options.value('to-datetime')
-  if (dateTime !== undefined) return offsetsSince(context, partitions, parseDateTime(dateTime))
   const duration = options.value('by-duration')
   if (duration !== undefined)
     return offsetsSince(context, partitions, context.client.scheduler.wallMs() - spanOf(duration))
-  const file = options.value('from-file')
-  if (file !== undefined) return offsetsInFile(context, group, file, options.values('group').length === 1)
   if (options.has('to-current')) return currentOffsets(context, group, partitions)
   return options.refuse(
     "Option '[reset-offsets]' requires one of the following scenarios: [[to-offset], [shift-by], [to-datetime], [by-duration], [to-earliest], " +
@@ -67,16 +79,12 @@ async function partitionsToReset(
   group: string,
 ): Promise<readonly TopicPartition[]> {
   if (options.has('all-topics')) return fetchCommitted(client, group, null, { timeoutMs })
-  if (options.has('topic')) {
-    const { partitions, unknownTopics } = await partitionsIn(client, options.values('topic'), timeoutMs)
-    if (unknownTopics.length > 0) throw new BrokerError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
-    return partitions
-  }
+  if (options.has('topic')) return knownPartitionsIn(client, options.values('topic'), timeoutMs)
   if (!options.has('from-file')) options.refuse('One of the reset scopes should be defined: --all-topics, --topic.')
   return []
 }
 
-export async function checkPartitions(
+async function checkPartitions(
   { client, timeoutMs }: OffsetLookupContext,
   partitions: readonly TopicPartition[],
 ): Promise<void> {
@@ -89,13 +97,13 @@ export async function checkPartitions(
   if (missing.length > 0)
     throw new BrokerError(
       ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-      `The partitions "${missing.map(nameOf).join(',')}" do not exist`,
+      `The partitions "${missing.map(topicPartitionName).join(',')}" do not exist`,
     )
   const offline = partitions.filter((one) => client.cluster.partition(one)!.leaderId < 0)
   if (offline.length > 0)
     throw new BrokerError(
       ErrorCode.LEADER_NOT_AVAILABLE,
-      `The partitions "${offline.map(nameOf).join(',')}" have no leader`,
+      `The partitions "${offline.map(topicPartitionName).join(',')}" have no leader`,
     )
 }
 
@@ -116,7 +124,7 @@ export async function offsetsAt(
 }
 
 /** A partition without a record at or after the time is reset to its end. */
-export async function offsetsSince(
+async function offsetsSince(
   context: OffsetLookupContext,
   partitions: readonly TopicPartition[],
   timeMs: number,
@@ -139,10 +147,10 @@ async function shifted(
 ): Promise<readonly NewOffset[]> {
   const committed = await committedByName(context, group)
   return partitions.map((one) => {
-    const current = committed.get(nameOf(one))
+    const current = committed.get(topicPartitionName(one))
     if (current === undefined)
       throw new IllegalArgument(
-        `Cannot shift offset for partition ${nameOf(one)} since there is no current committed offset`,
+        `Cannot shift offset for partition ${topicPartitionName(one)} since there is no current committed offset`,
       )
     return { ...one, offset: current + shift }
   })
@@ -155,13 +163,13 @@ async function currentOffsets(
 ): Promise<readonly NewOffset[]> {
   const committed = await committedByName(context, group)
   const known = partitions
-    .filter((one) => committed.has(nameOf(one)))
-    .map((one) => ({ ...one, offset: committed.get(nameOf(one))! }))
+    .filter((one) => committed.has(topicPartitionName(one)))
+    .map((one) => ({ ...one, offset: committed.get(topicPartitionName(one))! }))
   return [
     ...known,
     ...(await offsetsAt(
       context,
-      partitions.filter((one) => !committed.has(nameOf(one))),
+      partitions.filter((one) => !committed.has(topicPartitionName(one))),
       OffsetTime.LATEST,
     )),
   ]
@@ -171,11 +179,13 @@ async function committedByName(
   { client, timeoutMs }: ResetContext,
   group: string,
 ): Promise<ReadonlyMap<string, number>> {
-  return new Map((await fetchCommitted(client, group, null, { timeoutMs })).map((one) => [nameOf(one), one.offset]))
+  return new Map(
+    (await fetchCommitted(client, group, null, { timeoutMs })).map((one) => [topicPartitionName(one), one.offset]),
+  )
 }
 
 /** The file's group column is optional if the command names only one group. */
-export async function offsetsInFile(
+async function offsetsInFile(
   context: OffsetLookupContext,
   group: string,
   file: string,
@@ -187,10 +197,7 @@ export async function offsetsInFile(
 }
 
 /** Clamps each offset to the partition's range. */
-export async function withinRange(
-  context: OffsetLookupContext,
-  wanted: readonly NewOffset[],
-): Promise<readonly NewOffset[]> {
+async function withinRange(context: OffsetLookupContext, wanted: readonly NewOffset[]): Promise<readonly NewOffset[]> {
   const [starts, ends] = [
     await offsetsAt(context, wanted, OffsetTime.EARLIEST),
     await offsetsAt(context, wanted, OffsetTime.LATEST),
