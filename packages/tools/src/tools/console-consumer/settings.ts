@@ -1,5 +1,5 @@
 /** Validates the options of `kafka-console-consumer` and converts them to settings. */
-import { OffsetTime, readPropertiesFile } from '@kavka/client'
+import { OffsetTime } from '@kavka/client'
 import type { ClientProperties } from '@kavka/client'
 import { systemRandom } from '@kavka/kernel'
 import {
@@ -10,11 +10,11 @@ import {
   warnOfDeprecatedNames,
 } from '../../options/option-checks.ts'
 import type { ParsedOptions } from '../../options/parse-options.ts'
-import { keyValues } from '../../options/properties.ts'
 import { wholeName } from '../../text/include-list.ts'
 import { Exit } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 import type { Format } from './format.ts'
+import { givenProperties } from './given-properties.ts'
 import { readFormat } from './read-format.ts'
 import { consoleConsumerOptions } from './options.ts'
 
@@ -78,22 +78,10 @@ function checkTopicOptions(options: Options): void {
 
 function consumerProperties(options: Options): ClientProperties {
   const file = options.value('command-config') ?? options.value('consumer.config')
-  const fromFile = file === undefined ? {} : readPropertiesFile(file)
-  const given = keyValues([...options.values('command-property'), ...options.values('consumer-property')])
-  const groups = [
-    ...new Set(
-      [options.value('group'), fromFile['group.id'], given['group.id']].filter((group) => group !== undefined),
-    ),
-  ]
-  if (groups.length > 1) {
-    options.refuse(
-      "The group ids provided in different places (directly using '--group', via '--consumer-property', or via '--consumer.config') do not match. " +
-        `Detected group ids: ${groups.map((group) => `'${group}'`).join(', ')}`,
-    )
-  }
-  if (groups.length > 0 && options.has('partition'))
+  const { given, group } = givenProperties(options, file, 'consumer.config')
+  if (group !== undefined && options.has('partition'))
     options.refuse('Options group and partition cannot be specified together.')
-  const properties: Record<string, string | number | boolean> = { ...fromFile, ...given }
+  const properties: Record<string, string | number | boolean> = { ...given }
   const reset = properties['auto.offset.reset']
   if (options.has('from-beginning') && reset !== undefined && reset !== 'earliest') {
     throw new Exit(
@@ -107,8 +95,8 @@ function consumerProperties(options: Options): ClientProperties {
   if (options.has('isolation-level') || properties['isolation.level'] === undefined)
     properties['isolation.level'] = options.value('isolation-level')
   // Do not commit offsets for a generated group ID, which is never used again.
-  if (groups.length === 0) properties['enable.auto.commit'] ??= false
-  properties['group.id'] = groups[0] ?? `console-consumer-${systemRandom.below(100_000)}`
+  if (group === undefined) properties['enable.auto.commit'] ??= false
+  properties['group.id'] = group ?? `console-consumer-${systemRandom.below(100_000)}`
   return properties
 }
 

@@ -1,11 +1,11 @@
 /** Validates the options of `kafka-console-share-consumer` and converts them to settings. */
-import { AcknowledgeType, readPropertiesFile } from '@kavka/client'
+import { AcknowledgeType } from '@kavka/client'
 import type { ClientProperties } from '@kavka/client'
 import { readOptions, refuseBoth, requireOptions, warnOfDeprecatedNames } from '../../options/option-checks.ts'
 import type { ParsedOptions } from '../../options/parse-options.ts'
-import { keyValues } from '../../options/properties.ts'
 import type { Terminal } from '../../tool.ts'
 import type { Format } from '../console-consumer/format.ts'
+import { givenProperties } from '../console-consumer/given-properties.ts'
 import { readFormat } from '../console-consumer/read-format.ts'
 import { consoleShareConsumerOptions } from './options.ts'
 
@@ -66,25 +66,12 @@ function acknowledgeTypeOf(options: Options): AcknowledgeType {
 
 function consumerProperties(options: Options): ClientProperties {
   const file = options.value('command-config') ?? options.value('consumer-config')
-  const fromFile = file === undefined ? {} : readPropertiesFile(file)
-  const given = keyValues([...options.values('command-property'), ...options.values('consumer-property')])
-  const groups = [
-    ...new Set(
-      [options.value('group'), fromFile['group.id'], given['group.id']].filter((group) => group !== undefined),
-    ),
-  ]
-  if (groups.length > 1) {
-    options.refuse(
-      "The group ids provided in different places (directly using '--group', via '--consumer-property', or via '--consumer-config') do not match. " +
-        `Detected group ids: ${groups.map((group) => `'${group}'`).join(', ')}`,
-    )
-  }
+  const { given, group } = givenProperties(options, file, 'consumer-config')
   return {
     'client.id': NAME,
-    ...fromFile,
     ...given,
     'bootstrap.servers': options.value('bootstrap-server')!,
-    'group.id': groups[0] ?? NAME,
+    'group.id': group ?? NAME,
     'share.acknowledgement.mode': 'explicit',
   }
 }

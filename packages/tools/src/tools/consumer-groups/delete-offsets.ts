@@ -3,7 +3,7 @@ import { BrokerError, deleteGroupOffsets } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { exceptionText, messageOf } from '../../errors/java-exception.ts'
-import { column, widthOf } from '../../text/columns.ts'
+import { printDeletedOffsets } from '../../groups/deletion-reports.ts'
 import type { Context } from './context.ts'
 import { partitionsIn } from './topic-arguments.ts'
 
@@ -41,21 +41,7 @@ export async function deleteOffsets(context: Context): Promise<void> {
   else if (OF_PARTITIONS.includes(error.code))
     terminal.out('\nError: Encountered some partition-level error, see the follow-up details.\n')
   else terminal.out(`\nError: Encountered some unknown error: ${error.errorName}\n`)
-  const width = widthOf(
-    rows.map(({ topic }) => topic),
-    15,
-  )
-  const print = (topic: string, partition: string, status: string): void =>
-    terminal.out(`\n${[column(topic, width), column(partition, 10), column(status, 15)].join(' ')}`)
-  print('TOPIC', 'PARTITION', 'STATUS')
-  for (const row of rows.toSorted((a, b) => (`${a.topic}${a.partition}` < `${b.topic}${b.partition}` ? -1 : 1))) {
-    print(
-      row.topic,
-      row.partition < 0 ? '-' : String(row.partition),
-      row.error === null ? 'Successful' : `Error: ${exceptionText(row.error)}`,
-    )
-  }
-  terminal.out('\n')
+  printDeletedOffsets(terminal, rows, exceptionText, (partition) => (partition < 0 ? '-' : String(partition)))
 }
 
 /** The overall error is the group-level error or the first partition error, as in Kafka's Admin client. */

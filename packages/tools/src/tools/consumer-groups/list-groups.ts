@@ -2,6 +2,7 @@
 import { listGroups } from '@kavka/client'
 import type { ListedGroup } from '@kavka/client'
 import { javaStringHash } from '@kavka/protocol'
+import { chosenStates, chosenWords, printGroups } from '../../groups/group-lists.ts'
 import { groupTypeText } from '../../groups/group-names.ts'
 import { column, widthOf } from '../../text/columns.ts'
 import { inHashOrder } from '../../text/java-hash-order.ts'
@@ -12,17 +13,12 @@ const TYPES = ['classic', 'consumer']
 
 export async function listConsumerGroups(context: Context): Promise<void> {
   const { options, terminal } = context
-  const states = chosen(options.value('state'), STATES, (input) =>
-    options.refuse(`Invalid state list '${input}'. Valid states are: ${STATES.join(', ')}`),
-  )
-  const types = chosen(options.value('type'), TYPES, (input) =>
+  const states = chosenStates(options, STATES)
+  const types = chosenWords(options.value('type'), TYPES, (input) =>
     options.refuse(`Invalid types list '${input}'. Valid types are: Consumer, Classic`),
   )
   const groups = await consumerGroupsOf(context, { states, types })
-  if (!options.has('state') && !options.has('type')) {
-    for (const { groupId } of groups) terminal.out(`${groupId}\n`)
-    return
-  }
+  if (!options.has('state') && !options.has('type')) return printGroups(groups, terminal, false)
   const width =
     widthOf(
       groups.map(({ groupId }) => groupId),
@@ -53,16 +49,4 @@ export async function groupIdsOf(context: Context): Promise<readonly string[]> {
   return context.options.has('all-groups')
     ? (await consumerGroupsOf(context)).map(({ groupId }) => groupId)
     : [...new Set(context.options.values('group'))]
-}
-
-/** Parses a comma-separated list of `words`, ignoring case. */
-function chosen(
-  input: string | undefined,
-  words: readonly string[],
-  refuse: (input: string) => never,
-): readonly string[] {
-  if (input === undefined || input === '') return []
-  return input
-    .split(',')
-    .map((part) => words.find((word) => word.toLowerCase() === part.trim().toLowerCase()) ?? refuse(input))
 }

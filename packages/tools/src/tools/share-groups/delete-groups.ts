@@ -2,6 +2,7 @@
 import { BrokerError, deleteGroup } from '@kavka/client'
 import { ErrorCode, javaStringHash } from '@kavka/protocol'
 import { exceptionText } from '../../errors/java-exception.ts'
+import { printDeletedGroups } from '../../groups/deletion-reports.ts'
 import { inHashOrder } from '../../text/java-hash-order.ts'
 import { shareGroupsOf } from './list-groups.ts'
 import type { Context } from './context.ts'
@@ -17,19 +18,7 @@ export async function deleteGroups(context: Context): Promise<void> {
       return { groupId, failure }
     }),
   )
-  const deleted = outcomes
-    .filter(({ failure }) => failure === null)
-    .map(({ groupId }) => `'${groupId}'`)
-    .join(', ')
-  const failed = outcomes.filter(({ failure }) => failure !== null)
-  if (failed.length === 0) {
-    terminal.out(`Deletion of requested share groups (${deleted}) was successful.\n`)
-    return
-  }
-  terminal.out('\nError: Deletion of some share groups failed:\n')
-  for (const { groupId, failure } of failed)
-    terminal.out(`* Group '${groupId}' could not be deleted due to: ${failure}\n`)
-  if (deleted !== '') terminal.out(`\nThese share groups were deleted successfully: ${deleted}\n`)
+  printDeletedGroups(terminal, 'share', outcomes)
 }
 
 /** Returns an error if the group cannot be deleted in the state that the group list reports. Otherwise returns null. */

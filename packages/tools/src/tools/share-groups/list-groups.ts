@@ -2,7 +2,7 @@
 import { listGroups } from '@kavka/client'
 import type { ListedGroup } from '@kavka/client'
 import { javaStringHash } from '@kavka/protocol'
-import { column, widthOf } from '../../text/columns.ts'
+import { chosenStates, printGroups } from '../../groups/group-lists.ts'
 import { inHashOrder } from '../../text/java-hash-order.ts'
 import type { Context } from './context.ts'
 
@@ -10,28 +10,7 @@ const STATES = ['Empty', 'Dead', 'Stable']
 
 export async function listShareGroups(context: Context): Promise<void> {
   const { options, terminal } = context
-  const input = options.value('state')
-  const states =
-    input === undefined || input === ''
-      ? []
-      : input
-          .split(',')
-          .map(
-            (part) =>
-              STATES.find((state) => state.toLowerCase() === part.trim().toLowerCase()) ??
-              options.refuse(`Invalid state list '${input}'. Valid states are: ${STATES.join(', ')}`),
-          )
-  const groups = await shareGroupsOf(context, states)
-  if (!options.has('state')) {
-    for (const { groupId } of groups) terminal.out(`${groupId}\n`)
-    return
-  }
-  const width = widthOf(
-    groups.map(({ groupId }) => groupId),
-    15,
-  )
-  terminal.out(`${column('GROUP', width)} STATE\n`)
-  for (const { groupId, state } of groups) terminal.out(`${column(groupId, width)} ${state}\n`)
+  printGroups(await shareGroupsOf(context, chosenStates(options, STATES)), terminal, options.has('state'))
 }
 
 export async function shareGroupsOf(

@@ -1,35 +1,14 @@
 /** `--list`: prints group names, or a table with states. */
 import { listGroups } from '@kavka/client'
 import type { ListedGroup } from '@kavka/client'
-import { column, widthOf } from '../../text/columns.ts'
+import { chosenStates, printGroups } from '../../groups/group-lists.ts'
 import type { Context } from './context.ts'
 
 const STATES = ['Stable', 'Dead', 'Empty', 'Assigning', 'Reconciling', 'NotReady']
 
 export async function listStreamsGroups(context: Context): Promise<void> {
   const { options, terminal } = context
-  const input = options.value('state')
-  const states =
-    input === undefined || input === ''
-      ? []
-      : input.split(',').map((part) => {
-          return (
-            STATES.find((state) => state.toLowerCase() === part.trim().toLowerCase()) ??
-            options.refuse(`Invalid state list '${input}'. Valid states are: ${STATES.join(', ')}`)
-          )
-        })
-  const groups = await streamsGroupsOf(context, states)
-  if (!options.has('state')) {
-    for (const { groupId } of groups) terminal.out(`${groupId}\n`)
-    return
-  }
-  const width = widthOf(
-    groups.map(({ groupId }) => groupId),
-    15,
-  )
-  const rows = groups.map(({ groupId, state }) => [groupId, state] as const)
-  for (const [group, state] of [['GROUP', 'STATE'] as const, ...rows])
-    terminal.out(`${column(group, width)} ${state}\n`)
+  printGroups(await streamsGroupsOf(context, chosenStates(options, STATES)), terminal, options.has('state'))
 }
 
 export async function streamsGroupsOf(
