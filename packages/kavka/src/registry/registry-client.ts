@@ -1,9 +1,7 @@
 /** A client for the REST API of Kavka's schema registry, or of any registry that implements Confluent's API. */
-import { request as httpRequest, type IncomingMessage } from 'node:http'
-import { request as httpsRequest } from 'node:https'
-import { text as textOf } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
-import { ADDRESS_ATTEMPTS } from '@kavka/kernel'
+import { requestRegistry } from '@kavka/client'
+import type { RegistryResponse } from '@kavka/client'
 import type { SchemaType } from '@kavka/schemas'
 import { certificateProblem } from '@kavka/security'
 import { asUsageError } from '../session/failures.ts'
@@ -47,8 +45,7 @@ export class RegistryFailure extends UsageError {
 
 type Method = 'GET' | 'POST' | 'PUT' | 'DELETE'
 
-const CONTENT_TYPE = 'application/vnd.schemaregistry.v1+json'
-const TIMEOUT_MS = 30_000
+const TIMEOUT = { ms: 30_000, text: '30 s' }
 /** Together, these outlast a failover of the registry's writer. */
 const BACKOFFS_MS = [100, 400, 1_500, 3_000]
 const CONCURRENT_REQUESTS = 4
@@ -91,14 +88,14 @@ export class RegistryClient {
       const index = this.#current
       const outcome = await this.#send(this.#endpoints[index]!, method, target, body)
       const isUnreachable = outcome instanceof Error
-      if (!isUnreachable && outcome.status < 300) return this.#parse(outcome.text) as Body
+      if (!isUnreachable && outcome.status < 300) return this.#bodyOf(outcome) as Body
       const mayRepeat = method !== 'DELETE' || (isUnreachable && outcome.code === 'ECONNREFUSED')
       if (isUnreachable) {
         if (!mayRepeat || ++unreachable >= this.#endpoints.length) throw this.#unreachable(outcome)
       } else {
         const backoffMs =
           mayRepeat && (outcome.status >= 500 || outcome.status === 429) ? BACKOFFS_MS[retries++] : undefined
-        if (backoffMs === undefined) throw this.#failure(outcome.status, outcome.text)
+        if (backoffMs === undefined) throw this.#failure(outcome)
         await delay(backoffMs)
       }
       this.#current = (index + 1) % this.#endpoints.length
@@ -141,56 +138,25 @@ export class RegistryClient {
     method: Method,
     target: string,
     body: unknown,
-  ): Promise<{ readonly status: number; readonly text: string } | NodeJS.ErrnoException> {
+  ): Promise<RegistryResponse | NodeJS.ErrnoException> {
     const credentials = await authorization?.().catch((error: Error) => {
       throw asUsageError(error) instanceof UsageError
         ? asUsageError(error)
         : new UsageError(`kavka: cannot get a token: ${error.message}`)
     })
-    const headers = {
-      accept: `${CONTENT_TYPE}, application/json`,
-      ...(body === undefined ? {} : { 'content-type': CONTENT_TYPE }),
-      ...(credentials === undefined ? {} : { authorization: credentials }),
-    }
-    const options = {
-      ...ADDRESS_ATTEMPTS,
-      ...tls,
-      method,
-      headers,
-      path: url.pathname.replace(/\/$/, '') + target,
-      timeout: TIMEOUT_MS,
-    }
-    try {
-      const response = await new Promise<IncomingMessage>((resolve, reject) => {
-        const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, options, resolve)
-        request.on('timeout', () => request.destroy(new Error(`no response within ${TIMEOUT_MS / 1_000} s`)))
-        request.on('error', reject).end(body === undefined ? undefined : JSON.stringify(body))
-      })
-      return { status: response.statusCode ?? 0, text: await textOf(response) }
-    } catch (error) {
-      return error as NodeJS.ErrnoException
-    }
+    const request = { method, target, body, authorization: credentials, tls, timeout: TIMEOUT }
+    return requestRegistry(url, request).catch((error: NodeJS.ErrnoException) => error)
   }
 
-  #parse(text: string): unknown {
-    try {
-      return JSON.parse(text)
-    } catch {
-      throw new UsageError(`kavka: ${this.url} is not a schema registry: its response is not JSON`)
-    }
+  #bodyOf({ body }: RegistryResponse): unknown {
+    if (body !== undefined) return body
+    throw new UsageError(`kavka: ${this.url} is not a schema registry: its response is not JSON`)
   }
 
-  #failure(status: number, text: string): RegistryFailure {
-    let body: { readonly error_code?: unknown; readonly message?: unknown } | null = null
-    try {
-      body = JSON.parse(text) as typeof body
-    } catch {
-      // A proxy or another server responded.
-    }
-    const { error_code: code, message }: { readonly error_code?: unknown; readonly message?: unknown } = body ?? {}
-    const reason = typeof message === 'string' ? message.replace(/\.$/, '') : `HTTP ${status}`
+  #failure({ status, message, code, isRegistryError }: RegistryResponse): RegistryFailure {
+    const reason = message ?? `HTTP ${status}`
     if (status === 401) return new RegistryFailure(status, `kavka: ${this.url}: ${reason}; ${this.#credentialsAdvice}`)
-    if (typeof code === 'number' && code !== 404) return new RegistryFailure(code, `kavka: ${reason} (error ${code})`)
+    if (isRegistryError) return new RegistryFailure(code!, `kavka: ${reason} (error ${code})`)
     return new RegistryFailure(status, `kavka: ${this.url}: ${reason}; check that this is the URL of a schema registry`)
   }
 

@@ -1,24 +1,16 @@
-import { request as httpRequest, type IncomingMessage } from 'node:http'
-import { request as httpsRequest } from 'node:https'
-import { text as textOf } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
 
-import { ADDRESS_ATTEMPTS } from '@kavka/kernel'
+import { requestRegistry } from '@kavka/client'
+import type { RegistryResponse } from '@kavka/client'
 import { StreamsError } from '../types/errors.ts'
 import type { SchemaRegistryOptions } from '../types/registry.ts'
 
-const CONTENT_TYPE = 'application/vnd.schemaregistry.v1+json'
-const REQUEST_TIMEOUT_MS = 10_000
+const REQUEST_TIMEOUT = { ms: 10_000, text: '10000 ms' }
 const RETRY_TIMEOUT_MS = 300_000
 const BACKOFF_MIN_MS = 50
 const BACKOFF_MAX_MS = 2_000
 /** No retry repairs an untrusted certificate or a URL with the wrong scheme. */
 const TLS_FAILURE = /CERT|UNABLE_TO_VERIFY|^ERR_(SSL|OSSL)|^EPROTO$/
-
-interface Response {
-  readonly status: number
-  readonly body: unknown
-}
 
 /** Calls the REST API of a schema registry. It retries while the registry is unavailable. */
 export class RegistryHttp {
@@ -60,37 +52,17 @@ export class RegistryHttp {
     }
   }
 
-  async #send(url: URL, target: string, signal: AbortSignal | undefined, body?: object): Promise<Response> {
-    const headers = {
-      accept: `${CONTENT_TYPE}, application/json`,
-      ...(body ? { 'content-type': CONTENT_TYPE } : {}),
-      ...(await this.#authorization()),
-    }
-    const path = url.pathname.replace(/\/$/, '') + target
-    const options = {
-      ...this.#options.ssl,
-      method: body ? 'POST' : 'GET',
-      headers,
-      path,
-      signal,
-      timeout: REQUEST_TIMEOUT_MS,
-      ...ADDRESS_ATTEMPTS,
-    }
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, options, resolve)
-      request.on('timeout', () => request.destroy(new Error(`no response within ${REQUEST_TIMEOUT_MS} ms`)))
-      request.on('error', reject).end(JSON.stringify(body))
-    })
-    return { status: response.statusCode ?? 0, body: jsonOf(await textOf(response)) }
+  async #send(url: URL, target: string, signal: AbortSignal | undefined, body?: object): Promise<RegistryResponse> {
+    const authorization = await this.#authorization()
+    const request = { method: body ? 'POST' : 'GET', target, body, authorization, signal }
+    return requestRegistry(url, { ...request, tls: this.#options.ssl, timeout: REQUEST_TIMEOUT })
   }
 
-  async #authorization(): Promise<{ authorization?: string }> {
+  async #authorization(): Promise<string | undefined> {
     const { auth } = this.#options
-    if (auth === undefined) return {}
-    if ('token' in auth) {
-      return { authorization: `Bearer ${typeof auth.token === 'string' ? auth.token : await auth.token()}` }
-    }
-    return { authorization: `Basic ${Buffer.from(`${auth.username}:${auth.password}`).toString('base64')}` }
+    if (auth === undefined) return undefined
+    if ('token' in auth) return `Bearer ${typeof auth.token === 'string' ? auth.token : await auth.token()}`
+    return `Basic ${Buffer.from(`${auth.username}:${auth.password}`).toString('base64')}`
   }
 }
 
@@ -99,32 +71,18 @@ function errorOf(error: unknown): Error & { readonly code: string | undefined } 
   return Object.assign(new Error(message, { cause: error }), { code })
 }
 
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    // A proxy or another kind of server responded.
-    return null
-  }
-}
-
-function bodyOf(response: Response, failed: string): unknown {
-  const { status, body } = response
+function bodyOf(response: RegistryResponse, failed: string): unknown {
+  const { status, body, isRegistryError } = response
   if (status < 300 && typeof body === 'object' && body !== null) return body
-  const code = (body as { error_code?: unknown } | null)?.error_code
-  // A plain 404 means that the URL is not a registry's, which must not pass for an unknown schema.
-  const isRegistry = typeof code === 'number' && code !== 404
-  if (status === 404 && isRegistry) return null
+  if (status === 404 && isRegistryError) return null
   if (status === 401 || status === 403) {
     throw new StreamsError(`${failed}: ${reasonOf(response)}. Check the option auth and the user's permissions.`)
   }
   throw new StreamsError(
-    `${failed}: ${reasonOf(response)}${isRegistry ? '' : '. Check that url is a schema registry.'}`,
+    `${failed}: ${reasonOf(response)}${isRegistryError ? '' : '. Check that url is a schema registry.'}`,
   )
 }
 
-function reasonOf({ status, body }: Response): string {
-  const { message, error_code: code } = (body ?? {}) as { message?: unknown; error_code?: unknown }
-  if (typeof message !== 'string') return `unexpected response with HTTP status ${status}`
-  return `${message.replace(/\.$/, '')} (error ${typeof code === 'number' ? code : status})`
+function reasonOf({ status, message, code }: RegistryResponse): string {
+  return message === null ? `unexpected response with HTTP status ${status}` : `${message} (error ${code ?? status})`
 }
