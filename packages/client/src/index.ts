@@ -133,7 +133,13 @@ export type { PartitionSource } from './consumer/partition-reader.ts'
 export type { AclOperation, AclResourceType } from './admin/acl-names.ts'
 export { createAcls, createAclsRequest, deleteAcls, deleteAclsRequest, listAcls } from './admin/acls.ts'
 export type { Acl } from './admin/acls.ts'
-export { alterConfigs, alterManyConfigs, describeConfigs, describeTopicSetting } from './admin/configs.ts'
+export {
+  alterConfigs,
+  alterManyConfigs,
+  describeConfigs,
+  describeManyConfigs,
+  describeTopicSetting,
+} from './admin/configs.ts'
 export type { ConfigChange, ConfigEntry, ConfigResource } from './admin/configs.ts'
 export { describeStreamsGroup } from './admin/describe-streams-group.ts'
 export { describeLogDirs } from './admin/log-dirs.ts'
@@ -143,7 +149,7 @@ export type { Quota, QuotaEntity } from './admin/quotas.ts'
 export { alterReassignments, electLeaders, listReassignments } from './admin/reassignments.ts'
 export type { ElectionType, Reassignment } from './admin/reassignments.ts'
 export { alterCredentials, describeCredentials } from './admin/scram-credentials.ts'
-export { createPartitions, createTopics, deleteTopics } from './admin/topics.ts'
+export { createPartitions, createTopics, deleteTopics, deleteTopicsRequest } from './admin/topics.ts'
 export type { NewTopic } from './admin/topics.ts'
 export { writeAbortMarker } from './admin/abort-marker.ts'
 export type { OpenTransaction } from './admin/abort-marker.ts'

@@ -18,17 +18,34 @@ export type ConfigChange = readonly [key: string, value: string | null]
 
 const OPERATION = { SET: 0, DELETE: 1 } as const
 
+type DescribeOptions = AdminOptions & { readonly includeSynonyms?: boolean; readonly includeDocumentation?: boolean }
+
+/** Returns one outcome for each resource, from any broker unless `broker` names one. Null `keys` stand for all. */
+export async function describeManyConfigs(
+  client: KafkaClient,
+  wanted: readonly (ConfigResource & { readonly keys?: readonly string[] | null })[],
+  options: DescribeOptions & { readonly broker?: number | null | undefined } = {},
+): Promise<DescribeConfigsResponse['results']> {
+  const { broker = null, includeSynonyms = false, includeDocumentation = false, ...call } = options
+  const resources = wanted.map(({ type, name, keys = null }) => ({
+    resourceType: type,
+    resourceName: name,
+    configurationKeys: keys,
+  }))
+  const request = { resources, includeSynonyms, includeDocumentation }
+  const { results } = await (broker === null
+    ? client.toAnyBroker('DescribeConfigs', request, call)
+    : client.toBroker(broker, 'DescribeConfigs', request, call))
+  return results
+}
+
 export async function describeConfigs(
   client: KafkaClient,
-  resource: ConfigResource,
-  options: AdminOptions & { readonly includeSynonyms?: boolean; readonly includeDocumentation?: boolean } = {},
+  { type, name }: ConfigResource,
+  options: DescribeOptions = {},
 ): Promise<readonly ConfigEntry[]> {
-  const { includeSynonyms = false, includeDocumentation = false, ...call } = options
-  const resources = [{ resourceType: resource.type, resourceName: resource.name, configurationKeys: null }]
-  const request = { resources, includeSynonyms, includeDocumentation }
-  const { results } = await (isOfOneBroker(resource)
-    ? client.toBroker(Number(resource.name), 'DescribeConfigs', request, call)
-    : client.toAnyBroker('DescribeConfigs', request, call))
+  const broker = isOfOneBroker({ type, name }) ? Number(name) : null
+  const results = await describeManyConfigs(client, [{ type, name }], { ...options, broker })
   throwFirstError(results)
   return results[0]!.configs
 }
@@ -40,9 +57,8 @@ export async function describeTopicSetting(
   key: string,
   options: AdminOptions = {},
 ): Promise<ReadonlyMap<string, string | null>> {
-  const resourceType = ConfigResourceType.TOPIC
-  const resources = topics.map((resourceName) => ({ resourceType, resourceName, configurationKeys: [key] }))
-  const { results } = await client.toAnyBroker('DescribeConfigs', { resources }, options)
+  const resources = topics.map((name) => ({ type: ConfigResourceType.TOPIC, name, keys: [key] }))
+  const results = await describeManyConfigs(client, resources, options)
   return new Map(results.flatMap(({ resourceName, configs }) => configs.map(({ value }) => [resourceName, value])))
 }
 

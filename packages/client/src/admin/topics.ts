@@ -16,6 +16,8 @@ export interface NewTopic {
   readonly configs?: Readonly<Record<string, string>> | undefined
 }
 
+type TopicToDelete = string | { readonly name: string; readonly topicId: Uuid }
+
 const BROKER_DEFAULT = -1
 const TOPIC_IDS_SINCE = 6
 
@@ -47,17 +49,17 @@ export async function createPartitions(
 }
 
 /** A topic with an ID is deleted by that ID if the broker supports it, so that a later topic of its name is safe. */
-export async function deleteTopics(
-  client: KafkaClient,
-  wanted: readonly (string | { readonly name: string; readonly topicId: Uuid })[],
-  options: AdminOptions = {},
-) {
+export async function deleteTopics(client: KafkaClient, wanted: readonly TopicToDelete[], options: AdminOptions = {}) {
+  const request = deleteTopicsRequest(wanted, brokerTimeoutMs(client, options))
+  return (await client.toController('DeleteTopics', request, options)).responses
+}
+
+export function deleteTopicsRequest(wanted: readonly TopicToDelete[], timeoutMs: number) {
   const topics = wanted.map((one) => (typeof one === 'string' ? { name: one, topicId: ZERO_UUID } : one))
-  const request = (version: number) => ({
+  return (version: number) => ({
     ...(version >= TOPIC_IDS_SINCE
       ? { topics: topics.map(({ name, topicId }) => ({ name: topicId === ZERO_UUID ? name : null, topicId })) }
       : { topicNames: topics.map(({ name }) => name) }),
-    timeoutMs: brokerTimeoutMs(client, options),
+    timeoutMs,
   })
-  return (await client.toController('DeleteTopics', request, options)).responses
 }

@@ -1,5 +1,12 @@
 /** Reads what a file can declare from a cluster, with a few requests and only Kafka's APIs. */
-import { BrokerError, describeConfigs, listAcls, listReassignments, noneIfFailed } from '@kavka/client'
+import {
+  BrokerError,
+  describeConfigs,
+  describeManyConfigs,
+  listAcls,
+  listReassignments,
+  noneIfFailed,
+} from '@kavka/client'
 import type { Acl, KafkaClient, Quota, ScramUser } from '@kavka/client'
 import { ConfigResourceType, ErrorCode, isInternalTopic, REST_PROXY_STATE_TOPIC } from '@kavka/protocol'
 
@@ -119,13 +126,16 @@ export async function readRules(client: KafkaClient): Promise<ClusterRules> {
   }
 }
 
-async function readOverrides(client: KafkaClient, type: number, names: readonly string[], onDenied: OnDenied) {
+async function readOverrides(
+  client: KafkaClient,
+  type: ConfigResourceType,
+  names: readonly string[],
+  onDenied: OnDenied,
+) {
   const found = new Map<string, { readonly config: Overrides; readonly isKavka: boolean }>()
   for (let start = 0; start < names.length; start += RESOURCES_PER_REQUEST) {
-    const resources = names
-      .slice(start, start + RESOURCES_PER_REQUEST)
-      .map((resourceName) => ({ resourceType: type, resourceName, configurationKeys: null }))
-    const { results } = await client.toAnyBroker('DescribeConfigs', { resources })
+    const resources = names.slice(start, start + RESOURCES_PER_REQUEST).map((name) => ({ type, name }))
+    const results = await describeManyConfigs(client, resources)
     for (const { resourceName, errorCode, errorMessage, configs } of results) {
       if (errorCode !== ErrorCode.NONE) {
         const noun = type === ConfigResourceType.TOPIC ? 'topic' : 'group'

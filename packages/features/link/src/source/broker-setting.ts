@@ -1,5 +1,5 @@
 /** Reads one setting of a topic in the source. A denial must not look like a source that lacks the setting. */
-import { throwFirstError } from '@kavka/client'
+import { describeManyConfigs, throwFirstError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { ConfigResourceType } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
@@ -31,8 +31,8 @@ export async function lowestSetting(
 }
 
 async function entryOn(client: KafkaClient, brokerId: number, topic: string, key: string) {
-  const resource = { resourceType: ConfigResourceType.TOPIC, resourceName: topic, configurationKeys: [key] }
-  const { results } = await client.toBroker(brokerId, 'DescribeConfigs', { resources: [resource] })
+  const resource = { type: ConfigResourceType.TOPIC, name: topic, keys: [key] }
+  const results = await describeManyConfigs(client, [resource], { broker: brokerId })
   throwFirstError(results)
   return results[0]?.configs.find(({ name }) => name === key)
 }

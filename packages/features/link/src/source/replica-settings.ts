@@ -1,5 +1,5 @@
 /** Reads the source's topic settings. A broker fills in its own defaults, which apply only to its replicas. */
-import { BrokerError } from '@kavka/client'
+import { BrokerError, describeManyConfigs } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { failure, pushAll, success } from '@kavka/kernel'
 import type { Result, TopicConfig } from '@kavka/kernel'
@@ -76,12 +76,8 @@ export async function describeSettings(
 ): Promise<Described[]> {
   const described: Described[] = []
   for (const chunk of chunksOf(names, TOPICS_PER_REQUEST)) {
-    const resourceType = ConfigResourceType.TOPIC
-    const body = { resources: chunk.map((resourceName) => ({ resourceType, resourceName, configurationKeys: null })) }
-    const { results } = await (nodeId === null
-      ? client.toAnyBroker('DescribeConfigs', body)
-      : client.toBroker(nodeId, 'DescribeConfigs', body))
-    pushAll(described, results)
+    const resources = chunk.map((name) => ({ type: ConfigResourceType.TOPIC, name }))
+    pushAll(described, await describeManyConfigs(client, resources, { broker: nodeId }))
   }
   return described
 }

@@ -1,5 +1,11 @@
 /** Creates, expands and deletes topics. */
-import { DeadlineError, RequestTimeoutError, throwFirstError, throwUnlessNone } from '@kavka/client'
+import {
+  DeadlineError,
+  deleteTopicsRequest,
+  RequestTimeoutError,
+  throwFirstError,
+  throwUnlessNone,
+} from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { ErrorCode, errorCodesIn, errorRow } from '@kavka/protocol'
 import { checkObject } from '../base/options.ts'
@@ -10,7 +16,6 @@ import { checkDistinct, integerOf, listOf, nonEmptyListOf, textOf, timeoutOf } f
 import { configEntryOf } from './configs.ts'
 
 const BROKER_DEFAULT = -1
-const TOPIC_IDS_SINCE = 6
 const LEADER_POLL_MS = 50
 
 export async function createTopics(
@@ -94,16 +99,9 @@ export async function createPartitions(
 export async function deleteTopics(client: KafkaClient, options: Parameters<Admin['deleteTopics']>[0]): Promise<void> {
   checkObject('deleteTopics', options)
   const names = [...new Set(listOf('topics', options.topics, textOf))]
-  const timeoutMs = timeoutOf(options.timeout)
+  const request = deleteTopicsRequest(names, timeoutOf(options.timeout))
   await client
-    .toController(
-      'DeleteTopics',
-      (version) => ({
-        ...(version >= TOPIC_IDS_SINCE ? { topics: names.map((name) => ({ name })) } : { topicNames: names }),
-        timeoutMs,
-      }),
-      { errorOf: (response) => errorCodesIn(response)[0] ?? ErrorCode.NONE },
-    )
+    .toController('DeleteTopics', request, { errorOf: (response) => errorCodesIn(response)[0] ?? ErrorCode.NONE })
     .catch(unwrapTimeout)
   for (const name of names) client.cluster.forgetTopic(name)
 }

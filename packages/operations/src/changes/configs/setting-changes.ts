@@ -1,5 +1,5 @@
 /** Reads settings with the values behind them, and computes the value that a change makes effective. */
-import { nullIfFailed } from '@kavka/client'
+import { describeManyConfigs, nullIfFailed } from '@kavka/client'
 import type { ConfigEntry, ConfigResource, KafkaClient } from '@kavka/client'
 import { ConfigResourceType } from '@kavka/protocol'
 import { READ_TIMEOUT } from '../topics/existing-topics.ts'
@@ -51,21 +51,12 @@ export async function describeSettings(
   broker?: number,
 ): Promise<readonly (readonly Setting[] | null)[]> {
   const described = new Map<string, readonly Setting[]>()
-  const options = READ_TIMEOUT
+  const options = { ...READ_TIMEOUT, includeSynonyms: true, broker }
   for (let start = 0; start < resources.length; start += RESOURCES_PER_REQUEST_MAX) {
-    const request = {
-      resources: resources
-        .slice(start, start + RESOURCES_PER_REQUEST_MAX)
-        .map(({ type, name, keys }) => ({ resourceType: type, resourceName: name, configurationKeys: keys })),
-      includeSynonyms: true,
-    }
-    const response = await (
-      broker === undefined
-        ? client.toAnyBroker('DescribeConfigs', request, options)
-        : client.toBroker(broker, 'DescribeConfigs', request, options)
-    ).catch(nullIfFailed)
-    if (response === null) break
-    for (const result of response.results)
+    const some = resources.slice(start, start + RESOURCES_PER_REQUEST_MAX)
+    const results = await describeManyConfigs(client, some, options).catch(nullIfFailed)
+    if (results === null) break
+    for (const result of results)
       if (!isFailure(result)) described.set(`${result.resourceType} ${result.resourceName}`, result.configs)
   }
   return resources.map(({ type, name }) => described.get(`${type} ${name}`) ?? null)
