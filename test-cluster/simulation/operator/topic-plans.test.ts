@@ -1,4 +1,5 @@
-import { alterConfigsChange, applyChange, deleteTopicsChange, planChange } from '@kavka/operations'
+import { commitOffsets, deleteRecords } from '@kavka/client'
+import { alterConfigsChange, applyChange, deleteGroupsChange, deleteTopicsChange, planChange } from '@kavka/operations'
 import type { ResourceSettings } from '@kavka/operations'
 import { ConfigResourceType } from '@kavka/protocol'
 import { withBackedUpCluster } from '../backup/backed-up-cluster.ts'
@@ -99,5 +100,24 @@ test('a deletion does not promise the trash for a topic that is loading from a b
     await cluster.sleep(800)
     const { effects } = await planChange(client, deleteTopicsChange, { topics: ['copy', 'orders'] })
     expect(effects).toMatchObject([{ kind: 'erases' }, { kind: 'deletes' }])
+    client.close()
+  }))
+
+test('the plan of a group deletion does not count deleted records as lag', () =>
+  withTieredCluster({}, async (cluster) => {
+    const client = new Commands(cluster.client.address, cluster.client.process, cluster.cluster).connect()
+    const partition = { topic: 'orders', partition: 0 }
+    await cluster.createTopic('orders', {})
+    await cluster.produce('orders', 10)
+    await commitOffsets(client, 'shop', [{ ...partition, offset: 3 }])
+    for (const [beforeOffset, lag] of [
+      [2, 7],
+      [6, 4],
+      [10, 0],
+    ] as const) {
+      await deleteRecords(client, [{ ...partition, beforeOffset }])
+      const { effects } = await planChange(client, deleteGroupsChange, { groups: ['shop'] })
+      expect(effects[0]!.text).toContain(`(lag ${lag})`)
+    }
     client.close()
   }))

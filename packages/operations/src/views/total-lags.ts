@@ -1,8 +1,9 @@
-import { noneIfFailed } from '@kavka/client'
+import { noneIfFailed, nullIfFailed } from '@kavka/client'
 import type { KafkaClient, ListedGroup } from '@kavka/client'
 import { topicPartitionName } from '@kavka/protocol'
 import { logExtents, retainedLag } from './log-extents.ts'
 import { storedOffsets } from './stored-offsets.ts'
+import type { StoredOffset } from './stored-offsets.ts'
 
 /** Lag is a detail of the group list, which must not wait for an offline partition. */
 const TIMEOUT = { timeoutMs: 3_000 } as const
@@ -17,16 +18,19 @@ export async function totalLags(
       storedOffsets(client, groupId, type, { ...TIMEOUT, isComplete: false }).catch(noneIfFailed),
     ),
   )
+  const lags = await lagsOf(client, stored, TIMEOUT.timeoutMs)
+  return new Map(groups.map(({ groupId }, index) => [groupId, lags[index]!]))
+}
+
+/** Like `totalLags`, for the offsets of each group. */
+export async function lagsOf(
+  client: KafkaClient,
+  stored: readonly (readonly StoredOffset[])[],
+  timeoutMs: number,
+): Promise<readonly (number | null)[]> {
   const partitions = [...new Map(stored.flat().map((one) => [topicPartitionName(one), one])).values()]
-  const extents = new Map(
-    partitions.length === 0 ? [] : await logExtents(client, partitions, TIMEOUT.timeoutMs).catch(noneIfFailed),
-  )
-  return new Map(
-    groups.map(({ groupId }, index) => [
-      groupId,
-      totalOf(stored[index]!.map((one) => retainedLag(one, extents.get(topicPartitionName(one))))),
-    ]),
-  )
+  const extents = partitions.length === 0 ? null : await logExtents(client, partitions, timeoutMs).catch(nullIfFailed)
+  return stored.map((offsets) => totalOf(offsets.map((one) => retainedLag(one, extents?.get(topicPartitionName(one))))))
 }
 
 function totalOf(lags: readonly (number | null)[]): number | null {

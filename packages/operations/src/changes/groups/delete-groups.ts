@@ -1,8 +1,9 @@
 /** Deletes empty groups with their offsets. A group that cannot be deleted does not stop the others. */
-import { BrokerError, ClientError, deleteGroup, listOffsets, OffsetTime } from '@kavka/client'
+import { BrokerError, deleteGroup } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { offsetsBetween, redriveGroupOf } from '@kavka/protocol'
+import { redriveGroupOf } from '@kavka/protocol'
 import { counted, enumerated } from '../../diagnosis/wording.ts'
+import { lagsOf } from '../../views/total-lags.ts'
 import type { Change } from '../change.ts'
 import type { Effect, Refusal } from '../plan.ts'
 import { READ_TIMEOUT } from '../topics/existing-topics.ts'
@@ -65,21 +66,10 @@ async function describe(client: KafkaClient, name: string, isShown: boolean): Pr
   try {
     const state = await groupState(client, name)
     const offsets = await storedOffsets(client, name, state.type, { requireStable: false })
-    return { name, state, offsets, lag: isShown ? await lagOf(client, offsets) : null }
+    const [lag = null] = isShown ? await lagsOf(client, [offsets], READ_TIMEOUT.timeoutMs) : []
+    return { name, state, offsets, lag }
   } catch (error) {
     if (error instanceof BrokerError) return { name, state: null, offsets: [], lag: null }
-    throw error
-  }
-}
-
-async function lagOf(client: KafkaClient, offsets: readonly StoredOffset[]): Promise<number | null> {
-  const queries = offsets.map((one) => ({ ...one, time: OffsetTime.LATEST }))
-  try {
-    const ends = (await listOffsets(client, queries, { ...READ_TIMEOUT, withGaps: true })).map(({ value }) => value)
-    if (ends.includes(null)) return null
-    return ends.reduce((sum, end, index) => sum + offsetsBetween(offsets[index]!.offset, end!.offset, end!.gaps), 0)
-  } catch (error) {
-    if (error instanceof ClientError) return null
     throw error
   }
 }
