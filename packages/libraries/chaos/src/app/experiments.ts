@@ -3,6 +3,8 @@ import { assert, sleep } from '@kavka/kernel'
 import type { AppOptions } from './app-options.ts'
 import { ConsumerWorkload } from './consumer-workload.ts'
 import { killAfterCommit } from './kill-after-commit.ts'
+import type { SandboxNode } from './sandbox.ts'
+import type { HeldRequest } from './traffic.ts'
 import type { Trial } from './trial.ts'
 import type { Baseline, Workload } from './workload.ts'
 
@@ -39,13 +41,17 @@ export const APP_EXPERIMENTS: readonly Experiment[] = [
     needs: 'group',
     run: startSecondInstance,
   },
-  { name: 'kill-leader', description: 'kill a leader before it stores a write', run: killLeader },
-  { name: 'isolate-leader', description: 'isolate a leader before it replicates a write', run: isolateLeader },
+  { name: 'kill-leader', description: 'kill a leader before it stores a write', run: atLeader(killLeader) },
+  {
+    name: 'isolate-leader',
+    description: 'isolate a leader before it replicates a write',
+    run: atLeader(isolateLeader),
+  },
   {
     name: 'freeze-leader',
     description: 'freeze a leader with its connections open',
     isOptional: true,
-    run: freezeLeader,
+    run: atLeader(freezeLeader),
   },
   {
     name: 'move-coordinator',
@@ -127,49 +133,45 @@ function noteUnwatchedWrites({ traffic, untested }: Trial, { writes }: Baseline)
   })
 }
 
-function killLeader(trial: Trial, workload: Workload, baseline: Baseline): Promise<void> {
-  noteUnwatchedWrites(trial, baseline)
-  return workload.at(leaderMoment(baseline), async (request) => {
-    const { nodeId, description } = request
-    const node = trial.cluster.node(nodeId)
-    trial.noteFault(`Killed broker ${nodeId} when it received ${description}.`)
-    await node.kill()
-    request.close()
-    await trial.cluster.failedOver(nodeId)
-    await node.start()
-    trial.note(`Restarted broker ${nodeId} after the failover.`)
-  })
+/** Injects the fault into the leader that receives the next write, or the next fetch if the program writes nothing. */
+function atLeader(fault: (trial: Trial, node: SandboxNode, request: HeldRequest) => Promise<void>): Experiment['run'] {
+  return (trial, workload, baseline) => {
+    noteUnwatchedWrites(trial, baseline)
+    return workload.at(leaderMoment(baseline), (request) => fault(trial, trial.cluster.node(request.nodeId), request))
+  }
 }
 
-function isolateLeader(trial: Trial, workload: Workload, baseline: Baseline): Promise<void> {
-  noteUnwatchedWrites(trial, baseline)
-  return workload.at(leaderMoment(baseline), async (request) => {
-    const { nodeId, description, writes } = request
-    const node = trial.cluster.node(nodeId)
-    trial.noteFault(`Isolated broker ${nodeId} from the other brokers when it received ${description}.`)
-    node.isolate()
-    const responded = request.respond()
-    // With acks=all, the response comes only after the failover.
-    if (writes[0]?.acks === 1) await responded
-    await trial.cluster.failedOver(nodeId)
-    node.rejoin()
-    trial.note(`Reconnected broker ${nodeId} after the failover.`)
-  })
+async function killLeader(trial: Trial, node: SandboxNode, request: HeldRequest): Promise<void> {
+  const { nodeId, description } = request
+  trial.noteFault(`Killed broker ${nodeId} when it received ${description}.`)
+  await node.kill()
+  request.close()
+  await trial.cluster.failedOver(nodeId)
+  await node.start()
+  trial.note(`Restarted broker ${nodeId} after the failover.`)
 }
 
-function freezeLeader(trial: Trial, workload: Workload, baseline: Baseline): Promise<void> {
-  noteUnwatchedWrites(trial, baseline)
-  return workload.at(leaderMoment(baseline), async (request) => {
-    const { nodeId, description } = request
-    const node = trial.cluster.node(nodeId)
-    trial.noteFault(`Froze broker ${nodeId} when it received ${description}.`)
-    node.pause()
-    await trial.cluster.failedOver(nodeId)
-    await sleep(trial.deps.scheduler, OUTAGE_MS)
-    node.resume()
-    void request.respond()
-    trial.note(`Resumed broker ${nodeId} ${OUTAGE_MS / 1_000} s after the failover.`)
-  })
+async function isolateLeader(trial: Trial, node: SandboxNode, request: HeldRequest): Promise<void> {
+  const { nodeId, description, writes } = request
+  trial.noteFault(`Isolated broker ${nodeId} from the other brokers when it received ${description}.`)
+  node.isolate()
+  const responded = request.respond()
+  // With acks=all, the response comes only after the failover.
+  if (writes[0]?.acks === 1) await responded
+  await trial.cluster.failedOver(nodeId)
+  node.rejoin()
+  trial.note(`Reconnected broker ${nodeId} after the failover.`)
+}
+
+async function freezeLeader(trial: Trial, node: SandboxNode, request: HeldRequest): Promise<void> {
+  const { nodeId, description } = request
+  trial.noteFault(`Froze broker ${nodeId} when it received ${description}.`)
+  node.pause()
+  await trial.cluster.failedOver(nodeId)
+  await sleep(trial.deps.scheduler, OUTAGE_MS)
+  node.resume()
+  void request.respond()
+  trial.note(`Resumed broker ${nodeId} ${OUTAGE_MS / 1_000} s after the failover.`)
 }
 
 function moveCoordinator(trial: Trial, workload: Workload): Promise<void> {
