@@ -16,7 +16,7 @@ type Response = ExpireDelegationTokenResponse
 export const renewDelegationTokenHandler = expiryHandler<RenewDelegationTokenRequest>(ApiKey.RenewDelegationToken)
 export const expireDelegationTokenHandler = expiryHandler<ExpireDelegationTokenRequest>(ApiKey.ExpireDelegationToken)
 
-function expiryHandler<Request>(apiKey: ApiKey): ApiHandler<Request, Response, NodeServices> {
+function expiryHandler<Request>(apiKey: number): ApiHandler<Request, Response, NodeServices> {
   const forwarded = forwardedHandler<Request, Response>({
     apiKey,
     versions: [1, 2],
