@@ -33,7 +33,7 @@ export interface SandboxGroup {
   readonly lag: number
 }
 
-interface SandboxNode {
+export interface SandboxNode {
   kill(): Promise<void>
   stop(): Promise<void>
   start(): Promise<void>
