@@ -50,6 +50,7 @@ export {
   placementStatusIfKnown,
   sendPlacementCommand,
 } from './admin/placement-requests.ts'
+export { logBounds } from './admin/log-extents.ts'
 export { describeUpgrade } from './admin/upgrade.ts'
 export type { UpgradeState } from './diagnosis/cluster/upgrade-state.ts'
 export { groupedByHost } from './admin/process-hosts.ts'

@@ -3,7 +3,7 @@ import { describeConfigs, fetchCommitted, nullIfFailed } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { ConfigResourceType, redriveGroupOf, topicPartitionName } from '@kavka/protocol'
 import { progressOf } from '../changes/redrive/progress.ts'
-import { logExtents, retainedLag } from './log-extents.ts'
+import { logExtents, retainedLag } from '../admin/log-extents.ts'
 
 export interface DeadLetterQueue {
   readonly topic: string

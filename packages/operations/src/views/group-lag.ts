@@ -9,8 +9,8 @@ import { deadLetterQueueOf } from './dead-letter-queue.ts'
 import type { DeadLetterQueue } from './dead-letter-queue.ts'
 import { groupMembership } from './group-membership.ts'
 import type { GroupMembership } from './group-membership.ts'
-import { logExtents, retainedLag } from './log-extents.ts'
-import { storedOffsets } from './stored-offsets.ts'
+import { logExtents, retainedLag } from '../admin/log-extents.ts'
+import { storedOffsets } from '../admin/stored-offsets.ts'
 
 /**
  * A partition of a topic that the group uses. The group uses a topic if it subscribes to the topic, is assigned the

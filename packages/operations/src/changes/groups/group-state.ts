@@ -14,7 +14,7 @@ import type { KafkaClient } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import { counted } from '../../diagnosis/wording.ts'
 import type { Refusal, Target } from '../plan.ts'
-import type { StoredOffset } from '../../views/stored-offsets.ts'
+import type { StoredOffset } from '../../admin/stored-offsets.ts'
 
 export interface StreamsApplication {
   readonly memberHosts: readonly string[]

@@ -17,7 +17,7 @@ import type { Change } from '../change.ts'
 import type { Effect, Refusal, Target } from '../plan.ts'
 import { parsedPosition } from '../topics/delete-records.ts'
 import { chosenPartitions, existingTopics, READ_TIMEOUT, topicTarget } from '../topics/existing-topics.ts'
-import { storedOffsets } from '../../views/stored-offsets.ts'
+import { storedOffsets } from '../../admin/stored-offsets.ts'
 import { groupTarget, stoppedApplication } from './group-state.ts'
 
 type PartitionOffset = TopicPartition & { readonly offset: number }

@@ -6,7 +6,7 @@ import type { Change } from '../change.ts'
 import type { Target } from '../plan.ts'
 import { chosenPartitions, existingTopics, topicTarget } from '../topics/existing-topics.ts'
 import { groupTarget, stoppedApplication } from './group-state.ts'
-import type { StoredOffset } from '../../views/stored-offsets.ts'
+import type { StoredOffset } from '../../admin/stored-offsets.ts'
 import { nextRecordOffset } from './next-record.ts'
 
 /** Written by `sortedEntries` of kavka/streams. */

@@ -5,7 +5,7 @@ import { offsetsBetween } from '@kavka/protocol'
 import type { OffsetGap, TopicPartition } from '@kavka/protocol'
 import { counted } from '../../diagnosis/wording.ts'
 import type { Effect } from '../plan.ts'
-import { storedOffsets } from '../../views/stored-offsets.ts'
+import { storedOffsets } from '../../admin/stored-offsets.ts'
 import { topicReaders } from './topic-readers.ts'
 import type { TopicReaders } from './topic-readers.ts'
 

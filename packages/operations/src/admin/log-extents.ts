@@ -1,8 +1,9 @@
 /** The records that partitions still hold. A group cannot lag by more than these. */
-import { listOffsets, OffsetTime } from '@kavka/client'
+import { listOffsets, nullIfFailed, OffsetTime } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { offsetsBetween, topicPartitionName } from '@kavka/protocol'
 import type { OffsetGap, TopicPartition } from '@kavka/protocol'
+import type { StoredOffset } from './stored-offsets.ts'
 
 export interface LogExtent {
   readonly start: number
@@ -48,4 +49,19 @@ export function retainedLag(
 ): number | null {
   if (extent === undefined) return lag
   return Math.min(lag ?? Infinity, offsetsBetween(Math.max(offset, extent.start), extent.end, extent.gaps))
+}
+
+/** Returns the lag of each list of offsets. It is null if the list is empty or the lag of a partition is unknown. */
+export async function lagsOf(
+  client: KafkaClient,
+  stored: readonly (readonly StoredOffset[])[],
+  timeoutMs: number,
+): Promise<readonly (number | null)[]> {
+  const partitions = [...new Map(stored.flat().map((one) => [topicPartitionName(one), one])).values()]
+  const extents = partitions.length === 0 ? null : await logExtents(client, partitions, timeoutMs).catch(nullIfFailed)
+  return stored.map((offsets) => totalOf(offsets.map((one) => retainedLag(one, extents?.get(topicPartitionName(one))))))
+}
+
+function totalOf(lags: readonly (number | null)[]): number | null {
+  return lags.length === 0 || lags.includes(null) ? null : lags.reduce<number>((sum, lag) => sum + lag!, 0)
 }
