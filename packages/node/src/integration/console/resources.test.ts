@@ -227,7 +227,8 @@ test('a share group shows its records in flight, and its dead-letter queue is re
   await consumer.commit()
   await matches('/topics/dlq.jobs', { records: 1 })
   expect(await api.send('POST', '/topics/dlq.jobs/redrive', {})).toMatchObject({ sent: 1 })
-  expect(await api.get('/topics/jobs/records')).toMatchObject({ records: [{ value: { data: 'job' } }, { offset: 0 }] })
+  // The commit marker can arrive after the redrive's response.
+  await matches('/topics/jobs/records', { records: [{ value: { data: 'job' } }, { offset: 0 }] })
   expect(await api.send('POST', '/topics/dlq.jobs/redrive', {})).toMatchObject({ sent: 0 })
 }, 20_000)
 
