@@ -105,6 +105,7 @@ export {
 export type { AclOperation, AclResource, AclResourceType } from './metadata/acls/operations.ts'
 export type { Requester, StandardAuthorizer } from './metadata/acls/standard-authorizer.ts'
 export { AUDIT_LOGGER, AuditTrail } from './audit/audit-trail.ts'
+export { joiningError } from './metadata/features/outdated-nodes.ts'
 export { FORMAT_FEATURE, FormatLevel, formatLevel } from './metadata/features/format-level.ts'
 export { upgradeStatus } from './metadata/features/upgrade-status.ts'
 export { reservedSchemaIds, withReservationSetting } from './metadata/schema-ids/reservation.ts'
@@ -144,7 +145,6 @@ export { awaitsReplicas, wantedReplicas } from './metadata/replication-defaults/
 export { CORDONED_LOG_DIRS, isBrokerCordoned } from './metadata/cordons.ts'
 export { clusterOverrides, minInsyncReplicas, topicOverrides } from './metadata/effective-configs.ts'
 export { listReassignments } from './metadata/partitions/list-reassignments.ts'
-export { controllersCompareLogs } from './metadata/features/unclean-recovery.ts'
 export { ReplicaLogState } from './metadata/unclean-recovery/replica-log.ts'
 export { markerEpochOf, restoreEpochOf } from './metadata/trash/restore-plan.ts'
 export { currentTopicId, formerTopicIds, isRestoredEmpty } from './metadata/trash/restored-topics-part.ts'
@@ -152,7 +152,6 @@ export type { RestoredPartition } from './metadata/trash/restored-topics-part.ts
 export { trashedOutcomeOf } from './metadata/trash/trash-part.ts'
 export type { TrashEntry } from './metadata/trash/trash-part.ts'
 export {
-  checkRestoreIsSupported,
   isLiveOrRestorable,
   isWrittenAfterDeletion,
   lostTopicIds,
@@ -162,19 +161,16 @@ export {
 export { modeOf, moveKey, runningOperation } from './metadata/placement-part.ts'
 export type { StartedMove } from './metadata/placement-part.ts'
 export { isBeingMoved, minIsrCap, rebuiltReplicaOf, stateOfMove, targetReplicas } from './metadata/started-moves.ts'
-export { supportsReplicaRebuild } from './metadata/features/replica-rebuild.ts'
 export { hasNoReachableReplica, isDirectoryOffline } from './metadata/placement-operations/lost-replicas.ts'
 export { placementRunnerOf } from './metadata/placement-operations/placement-command.ts'
 export { conflictWith, isSameKind, problemOfIntent } from './metadata/placement-operations/start-operation.ts'
 export { settingsForReplicationFactor } from './metadata/placement-operations/complete-operation.ts'
 export { isReassigning } from './metadata/partitions/alter-reassignments.ts'
 export { verificationIdOf, verifierOf } from './metadata/partitions/reassignment-verifier.ts'
-export { controllersAwaitVerification, verifiesForReassignments } from './metadata/features/reassignment-check.ts'
 export { isActive } from './metadata/partitions/partition-changes.ts'
 export { isUnreachableHold, PeerState } from './metadata/reachability.ts'
 export type { PeerReport } from './metadata/reachability.ts'
 export { awaitingLeadership } from './metadata/partitions/maintenance.ts'
-export { withLegacyForms } from './extension-requests.ts'
 export { bucketGeneration, bucketIdOf } from './metadata/tiers/bucket-id.ts'
 export { BUCKET_FEATURE } from './metadata/tiers/tier-settings.ts'
 export { tierBytes, tierOf } from './metadata/tiers-part.ts'

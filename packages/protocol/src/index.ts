@@ -30,16 +30,7 @@ export {
   readMetadataRecordHead,
 } from './stored-messages.ts'
 export { ClientRole } from './client-role.ts'
-export {
-  fromLegacyForm,
-  legacyClientRole,
-  legacyHostFeatures,
-  legacyProofIn,
-  splitLegacyHost,
-  toLegacyForm,
-  withLegacyProof,
-} from './legacy-forms.ts'
-export type { ConvertedRequest } from './legacy-forms.ts'
+export { fromLegacyForm, legacyHostFeatures, splitLegacyHost } from './legacy-forms.ts'
 export { ApiKey, apis, standardApis } from './apis.ts'
 export type { ApiDescription, ApiMessages, ApiName, ExtensionApiName } from './apis.ts'
 export { ErrorCode, errorMessage, errorName, errorRow, errorRows } from './error-codes.ts'

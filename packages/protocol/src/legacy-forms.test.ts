@@ -1,4 +1,4 @@
-/** The expected texts are those that version 0.3.0 sends and reads. */
+/** The expected texts are those that release 0.7.0 sends and reads. */
 import {
   ApiKey,
   apis,
@@ -8,13 +8,10 @@ import {
   placementRequest,
   Reader,
   splitLegacyHost,
-  toLegacyForm,
   Writer,
   ZERO_UUID,
 } from './index.ts'
 import type { UnknownTag, Uuid } from './index.ts'
-import { legacyClientRole } from './legacy-forms.ts'
-import { ClientRole } from './client-role.ts'
 
 interface Carrier {
   readonly unknownTags?: readonly UnknownTag[]
@@ -26,7 +23,6 @@ const ID = 'AAAAAAAAAAAAAAAAAAAAZA' as Uuid
 const MOVE = { topicId: ID, partition: 1, from: [1], to: [2], bytes: 5 }
 const STEP = { kind: 'step', operationId: 7, start: [MOVE], abort: [], diskMovesDone: 0, diskBytesDone: 0 } as const
 const OUTCOME = { topicId: ID, producerId: 4, producerEpoch: 0, isCommitted: true, partitions: [0] }
-const ORIGIN = { host: '10.0.0.1', listener: 'CLIENT', securityProtocol: 'SSL' }
 
 function textOf(message: Carrier): string {
   const tags = [message, ...(message.topics ?? message.responses ?? [])].flatMap(({ unknownTags = [] }) => unknownTags)
@@ -38,13 +34,6 @@ function trashRequest(text: string): object {
 }
 
 test.each([
-  [
-    'DescribeReport',
-    { kind: 'group', query: Buffer.from('"g"') },
-    '10002 ["group","g"]',
-    { report: Buffer.from('[]') },
-    '10002 []',
-  ],
   [
     'AlterPlacement',
     placementRequest({ kind: 'cancel' }),
@@ -81,41 +70,27 @@ test.each([
     { errorCode: 0 },
     '10020 null',
   ],
-  [
-    'DelegateConnection',
-    { userName: 'ann', ...ORIGIN },
-    '10001 ["ann","","10.0.0.1","CLIENT","SSL"]',
-    { errorCode: 0 },
-    '10001 ',
-  ],
-  [
-    'CallService',
-    { service: 's', payload: Buffer.from('a\nb') },
-    '10003 s\na\nb',
-    { payload: Buffer.from('c') },
-    '10003 \nc',
-  ],
-] as const)('%s converts to its legacy form and back', (name, request, requestText, response, responseText) => {
-  const sent = toLegacyForm(ApiKey[name], request)!
-  const received = fromLegacyForm(sent.api.key, sent.body, true)!
-  const answer = received.convertResponse(response)
-  expect([textOf(sent.body), received.api.name, textOf(answer)]).toEqual([requestText, name, responseText])
-  expect(received.body).toMatchObject(request)
-  expect(sent.convertResponse(answer)).toMatchObject(response)
+] as const)('%s is received in its legacy form', (name, request, requestText, response, responseText) => {
+  const text = requestText.slice('10010 '.length)
+  const received =
+    name === 'AlterPlacement'
+      ? fromLegacyForm(
+          ApiKey.AlterPartitionReassignments,
+          { unknownTags: [{ tag: 10_010, data: Buffer.from(text) }] },
+          true,
+        )!
+      : fromLegacyForm(ApiKey.DeleteTopics, trashRequest(text), true)!
+  expect(received).toMatchObject({ apiKey: ApiKey[name], body: request })
+  expect(textOf(received.convertResponse(response))).toBe(responseText)
 })
 
-test('a service call and a trash listing may exceed the limit of unknown tagged fields', () => {
-  const payload = Buffer.alloc(300_000)
-  expect(toLegacyForm(ApiKey.CallService, { service: 's', payload })).not.toBeNull()
-  const sent = toLegacyForm(ApiKey.ListTrash, {})!
-  const topics = Array.from({ length: 2_000 }, (_, index) => ({ name: `topic-${index}` }))
-  const answer = fromLegacyForm(sent.api.key, sent.body, false)!.convertResponse({ topics })
-  expect(sent.convertResponse(answer)).toMatchObject({ topics: { length: 2_000 } })
-})
-
-test('a receiver that ignores the form does not support the API', () => {
-  for (const apiKey of [ApiKey.AlterPlacement, ApiKey.DelegateConnection])
-    expect(toLegacyForm(apiKey, {})!.convertResponse({})).toMatchObject({ errorCode: ErrorCode.UNSUPPORTED_VERSION })
+test('log reports are received in AssignReplicasToDirs', () => {
+  const body = { brokerId: 1, brokerEpoch: 2, replicaLogs: [{ partitionIndex: 3, endOffset: 4 }] }
+  expect(fromLegacyForm(ApiKey.AssignReplicasToDirs, body, true)).toMatchObject({
+    apiKey: ApiKey.ReportReplicaLogs,
+    body,
+  })
+  expect(fromLegacyForm(ApiKey.AssignReplicasToDirs, { ...body, replicaLogs: [] }, true)).toBeNull()
 })
 
 test('a client cannot send trash reports or malformed requests in the legacy form', () => {
@@ -140,33 +115,4 @@ test('the texts of DescribeLogDirs fill their tags without a length', () => {
   responseCodec.encode(writer, response as never, 2)
   expect(writer.toBuffer().toString('hex')).toContain('02904e02c3a9914e03610a62')
   expect(responseCodec.decode(new Reader(writer.toBuffer()), 2)).toMatchObject(response)
-})
-
-describe('release 0.4.0', () => {
-  test('sends log reports in AssignReplicasToDirs', () => {
-    const report = { brokerId: 1, brokerEpoch: 2, replicaLogs: [{ partitionIndex: 3, endOffset: 4 }] }
-    const { api, body } = toLegacyForm(ApiKey.ReportReplicaLogs, report)!
-    expect([api.name, body]).toMatchObject(['AssignReplicasToDirs', { ...report, directories: [] }])
-    expect(fromLegacyForm(api.key, body, true)).toMatchObject({ api: { name: 'ReportReplicaLogs' }, body: report })
-    expect(fromLegacyForm(api.key, { ...body, replicaLogs: [] }, true)).toBeNull()
-  })
-
-  test('reserves schema IDs in a cluster setting', () => {
-    const legacy = toLegacyForm(ApiKey.ReserveSchemaIds, { owner: 'topic', floor: 1, ceiling: 2 })!
-    const configs = [{ name: 'kavka.schema.registry.reserved.ids', configOperation: 0, value: 'topic:1:2' }]
-    expect(legacy.body).toEqual({ resources: [{ resourceType: 4, resourceName: '', configs }], validateOnly: false })
-    const error = { errorCode: 40, errorMessage: 'skipped' }
-    expect(legacy.convertResponse({ responses: [error] })).toEqual(error)
-  })
-
-  test.each([
-    ['kavka-link-a', 'kavka', '0.3.0', ClientRole.REMOTE_LINK],
-    ['kavka-link', 'kavka', '0.3.0', ClientRole.LOCAL_LINK],
-    ['kavka-console', 'kavka', '0.3.0', ClientRole.CONSOLE],
-    ['shop', 'kavka', '0.3.0', ClientRole.APPLICATION],
-    ['kavka-link-a', 'kavka', '0.5.0', ClientRole.APPLICATION],
-    ['kavka-link-a', 'librdkafka', '0.3.0', ClientRole.APPLICATION],
-  ])('the client ID %s of %s %s has role %d', (clientId, name, version, role) => {
-    expect(legacyClientRole(clientId, { name, version })).toBe(role)
-  })
 })

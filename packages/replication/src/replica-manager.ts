@@ -4,7 +4,7 @@
  */
 import { every } from '@kavka/kernel'
 import type { Logger, Random, Scheduler, TimerHandle } from '@kavka/kernel'
-import { controllersCompareLogs, minIsrCap } from '@kavka/controller'
+import { minIsrCap } from '@kavka/controller'
 import type { ControllerChannel, MetadataChanges, MetadataImage } from '@kavka/controller'
 import { ErrorCode } from '@kavka/protocol'
 import type { NodeId, TopicPartition, Uuid } from '@kavka/protocol'
@@ -31,7 +31,6 @@ import { DeleteRecordsPath } from './requests/delete-records-path.ts'
 import type { DeleteRecordsEntry, DeleteRecordsResult } from './requests/delete-records-path.ts'
 import { DirectoryAssignments } from './controller-requests/directory-assignments.ts'
 import { LogReports } from './controller-requests/log-reports.ts'
-import { LegacyElections } from './controller-requests/legacy-elections.ts'
 import { FetchPath } from './requests/fetch-path.ts'
 import { FollowerFetchers } from './streams/follower-fetchers.ts'
 import { HostedPartitions } from './hosting/hosted-partitions.ts'
@@ -134,7 +133,6 @@ export class ReplicaManagerShell implements ReplicaManager {
   readonly #assignments: DirectoryAssignments
   readonly #reports: LogReports
   readonly #checks: ReassignmentChecks
-  readonly #elections: LegacyElections
   readonly #streams: LeaderStreams
   readonly #fetchers: FollowerFetchers
   readonly #hosting: ReplicaHosting
@@ -179,7 +177,6 @@ export class ReplicaManagerShell implements ReplicaManager {
       ...dependencies,
       verified: (partition) => this.#assignments.review(partition),
     })
-    this.#elections = new LegacyElections(asked, dependencies)
     this.#streams = this.#createStreams(dependencies)
     this.#fetchers = this.#createFetchers(dependencies)
     const measured = { brokers: this.#brokers, streams: this.#streams, fetchers: this.#fetchers }
@@ -195,7 +192,6 @@ export class ReplicaManagerShell implements ReplicaManager {
       assignments: this.#assignments,
       reports: this.#reports,
       checks: this.#checks,
-      elections: this.#elections,
     })
     transport.onFollower((hello, stream) => this.#streams.accept(hello, stream))
     // Checks twice per `replica.lag.time.max.ms`, as Kafka does.
@@ -298,7 +294,6 @@ export class ReplicaManagerShell implements ReplicaManager {
     this.#assignments.stop()
     this.#reports.stop()
     this.#checks.stop()
-    this.#elections.stop()
     this.#fetchers.stop()
     this.#streams.stop()
     for (const partition of this.#hosted.all()) {
@@ -369,7 +364,6 @@ export class ReplicaManagerShell implements ReplicaManager {
       isEligible: (id, brokerEpoch) => brokers.isEligible(id, brokerEpoch),
       isDemoted: (id) => brokers.isDemoted(id),
       isRegistered: (id) => brokers.isRegistered(id),
-      controllersCompareLogs: () => controllersCompareLogs(brokers.image),
       isAlive: (id) => brokers.isAlive(id),
       hasOnlineDirectory: (id, directory) => brokers.hasOnlineDirectory(id, directory),
       minIsrCap: (topicId, registration) => minIsrCap(brokers.image, topicId, registration),

@@ -2,25 +2,8 @@
  * Decodes a frame, calls the handler of its API and encodes the response. An undecodable frame closes the connection.
  */
 import type { Clock, ReplyMemory } from '@kavka/kernel'
-import {
-  ApiKey,
-  ClientRole,
-  DecodeError,
-  decodeRequestHeader,
-  encodeResponseFrame,
-  ErrorCode,
-  fromLegacyForm,
-  legacyClientRole,
-  legacyProofIn,
-} from '@kavka/protocol'
-import type {
-  ApiVersionsRequest,
-  ConvertedRequest,
-  DelegateConnectionRequest,
-  MessageCodec,
-  RequestHead,
-  StartupReport,
-} from '@kavka/protocol'
+import { ApiKey, ClientRole, DecodeError, decodeRequestHeader, encodeResponseFrame, ErrorCode } from '@kavka/protocol'
+import type { ApiVersionsRequest, DelegateConnectionRequest, RequestHead, StartupReport } from '@kavka/protocol'
 import { isClientSoftwareWord, Session } from '@kavka/network'
 import type {
   Lane,
@@ -78,8 +61,6 @@ class DispatchedRequest implements PipelinedRequest {
   #meter: ApiMeter | null = null
   #memory!: ReplyMemory
   #isDroppable: boolean | null = null
-  /** Set if an extension request arrived in its legacy form, in which the sender also expects the response. */
-  #legacy: { codec: MessageCodec<unknown>; apiVersion: number; extension: ConvertedRequest } | null = null
 
   constructor(frame: Buffer, peer: Peer, deps: DispatcherDeps) {
     this.#frame = frame
@@ -147,23 +128,11 @@ class DispatchedRequest implements PipelinedRequest {
     this.#meter = this.#deps.meters.of(bound.api, head.apiVersion)
     head.body.limitElements(REQUEST_ENTRIES_MAX)
     const decoded = bound.api.requestCodec.decode(head.body, head.apiVersion) as object
-    const proof = head.brokerProof ?? legacyProofIn(decoded)
+    const proof = head.brokerProof
     const isFromBroker = proof !== null && this.#deps.isFromBroker(proof, this.#peer)
     if (isFromBroker) this.#peer.isBroker = true
-    // The controller converts the legacy forms that are forwarded to it.
-    const extension = bound.api.forwardedToController ? null : fromLegacyForm(head.apiKey, decoded, isFromBroker)
-    const handler = extension && table.handlerOf(extension.api.key)
-    if (!handler && head.apiKey === ApiKey.ApiVersions)
-      this.#noteSoftware(decoded as ApiVersionsRequest, head.apiVersion)
-    const context = this.#contextOf(head, isFromBroker)
-    if (!handler) return this.#call(bound, context, decoded)
-    this.#legacy = { codec: bound.api.responseCodec, apiVersion: head.apiVersion, extension }
-    this.#meter = this.#deps.meters.of(handler.api, extension.apiVersion)
-    return this.#call(
-      handler,
-      { ...context, apiKey: handler.api.key, apiVersion: extension.apiVersion },
-      extension.body,
-    )
+    if (head.apiKey === ApiKey.ApiVersions) this.#noteSoftware(decoded as ApiVersionsRequest, head.apiVersion)
+    return this.#call(bound, this.#contextOf(head, isFromBroker), decoded)
   }
 
   #call(bound: BoundHandler, context: RequestContext, request: object): RequestOutcome | Promise<RequestOutcome> {
@@ -257,10 +226,7 @@ class DispatchedRequest implements PipelinedRequest {
   }
 
   #encoded({ bound, context: { apiVersion, correlationId } }: ApiCall, response: object): readonly Buffer[] {
-    const legacy = this.#legacy
-    if (legacy === null)
-      return encodeResponseFrame({ codec: bound.api.responseCodec, apiVersion, correlationId, response })
-    return encodeResponseFrame({ ...legacy, correlationId, response: legacy.extension.convertResponse(response) })
+    return encodeResponseFrame({ codec: bound.api.responseCodec, apiVersion, correlationId, response })
   }
 
   #reply(buffers: readonly Buffer[], sent?: () => void, pause: Pause | null = null): RequestOutcome {
@@ -287,7 +253,7 @@ class DispatchedRequest implements PipelinedRequest {
     const peer = this.#peer
     peer.clientId = head.clientId ?? ''
     if (head.apiKey === ApiKey.ShareFetch) peer.isShareConsumer = true
-    const clientRole = head.clientRole || legacyClientRole(peer.clientId, peer.software)
+    const { clientRole } = head
     return {
       apiKey: head.apiKey,
       apiVersion: head.apiVersion,

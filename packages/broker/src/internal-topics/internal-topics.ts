@@ -2,7 +2,6 @@
  * The topics in which coordinators store their state. This list is used by FindCoordinator, by topic creation, by the
  * readiness check for new topics and by the coordinator metrics.
  */
-import type { MetadataImage } from '@kavka/controller'
 import { sharePartitionOf } from '@kavka/coordinator'
 import type { GroupCoordinator, ShareCoordinator, TransactionCoordinator } from '@kavka/coordinator'
 import { brokerConfigKeys, SEGMENT_BYTES_MIN } from '@kavka/kernel'
@@ -29,7 +28,6 @@ export interface KeyRejection {
 
 interface KeyLookup {
   readonly apiVersion: number
-  readonly image: MetadataImage
   readonly may: May<CoordinatorPermission>
 }
 
@@ -87,13 +85,8 @@ export const INTERNAL_TOPICS: readonly InternalTopic[] = [
         'unclean.leader.election.enable': 'false',
       },
     }),
-    rejectionOf: (key, { may, image }) => {
-      if (!may('Describe TransactionalId', key)) return rejected(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
-      const older = brokerWithoutTransactions(image)
-      if (older === null) return null
-      const message = `Node ${older} runs a version without transactions: upgrade all nodes first.`
-      return rejected(ErrorCode.COORDINATOR_NOT_AVAILABLE, message)
-    },
+    rejectionOf: (key, { may }) =>
+      may('Describe TransactionalId', key) ? null : rejected(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED),
     partitionOf: (key, { transactions }) => transactions.partitionOf(key),
   },
   {
@@ -142,14 +135,4 @@ function rejected(errorCode: number, errorMessage: string | null = null): KeyRej
 /** The broker setting accepts sizes below the minimum of the topic setting. */
 function segmentBytes(configured: number): number {
   return Math.max(SEGMENT_BYTES_MIN, configured)
-}
-
-/**
- * A broker that runs the first release rejects transactional records and markers, so no transaction may begin while
- * such a broker exists.
- */
-function brokerWithoutTransactions({ brokers }: MetadataImage): number | null {
-  for (const { id, fenced, features } of brokers.values())
-    if (!fenced && features.get('transaction.version')?.max === 0) return id
-  return null
 }

@@ -2,7 +2,6 @@
 import type { BrokerConfig, ListenerLayout } from '@kavka/kernel'
 import { BUCKET_FEATURE, registeredFeatures, SCHEMA_REGISTRY_FEATURE } from '@kavka/controller'
 import type { SupportedFeature } from '@kavka/controller'
-import { legacyHostFeatures } from '@kavka/protocol'
 import type { BrokerRegistrationRequest, ControllerRegistrationRequest, Encodable, Uuid } from '@kavka/protocol'
 
 const securityProtocolCodes = { PLAINTEXT: 0, SSL: 1, SASL_PLAINTEXT: 2, SASL_SSL: 3 } as const
@@ -31,7 +30,6 @@ export function brokerRegistration(facts: BrokerRegistrationFacts): Encodable<Br
     features: wireFeatures([
       ...(config.kavkaSchemaRegistryEnable ? [SCHEMA_REGISTRY_FEATURE] : []),
       ...(config.kavkaBucketUrl === null ? [] : [BUCKET_FEATURE]),
-      ...legacyHostFeatures(config.kavkaHostId ?? undefined),
     ]),
     hostId: config.kavkaHostId ?? -1,
     rack: config.brokerRack,

@@ -1,5 +1,5 @@
 /** Finds the replicas on the failed disks of running brokers. */
-import { directoryOf, isActive, isDirectoryOffline, partitionsOn, supportsReplicaRebuild } from '@kavka/controller'
+import { directoryOf, isActive, isDirectoryOffline, partitionsOn } from '@kavka/controller'
 import type { IndexedImage } from '@kavka/controller'
 import type { NodeId } from '@kavka/protocol'
 import type { Goal } from './broker-roles.ts'
@@ -27,7 +27,7 @@ export function failedReplicasIn(image: IndexedImage, survey: Survey): ReadonlyM
       const holder = offline.find(({ id }) => id === directoryOf(registration, broker))
       const isKnown = isDirectoryOffline(image, registration, broker)
       if (present.has(name) || (holder === undefined && !isKnown)) continue
-      const mayStay = isKnown && !registration.isr.includes(broker) && supportsReplicaRebuild(image, broker)
+      const mayStay = isKnown && !registration.isr.includes(broker)
       failed.getOrInsert(name, []).push({ broker, path: (holder ?? offline[0]!).path, mayStay })
     }
   }

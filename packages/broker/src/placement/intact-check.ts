@@ -1,29 +1,13 @@
 /**
  * The runner's view of the verification that precedes the removal of replicas. The controller enforces it
- * (`reassignment-verifier.ts`), and the runner only explains the wait. While nodes of release 0.5.0 are involved, which
- * do not enforce it, the runner has a replica verified before it starts the move.
+ * (`reassignment-verifier.ts`), and the runner only explains the wait.
  */
-import {
-  controllersAwaitVerification,
-  FORMAT_FEATURE,
-  FormatLevel,
-  isActive,
-  verificationIdOf,
-  verifierOf,
-  verifiesForReassignments,
-} from '@kavka/controller'
+import { isActive, verificationIdOf, verifierOf } from '@kavka/controller'
 import type { IndexedImage } from '@kavka/controller'
 import type { BrokerChannel } from '@kavka/coordinator'
 import type { NodeId, PlacementStall, Uuid } from '@kavka/protocol'
 import type { Copying } from './next-moves.ts'
-import type { QueuedMove } from './operation-plan.ts'
 import { nameOf } from './survey.ts'
-
-export interface CheckedMoves {
-  readonly safe: readonly QueuedMove[]
-  readonly isVerifying: boolean
-  readonly stall: PlacementStall | null
-}
 
 interface Check {
   readonly topic: string
@@ -62,35 +46,6 @@ export async function watchVerifications(
   }
   const outcomes = [...(await verify(channel, checks, bytesPerSecond)).values()]
   return { isVerifying: outcomes.includes('running'), stalls: [...stalls, ...outcomes.filter(isStall)] }
-}
-
-export async function checkIntact(
-  channel: BrokerChannel,
-  image: IndexedImage,
-  moves: readonly QueuedMove[],
-  { operationId, bytesPerSecond }: { readonly operationId: number; readonly bytesPerSecond: number },
-): Promise<CheckedMoves> {
-  const checks = moves.flatMap((move) => {
-    const broker = legacyVerifierOf(image, move)
-    return broker === null ? [] : [{ ...move, move, broker, operationId }]
-  })
-  const outcomes = await verify(channel, checks, bytesPerSecond)
-  const held = new Set(checks.filter((check) => outcomes.get(check) !== 'intact').map(({ move }) => move))
-  const safe = moves.filter((move) => !held.has(move))
-  const isVerifying = [...outcomes.values()].includes('running')
-  const stall = isVerifying || safe.length > 0 ? null : (outcomes.values().find(isStall) ?? null)
-  return { safe, isVerifying, stall }
-}
-
-/** Null if the move copies the log, if the controller enforces the check, or if no broker that stays can verify. */
-function legacyVerifierOf(image: IndexedImage, { topicId, partition, from, to }: QueuedMove): NodeId | null {
-  const staying = to as readonly NodeId[]
-  if (to.length >= from.length || to.some((id) => !from.includes(id))) return null
-  if (controllersAwaitVerification(image) && staying.every((id) => verifiesForReassignments(image, id))) return null
-  const { isr } = image.topics.byId.get(topicId)!.partitions[partition]!
-  const canVerify = (id: NodeId): boolean =>
-    (image.brokers.get(id)?.features.get(FORMAT_FEATURE.name)?.max ?? 0) >= FormatLevel.V0_5
-  return staying.find((id) => isr.includes(id) && canVerify(id)) ?? null
 }
 
 async function verify(

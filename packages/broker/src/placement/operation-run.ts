@@ -14,7 +14,7 @@ import { prepareMoves } from './destinations.ts'
 import { DirectoryMoves } from './directory-moves.ts'
 import { planDirectoryMoves } from './directory-plan.ts'
 import { drainObstacle } from './drain-check.ts'
-import { checkIntact, watchVerifications } from './intact-check.ts'
+import { watchVerifications } from './intact-check.ts'
 import { copyingIn, isPending, nextMoves } from './next-moves.ts'
 import { bottleneckBytesOf, planReassignments } from './operation-plan.ts'
 import type { PlanInput, QueuedMove } from './operation-plan.ts'
@@ -136,12 +136,10 @@ export class OperationRun {
     const { stall, ...next } = nextMoves(image, this.#queue, roles, this.#deps.config())
     const copying = copyingIn(image)
     const { bytesLeft: copyingBytes, paused } = await this.#gauge.measure(copying)
-    const request = { operationId: this.id, bytesPerSecond: this.#throttleOf(operation) }
-    const checked = await checkIntact(this.#deps.brokers, image, next.start, request)
-    const watched = await watchVerifications(this.#deps.brokers, image, copying, request.bytesPerSecond)
+    const watched = await watchVerifications(this.#deps.brokers, image, copying, this.#throttleOf(operation))
     // A long verification moves no bytes, but it is not a stall.
-    if (checked.isVerifying || watched.isVerifying) this.#meter.reset()
-    const prepared = await prepareMoves(this.#deps.brokers, image, checked.safe)
+    if (watched.isVerifying) this.#meter.reset()
+    const prepared = await prepareMoves(this.#deps.brokers, image, next.start)
     // A rebuild on the same broker has no earlier state to return to, so it waits for space.
     const starved = paused.map((one) => one.copying.move).filter(({ rebuiltOn }) => rebuiltOn === undefined)
     const [start, abort] = [prepared.start, [...next.abort, ...starved]]
@@ -165,7 +163,7 @@ export class OperationRun {
       rejection(failure) ??
         stall ??
         (copying.length === paused.length + watched.stalls.length
-          ? (full ?? watched.stalls[0] ?? prepared.stall ?? checked.stall)
+          ? (full ?? watched.stalls[0] ?? prepared.stall)
           : null),
     )
   }

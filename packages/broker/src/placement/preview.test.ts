@@ -133,18 +133,6 @@ describe('a failed disk', () => {
     expect(mixed).toMatchObject({ moves: [], diskMoves: [{ partition: 1 }], problems: [], warnings: [stranded] })
   })
 
-  test('is refused while a broker of an earlier release would run the operation', async () => {
-    const deps = dependenciesOf({ disks, partitions })
-    const brokers = new Map(deps.image().brokers)
-    for (const [id, broker] of brokers) {
-      const features = [...broker.features].filter(([name]) => name !== 'kavka.replica.rebuild')
-      if (id === 1) brokers.set(id, { ...broker, features: new Map(features) })
-    }
-    const query = { intent: placementIntent({ type: 'rebalance' }), cordon: null }
-    const { problems } = await preview({ ...deps, image: () => ({ ...deps.image(), brokers }) }, query)
-    expect(problems).toEqual([expect.stringMatching(/Broker 1 .*Upgrade it first/)])
-  })
-
   test('is rebuilt automatically after kavka.rebalance.broker.down.ms', async () => {
     const [deps, downtimes] = [dependenciesOf({ disks, partitions }), new Downtimes()]
     const intentAt = (nowMs: number): Promise<PlacementIntent | null> => {

@@ -6,11 +6,9 @@ import {
   isActive,
   isBrokerCordoned,
   isSameKind,
-  placementRunnerOf,
   problemOfIntent,
   runningOperation,
   settingsForReplicationFactor,
-  supportsReplicaRebuild,
 } from '@kavka/controller'
 import { inSlices, isLogDirectoryIn, withoutTrailingSlash } from '@kavka/kernel'
 import type { BrokerShare, NodeId, PlacementPlanReport, QueryOf } from '@kavka/protocol'
@@ -77,7 +75,6 @@ export async function preview(
         : [
             ...obstacles.filter(({ reason }) => reason !== 'other-reassignment').map(({ message }) => message),
             ...(hasWork ? [] : leftBehind),
-            ...(plan.failed.size > 0 ? runnerProblems(input) : []),
             ...quorumProblems(goal, deps.voterIds()),
             ...(goal.type === 'replication-factor' ? factorProblems(input) : []),
           ]
@@ -116,16 +113,6 @@ function rebuildsOf({ moves, failed }: ReassignmentPlan): DiskMove[] {
       ? []
       : [{ broker: from.broker, topic, partition, from: from.path, to: directories![0]!.path, bytes }]
   })
-}
-
-/** A runner of an earlier release ignores failed disks, and would report completion without a rebuild. */
-function runnerProblems({ image }: PlanInput): string[] {
-  const runner = placementRunnerOf(image)
-  // Only the runner's own release matters, because a rebuild on another broker needs nothing of the controllers.
-  if (runner === null || supportsReplicaRebuild({ ...image, controllers: new Map() }, runner)) return []
-  return [
-    `Broker ${runner} runs placement operations, and its release cannot rebuild the replicas of a failed disk. Upgrade it first.`,
-  ]
 }
 
 /** Without any topic, the planner finds no problem, but the new default would make every topic creation fail. */

@@ -1,5 +1,5 @@
 /** Tells the controller which replicas this broker's trash contains, and verifies them when a restore begins. */
-import { checkRestoreIsSupported, formerTopicIds, isRestoredEmpty } from '@kavka/controller'
+import { formerTopicIds, isRestoredEmpty } from '@kavka/controller'
 import type { MetadataImage, TrashEntry } from '@kavka/controller'
 import type { BrokerConfig, Logger, Scheduler } from '@kavka/kernel'
 import type { NodeId, TrashNote, TrashReportRecord, Uuid } from '@kavka/protocol'
@@ -140,7 +140,6 @@ export class TrashReports {
       previous: image.restoredTopics.byId.get(topicId)?.partitions ?? [],
       isOverdue: scheduler.wallMs() > deletedAtMs + this.#deps.config().transactionMaxTimeoutMs + ABORT_MS_MAX,
       isCopy: image.links.topics.get(topicId)?.state === 'discarded',
-      canDeferMarkers: checkRestoreIsSupported(image) === null,
     }
     return replicas.map((replica) => verifiedReplica(verification, replica))
   }

@@ -15,8 +15,6 @@ export interface Verification {
   readonly isOverdue: boolean
   /** The topic was a linked one, so no coordinator of this cluster knows its transactions. */
   readonly isCopy: boolean
-  /** False during a rolling upgrade: a controller of version 0.3.0 would restore the log without the markers. */
-  readonly canDeferMarkers: boolean
 }
 
 /** Describes a replica from its manifest, without reading its log. */
@@ -40,14 +38,14 @@ export function unverifiedReplica(replica: TrashedReplica): ReportedReplica {
 }
 
 export function verifiedReplica(verification: Verification, replica: VerifiedReplica): ReportedReplica {
-  const { brokerId, entry, canDeferMarkers } = verification
+  const { brokerId, entry } = verification
   const { log, partition } = replica
   const trashed = entry.topic.partitions[partition]
   // No checksum covers the leader epoch of a batch.
   if (log === null || trashed?.replicas.includes(brokerId) !== true || log.lastEpoch >= restoreEpochOf(trashed))
     return { ...unverifiedReplica(replica), isIntact: false }
   const markers = log.openTransactions.flatMap((producer) => {
-    const outcome = canDeferMarkers ? outcomeOf(verification, partition, producer) : null
+    const outcome = outcomeOf(verification, partition, producer)
     const { producerId, producerEpoch } = producer
     const coordinatorEpoch = Math.max(0, producer.coordinatorEpoch)
     return outcome === null ? [] : [{ producerId, producerEpoch, coordinatorEpoch, isCommitted: outcome === 'commit' }]

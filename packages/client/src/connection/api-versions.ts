@@ -12,7 +12,7 @@ export interface VersionRange {
 /** The API versions that a broker supports. */
 export class ApiVersions {
   readonly response: ApiVersionsResponse
-  /** False for Apache Kafka, and for Kavka up to version 0.3.0. */
+  /** False for Apache Kafka. */
   readonly hasExtensions: boolean
   readonly #ranges: ReadonlyMap<number, VersionRange>
 

@@ -1,16 +1,7 @@
 /** A connection to one broker. It pipelines requests and uses the highest API version that both sides support. */
 import { KAVKA_VERSION } from '@kavka/kernel'
-import {
-  ApiKey,
-  apis,
-  DecodeError,
-  decodeResponse,
-  encodeRequestFrame,
-  FrameAssembler,
-  toLegacyForm,
-  withLegacyProof,
-} from '@kavka/protocol'
-import type { ApiName, ConvertedRequest, Encodable, RequestToEncode } from '@kavka/protocol'
+import { ApiKey, DecodeError, decodeResponse, encodeRequestFrame, FrameAssembler } from '@kavka/protocol'
+import type { ApiName, Encodable, RequestToEncode } from '@kavka/protocol'
 import type { Scheduler } from '@kavka/kernel'
 import {
   ClientClosedError,
@@ -18,7 +9,6 @@ import {
   NotConnectedError,
   RequestTimeoutError,
   throwUnlessNone,
-  UnsupportedVersionError,
 } from '../errors.ts'
 import type { RequestObserver, SentRequest } from './request-observer.ts'
 import { ResponseQueue } from './response-queue.ts'
@@ -195,33 +185,9 @@ export class BrokerConnection {
     if (this.#throttle.ended !== null) await this.#throttle.ended
     if (this.#scheduler.monotonicMs() >= this.#loginDueMs) await this.#renewLogin()
     const { brokerProof = this.#options.brokerProof ?? null, timeoutMs } = options
-    const { versions } = this
-    const legacy =
-      versions.hasExtensions || !apis.get(ApiKey[name])!.isExtension
-        ? null
-        : toLegacyForm(ApiKey[name], bodyOf(body, 0) as object)
-    if (legacy !== null) return this.#requestLegacyForm(name, legacy, options)
-    const version = versions.pick(name, addressText(this.address), options.versionMax)
-    const fields = bodyOf(body, version)
-    if (brokerProof === null || versions.hasExtensions)
-      return this.#exchange(name, { apiVersion: version, request: fields, brokerProof }, timeoutMs, options.heldMs)
-    return this.requestInVersion(
-      name,
-      version,
-      withLegacyProof(fields as object, brokerProof) as typeof fields,
-      timeoutMs,
-    )
-  }
-
-  async #requestLegacyForm<Name extends ApiName>(
-    name: Name,
-    legacy: ConvertedRequest,
-    { versionMax: _, ...options }: RequestOptions,
-  ): Promise<ResponseOf<Name>> {
-    if ((this.versions.offered(legacy.api.key)?.max ?? -1) < legacy.apiVersion)
-      throw new UnsupportedVersionError(`${addressText(this.address)} does not support ${name}`)
-    const response = await this.request(legacy.api.name as ApiName, legacy.body, options)
-    return legacy.convertResponse(response) as ResponseOf<Name>
+    const apiVersion = this.versions.pick(name, addressText(this.address), options.versionMax)
+    const request = bodyOf(body, apiVersion)
+    return this.#exchange(name, { apiVersion, request, brokerProof }, timeoutMs, options.heldMs)
   }
 
   /** Sends a request in exactly this version, even if the broker does not advertise it. */

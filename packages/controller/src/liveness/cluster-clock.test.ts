@@ -6,7 +6,7 @@ import { ClusterClock } from './cluster-clock.ts'
 const DAY_MS = 86_400_000
 
 /** Node 1. Each peer is given by the skew of its clock. */
-function nodeWith(voters: number[], ownSkewMs: number, peers: Record<number, number | 'legacy'>, hasBrokers = false) {
+function nodeWith(voters: number[], ownSkewMs: number, peers: Record<number, number>, hasBrokers = false) {
   const time = new VirtualScheduler()
   const local = {
     skewMs: ownSkewMs,
@@ -21,9 +21,9 @@ function nodeWith(voters: number[], ownSkewMs: number, peers: Record<number, num
   clock.setVoters(voters as NodeId[])
   for (const [id, skewMs] of Object.entries(peers)) {
     const nodeId = Number(id) as NodeId
-    const clocks = skewMs === 'legacy' ? [] : [{ nodeId, wallMs: time.wallMs() + skewMs }]
+    const clocks = [{ nodeId, wallMs: time.wallMs() + skewMs }]
     if (voters.includes(nodeId)) clock.onPong(nodeId, clocks, time.monotonicMs())
-    else clock.onPing(nodeId, clocks[0]?.wallMs ?? null)
+    else clock.onPing(nodeId, clocks[0]!.wallMs)
   }
   const calendar = clock.corrected(local)
   const state = () => ({
@@ -46,8 +46,6 @@ test.each<[string, Parameters<typeof nodeWith>, boolean, number]>([
   ['wins a tie of two voters with a broker', [[1, 2], 0, { 2: DAY_MS, 7: 0 }], true, 0],
   ['is the only voter, against two brokers', [[1], DAY_MS, { 7: 0, 8: 0 }], false, DAY_MS],
   ['is a broker that is ahead', [[2, 3, 4], DAY_MS, { 2: 0, 3: 0 }], false, DAY_MS],
-  ['is the first upgraded voter', [[1, 2, 3], 0, { 2: 'legacy', 3: 'legacy' }], true, 0],
-  ['is a broker of older voters', [[2], 0, { 2: 'legacy' }], true, 0],
 ])('a node that %s', (_, layout, expires, offsetMs) => {
   expect(nodeWith(...layout).state()).toEqual({ expires, offsetMs, errorMs: 0 })
 })

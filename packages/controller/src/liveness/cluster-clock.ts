@@ -33,8 +33,6 @@ export class ClusterClock {
   readonly #clock: Clock
   readonly #log: Logger
   readonly #peers = new Map<NodeId, { readonly originMs: number; readonly readMs: number }>()
-  /** Voters of a release that does not send its clock. They do not count. */
-  readonly #legacy = new Set<NodeId>()
   #voters: readonly NodeId[] = []
   #hasOtherBrokers: () => boolean = () => false
   #joinedMs = Infinity
@@ -78,7 +76,7 @@ export class ClusterClock {
     this.#refresh()
     const nowMs = this.#clock.monotonicMs()
     const { nodeId: ownId, skewMsMax } = this.#options
-    const origins = [...this.#countedVoters(), ...this.#countedBrokers(nowMs)].map((id) => this.#originOf(id, nowMs))
+    const origins = [...this.#voters, ...this.#countedBrokers(nowMs)].map((id) => this.#originOf(id, nowMs))
     if (this.#verdict === 'unknown') {
       if (origins.length === 1 && this.#jump !== null && this.#voters.includes(ownId))
         return [{ nodeId: ownId, reason: 'jumped', offsetMs: Math.round(this.#ownOriginMs - this.#jump.fromOriginMs) }]
@@ -126,25 +124,18 @@ export class ClusterClock {
 
   /** The delay of a ping is unknown, so the clock of a voter is taken from its pongs instead. */
   onPing(from: NodeId, wallMs: number | null): void {
-    if (wallMs === null || this.#countedVoters().length >= CLOCKS_MIN || this.#voters.includes(from)) return
+    if (wallMs === null || this.#voters.length >= CLOCKS_MIN || this.#voters.includes(from)) return
     const nowMs = this.#clock.monotonicMs()
     this.#store(from, wallMs - nowMs, nowMs)
   }
 
   /** `sentMs` is the monotonic time of the ping. */
   onPong(from: NodeId, clocks: Pong['clocks'], sentMs: number): void {
-    if (clocks.length === 0) return this.onLegacyVoter(from)
-    this.#legacy.delete(from)
     const answeredMs = (sentMs + this.#clock.monotonicMs()) / 2
     // Two voters would otherwise keep the reading of a stopped broker fresh by passing it back and forth.
     const isVoter = this.#voters.includes(this.#options.nodeId)
     for (const { nodeId, wallMs } of clocks)
       if (nodeId === from || !isVoter) this.#store(nodeId, wallMs - answeredMs, sentMs)
-  }
-
-  onLegacyVoter(voterId: NodeId): void {
-    this.#legacy.add(voterId)
-    this.#reviewedMs = -Infinity
   }
 
   /** The clocks for a pong: this node's uncorrected clock, and those of the brokers that count. */
@@ -170,12 +161,8 @@ export class ClusterClock {
     return peer !== undefined && nowMs - peer.readMs < READING_AGE_MS_MAX ? peer.originMs : null
   }
 
-  #countedVoters(): NodeId[] {
-    return this.#voters.filter((id) => !this.#legacy.has(id))
-  }
-
   #countedBrokers(nowMs: number): NodeId[] {
-    const missing = CLOCKS_MIN - this.#countedVoters().length
+    const missing = CLOCKS_MIN - this.#voters.length
     if (missing <= 0) return []
     return [this.#options.nodeId, ...this.#peers.keys()]
       .filter((id) => !this.#voters.includes(id) && this.#originOf(id, nowMs) !== null)
@@ -200,7 +187,7 @@ export class ClusterClock {
 
   #review(nowMs: number): void {
     const { nodeId, skewMsMax } = this.#options
-    const counted = [...this.#countedVoters(), ...this.#countedBrokers(nowMs)]
+    const counted = [...this.#voters, ...this.#countedBrokers(nowMs)]
     const origins = counted.map((id) => this.#originOf(id, nowMs))
     const isAlone = counted.length === 1 && counted[0] === nodeId
     const verdict: ClockVerdict =

@@ -32,7 +32,7 @@ export interface ClockReading {
 
 /**
  * A broker that has sent nothing to a voter for `silentMs`. Below `UNRESPONSIVE_MS`, a voter reports it only if its
- * host did not answer that voter's probes. Voters of 0.5.0 and earlier always require that.
+ * host did not answer that voter's probes.
  */
 export interface LostBroker {
   readonly brokerId: NodeId
@@ -43,11 +43,8 @@ export interface LostBroker {
 export type LivenessMessage = Ping | Pong
 
 export interface LivenessPeers {
-  /**
-   * Never blocks, and drops the message if the peer cannot be reached. `unsupported` means that the peer is connected
-   * and runs a version without silent host detection.
-   */
-  sendLiveness(to: NodeId, message: LivenessMessage): 'attempted' | 'unsupported'
+  /** Never blocks, and drops the message if the peer cannot be reached. */
+  sendLiveness(to: NodeId, message: LivenessMessage): void
   /** Whether a stream to or from the node is open. Absent on a network without firewalls. */
   hasStream?(nodeId: NodeId): boolean
 }

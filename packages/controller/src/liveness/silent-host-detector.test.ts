@@ -14,7 +14,7 @@ interface Layout {
   /** The host of each broker that shares one. */
   readonly hosts?: Readonly<Record<number, number>>
   /** Nodes of a version without pings. */
-  readonly old?: readonly number[]
+  readonly stopped?: readonly number[]
   /** Nodes that know only one contact and no voters. */
   readonly joining?: readonly number[]
   readonly delayMs?: number
@@ -37,12 +37,13 @@ class Nodes {
 
   constructor(layout: Layout) {
     this.#layout = layout
-    const { voters = [1, 2, 3], brokers = [1, 2, 3, 4], hosts = {}, old = [] } = layout
+    const { voters = [1, 2, 3], brokers = [1, 2, 3, 4], hosts = {}, stopped = [] } = layout
     const registrations = brokers.map((id) => {
       return [id, { id, epoch: 10, fenced: false, hostId: hosts[id], endpoints: [{ host: '', port: id }] }] as const
     })
     const image = { brokers: new Map(registrations) } as unknown as MetadataImage
-    for (const id of new Set([...voters, ...brokers])) if (!old.includes(id)) this.#start(id as NodeId, voters, image)
+    for (const id of new Set([...voters, ...brokers]))
+      if (!stopped.includes(id)) this.#start(id as NodeId, voters, image)
   }
 
   static async running(layout: Layout = {}): Promise<Nodes> {
@@ -100,10 +101,9 @@ class Nodes {
           hasStream: () => refusedBy !== 'host',
           sendLiveness: (to, message) => {
             const receiver = this.detectors.get(to)
-            if (receiver === undefined) return 'unsupported'
+            if (receiver === undefined) return
             const isLost = this.isCut(nodeId, to) || this.stalled.has(nodeId) || this.stalled.has(to)
             if (!isLost) scheduler.after(delayMs, () => receiver.receive(nodeId, message))
-            return 'attempted'
           },
         },
         quorum: { peerUnreachable: (id) => void this.suspected.add(`${nodeId}>${id}`) },
@@ -124,7 +124,7 @@ test.each<[string, number, Layout]>([
   ['a broker of dedicated controllers', 4, { brokers: [4, 5, 6] }],
   ['a broker that learns the voters from a pong', 4, { joining: [4] }],
   ['a broker with a round trip of 100 ms', 4, { delayMs: 50 }],
-  ['a broker of five voters, one of an older version', 4, { voters: [1, 2, 3, 5, 6], old: [6] }],
+  ['a broker of five voters, one of which is stopped', 4, { voters: [1, 2, 3, 5, 6], stopped: [6] }],
   ['a broker with a long session timeout and detection on', 4, { properties: longSession('on') }],
 ])('%s is fenced within 2 s, after its lease has expired', async (_, victim, layout) => {
   const nodes = await Nodes.running(layout)
@@ -138,8 +138,6 @@ test.each<[string, number, Layout]>([
 })
 
 test.each<[string, Layout]>([
-  ['it runs an older version', { old: [4] }],
-  ['only one voter runs this version', { old: [2, 3] }],
   ['there is only one voter', { voters: [1] }],
   ['it is too distant for the lease', { delayMs: 150 }],
   ['its address never answered a probe', { firewalled: [4] }],
@@ -183,7 +181,6 @@ test.each<[string, number, Layout]>([
 })
 
 test.each<[string, Layout]>([
-  ['runs a version without the voter lease', { old: [4] }],
   ['is too distant for the lease', { delayMs: 150 }],
   ['has only one voter', { voters: [1] }],
 ])('a frozen broker that %s is not fenced early', async (_, layout) => {
@@ -210,11 +207,6 @@ test('voters and observers suspect a silent quorum leader', async () => {
   const nodes = await Nodes.running()
   await nodes.unplug(1)
   expect([...nodes.suspected]).toEqual(expect.arrayContaining(['2>1', '3>1', '4>1']))
-})
-
-test('voters of an older version do not end the lease', async () => {
-  const nodes = await Nodes.running({ old: [2, 3] })
-  expect([nodes.detectors.get(4)!.lease.isAccepted, nodes.holdsLease(4)]).toEqual([true, true])
 })
 
 test('an expired lease needs the current epoch and a later heartbeat', async () => {

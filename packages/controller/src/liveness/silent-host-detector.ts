@@ -151,10 +151,8 @@ export class SilentHostDetector {
     const brokerEpoch = this.lease.isAccepted ? this.#deps.brokerEpoch() : -1
     const ping: Ping = { kind: 'ping', sequence, brokerEpoch, voters: ids, wallMs: Math.round(sent.sentWallMs) }
     for (const id of ids.length > 0 ? ids : voters.contacts) {
-      const isLegacy = id !== this.#nodeId && peers.sendLiveness(id, ping) === 'unsupported'
-      if (isLegacy) clock.onLegacyVoter(id)
-      // A voter of an older version is never a witness, so it cannot end the lease.
-      if (renewsLease && (id === this.#nodeId || isLegacy)) this.lease.answered(id, sent)
+      if (id !== this.#nodeId) peers.sendLiveness(id, ping)
+      else if (renewsLease) this.lease.answered(id, sent)
     }
   }
 

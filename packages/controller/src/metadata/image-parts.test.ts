@@ -3,7 +3,7 @@ import type { AlterClientQuotasResponse, BrokerRegistrationResponse, NodeId } fr
 import { contentOf } from '../testing/describe-image.ts'
 import { jsonRecordCodec } from '../testing/json-record-codec.ts'
 import { TestCluster, testUuid } from '../testing/test-cluster.ts'
-import { supportedFeatures } from './features/supported-features.ts'
+import { wireFeatures } from '../testing/wire-features.ts'
 import type { PartRecord } from './image-parts.ts'
 import { imageOf, recordsOf } from './snapshot.ts'
 
@@ -72,12 +72,7 @@ test('a part that no record touches is the same object in the next image', () =>
 })
 
 describe('with a node of an older version', () => {
-  /** The same features, but without the readable image parts. */
-  const oldFeatures = supportedFeatures.map(({ name, min, max }) => ({
-    name,
-    minSupportedVersion: min,
-    maxSupportedVersion: max,
-  }))
+  const oldFeatures = wireFeatures.filter(({ name }) => name !== 'kavka.metadata.clientQuotas')
   const registerOld = (cluster: TestCluster): number => {
     return cluster.request<BrokerRegistrationResponse>(ApiKey.BrokerRegistration, 4, {
       brokerId: 7,

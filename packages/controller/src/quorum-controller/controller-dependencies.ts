@@ -23,4 +23,6 @@ export interface QuorumControllerDependencies {
   readonly random: Random
   readonly log: Logger
   readonly audit: AuditTrail
+  /** Stops the node. */
+  readonly fail?: (cause: Error) => void
 }

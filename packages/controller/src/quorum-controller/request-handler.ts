@@ -8,7 +8,6 @@ import { partitionsIn } from '../metadata/partition-index.ts'
 import { afterHandovers, UNCLEAN } from '../metadata/partitions/elect-leaders.ts'
 import { HANDOVER_MS_MAX } from '../metadata/partitions/handover.ts'
 import { GRACE_MS } from '../metadata/unclean-recovery/choose-leader.ts'
-import { sendConverted } from '../extension-requests.ts'
 import type { ControllerReply, ControllerRequest } from '../ports.ts'
 import type { VoterChanges } from '../voters/voter-changes.ts'
 import { runVoterStep } from '../voters/voter-requests.ts'
@@ -20,6 +19,7 @@ import type { RequestServices } from './request-operations.ts'
 import type { MutationQuotas } from './mutation-quotas.ts'
 import { assuranceOf, decideRequest } from './request-operations.ts'
 import { causeOfRequest } from './metadata-events.ts'
+import { UpgradeGuard } from './upgrade-guard.ts'
 import type { QuorumControllerDependencies } from './controller-dependencies.ts'
 
 /** A commit takes milliseconds. If it takes longer than this, the other voters are probably down. */
@@ -52,6 +52,7 @@ export class RequestHandler {
   readonly #nodeId: NodeId
   readonly #deps: RequestHandlerDependencies
   readonly #limit: MetadataLimit
+  readonly #upgradeGuard: UpgradeGuard
   /** Committed requests whose responses wait for the commit to reach all nodes. */
   #spreadingCount = 0
 
@@ -59,6 +60,7 @@ export class RequestHandler {
     this.#nodeId = nodeId
     this.#deps = dependencies
     this.#limit = new MetadataLimit(dependencies.scheduler)
+    this.#upgradeGuard = new UpgradeGuard(nodeId, dependencies)
   }
 
   /**
@@ -75,7 +77,10 @@ export class RequestHandler {
 
   handle(request: ControllerRequest): Promise<ControllerReply> {
     const extension = fromLegacyForm(request.apiKey, request.body as object, isOfNode(request))
-    if (extension !== null) return sendConverted(request, extension, (converted) => this.handle(converted))
+    if (extension !== null)
+      return this.handle({ ...request, apiKey: extension.apiKey, apiVersion: 0, body: extension.body }).then((reply) =>
+        reply.kind === 'answered' ? { ...reply, body: extension.convertResponse(reply.body as object) } : reply,
+      )
     const isUnclean =
       request.apiKey === ApiKey.ElectLeaders && (request.body as ElectLeadersRequest).electionType === UNCLEAN
     if (isUnclean && this.#deps.elections.awaitsReports()) return this.#handleAfterReports(request)
@@ -100,7 +105,12 @@ export class RequestHandler {
 
   #handleNow(request: ControllerRequest): Promise<ControllerReply> {
     const active = this.#deps.active()
-    if (active === null || this.isHandingOver || this.#isOfFormerLeadership(request))
+    if (
+      active === null ||
+      this.isHandingOver ||
+      this.#isOfFormerLeadership(request) ||
+      !this.#upgradeGuard.admits(request)
+    )
       return Promise.resolve(this.#notController())
     let changed: readonly string[] = []
     let awaitsHandovers = false

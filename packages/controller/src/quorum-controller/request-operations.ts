@@ -120,7 +120,7 @@ const table: ReadonlyMap<number, ControllerApi> = new Map<number, ControllerApi>
   [ApiKey.UnregisterBroker, api(onCluster('Alter'), decideUnregisterBroker)],
   [ApiKey.AlterPartitionReassignments, api(onCluster('Alter'), decideAlterReassignments)],
   [ApiKey.ListPartitionReassignments, api(onCluster('Describe'), decideListReassignments)],
-  [ApiKey.ElectLeaders, decideElections],
+  [ApiKey.ElectLeaders, api(onCluster('Alter'), decideElections)],
   [ApiKey.CreateTopics, withAutoCreation(api(createTopicsAccess, decideCreateTopics))],
   [ApiKey.DeleteTopics, withPinnedTopicIds(api(deleteTopicsAccess, decideDeleteTopicsNow))],
   [ApiKey.CreatePartitions, api(createPartitionsAccess, decideCreatePartitions)],
@@ -178,20 +178,13 @@ function decideLogReports(
   return decided([], { errorCode: recovery.receive(context.image, body) })
 }
 
-/** A broker of an older release requests an election after it has lost its disk. That is no consent to data loss. */
 function decideElections(
   context: DecisionContext,
-  request: IncomingRequest,
-  services: RequestServices,
+  body: ElectLeadersRequest,
+  _version: number,
+  { recovery }: RequestServices,
 ): Decision<unknown> {
-  if (isOfNode(request)) {
-    services.recovery.receiveDiskLoss(context.image, nodeIdOf(request), request.body as ElectLeadersRequest)
-    return decided([], { errorCode: ErrorCode.NONE, replicaElectionResults: [] })
-  }
-  const decide = api<ElectLeadersRequest, unknown>(onCluster('Alter'), (_, body) =>
-    decideElectLeaders(context, body, services.recovery),
-  )
-  return decide(context, request, services)
+  return decideElectLeaders(context, body, recovery)
 }
 
 /** A node sends CreateTopics on its own behalf when it creates a topic automatically. */

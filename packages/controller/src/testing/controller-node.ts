@@ -26,6 +26,8 @@ export class ControllerNode {
   readonly controller: QuorumController
   /** The audit log messages, with their changes. */
   readonly audited: string[] = []
+  /** The messages of the errors that have stopped the node. */
+  readonly failures: string[] = []
   readonly #lastWants = new Map<number, object>()
 
   constructor(properties: Readonly<Record<string, string>> = {}) {
@@ -44,6 +46,7 @@ export class ControllerNode {
       scheduler: this.scheduler,
       random: seededRandom(1),
       log: silentLogger,
+      fail: ({ message }) => this.failures.push(message),
       audit: new AuditTrail({
         logger: { ...silentLogger, info: this.#noteAudit as Logger['info'] },
         clock: this.scheduler,

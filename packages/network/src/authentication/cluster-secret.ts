@@ -72,12 +72,7 @@ function saslPasswordsOf(layout: NodeLayout, configOf: ConfigOf): ClusterSecrets
   const isOptionalAtControllers = !isController && !controllerProtocol.startsWith('SASL')
   if (ofController === undefined || ofController === general)
     return { ofBrokers: [general], ofControllers: [general], isOptionalAtControllers }
-  // Combined nodes of earlier releases accept only the general secret.
-  return {
-    ofBrokers: [general],
-    ofControllers: isController ? [general, ofController] : [ofController, general],
-    isOptionalAtControllers,
-  }
+  return { ofBrokers: [general], ofControllers: [ofController, general], isOptionalAtControllers }
 }
 
 /**

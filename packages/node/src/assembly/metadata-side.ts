@@ -6,14 +6,13 @@ import type { LostQuorum, NodeId, Uuid } from '@kavka/protocol'
 import {
   corruptLogAdvice,
   FailoverChannel,
-  formatLevel,
+  joiningError,
   MetadataLoader,
   QuorumController,
   QuorumDriver,
   SecondLogError,
   SilentHostDetector,
   VoterMembership,
-  withLegacyForms,
 } from '@kavka/controller'
 import type {
   AuditTrail,
@@ -120,8 +119,7 @@ export async function createMetadataSide(
   const addresses = voterAddressesOf(settings, { ...deps, ownEndpoints: () => endpoints })
   const controller = createController(settings, deps, { loader, probe: transport.probe, quorum, addresses })
   const remote: ControllerTransport = transport.controllerChannel(controller)
-  const leader = () => loader.image.controllers.get(quorum.role.leaderId ?? (-1 as NodeId))
-  const channel = new FailoverChannel(withLegacyForms(remote, leader, () => formatLevel(loader.image)))
+  const channel = new FailoverChannel(remote)
   const detector: SilentHostDetector = createDetector(settings, deps, { peers, quorum, controller, loader })
   const { clusterId, config } = settings
   const membership = new VoterMembership(
@@ -129,6 +127,7 @@ export async function createMetadataSide(
     { ...deps, quorum, channel, log: loggers.get('org.apache.kafka.raft.KafkaRaftClient') },
   )
   imageChanges.subscribe(joinedNoter(settings, quorum, deps))
+  imageChanges.subscribe(upgradeCheck(idOf(settings), { loader, quorum }, deps))
   imageChanges.subscribe(logIdNoter(settings, deps))
   return {
     loader,
@@ -162,6 +161,23 @@ export async function createMetadataSide(
       remote.close()
       await store.close()
     },
+  }
+}
+
+/** Returns a function that stops the node if it has just registered in a cluster in which an outdated node runs. */
+function upgradeCheck(
+  id: NodeId,
+  { loader, quorum }: Pick<MetadataSide, 'loader' | 'quorum'>,
+  { incarnation, voters, fail }: MetadataSideDependencies,
+): () => void {
+  let isChecked = false
+  return () => {
+    const { image } = loader
+    const { leaderId } = quorum.role
+    if (isChecked || leaderId === null) return
+    isChecked = [image.brokers.get(id), image.controllers.get(id)].some((own) => own?.incarnationId === incarnation.id)
+    const error = isChecked && leaderId !== id ? joiningError(image, leaderId, voters.set.ids) : null
+    if (error !== null) fail(new Error(error))
   }
 }
 
@@ -261,6 +277,7 @@ function createController(
     fs,
     clusterClock,
     heapBudget,
+    fail,
   }: MetadataSideDependencies,
   parts: {
     readonly quorum: QuorumDriver
@@ -290,6 +307,7 @@ function createController(
     random: controllerRandom,
     log,
     audit,
+    fail,
   })
 }
 

@@ -10,7 +10,7 @@ import { machineNet } from '@kavka/network'
 import { ApiKey, apiVersionsResponseCodec, decodeRequestHeader, encodeResponseFrame, nodeId } from '@kavka/protocol'
 import { createBrokerConnector } from './broker-connector.ts'
 
-/** Serves ApiVersions and ignores tagged fields, like a broker of an earlier release. */
+/** Serves only ApiVersions. */
 function serveApiVersions(socket: Socket): void {
   socket.on('data', (frame: Buffer) => {
     const { apiVersion, correlationId } = decodeRequestHeader(frame.subarray(4))
@@ -47,7 +47,7 @@ test('a broker that does not confirm the delegation is not used with the privile
   )
   const client = { principal: { type: 'User', name: 'alice' }, host: '10.0.0.1' } as const
   const options = { clientId: 'test', requestTimeoutMs: 4_000, setupTimeoutMs: 4_000 }
-  await expect(connector.connect(client, advertised, options)).rejects.toThrow('Broker 2 runs a version without')
+  await expect(connector.connect(client, advertised, options)).rejects.toThrow('does not support DelegateConnection')
   // Resolves only when the connection has been closed.
   await once(server.close(), 'close')
 })

@@ -10,7 +10,7 @@ import type { MetadataImage } from '@kavka/controller'
 import type { BrokerConnector } from '@kavka/http'
 import type { ListenerLayout, Scheduler } from '@kavka/kernel'
 import type { Net, NodeTrust } from '@kavka/network'
-import { ErrorCode } from '@kavka/protocol'
+import { ErrorCode, errorName } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 
 export interface BrokerConnectorOptions {
@@ -58,7 +58,7 @@ export function createBrokerConnector(options: BrokerConnectorOptions, deps: Bro
       try {
         const { errorCode } = await connection.request('DelegateConnection', delegationRequest(caller), { brokerProof })
         if (errorCode === ErrorCode.NONE) return connection
-        throw new UnsupportedVersionError(`Broker ${broker.id} runs a version without the HTTP API; upgrade it`)
+        throw new UnsupportedVersionError(`Broker ${broker.id} rejected DelegateConnection (${errorName(errorCode)})`)
       } catch (error) {
         // The connection still has this node's privileges.
         connection.close()

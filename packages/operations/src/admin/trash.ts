@@ -1,7 +1,7 @@
 /** Lists, restores and purges deleted topics in the trash of a Kavka cluster. */
 import type { KafkaClient, RequestBody, ResponseOf } from '@kavka/client'
 import { codecsOf, throwUnlessNone, UnsupportedVersionError } from '@kavka/client'
-import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
+import { ErrorCode } from '@kavka/protocol'
 import type { ListTrashResponse, Uuid } from '@kavka/protocol'
 
 export type TrashListing = Pick<ListTrashResponse, 'retentionMs' | 'outdatedNodeId' | 'topics'>
@@ -113,8 +113,7 @@ async function restoredTopicId(client: KafkaClient, { topicId, name }: RestoreRe
   const response = await requestTrash(client, 'RestoreTopic', { topicId, name, allowDataLoss: false })
   if (response.errorCode === ErrorCode.UNKNOWN_TOPIC_ID) return null
   throwUnlessNone(response.errorCode, response.errorMessage)
-  // Version 0.3.0 restores a topic with its former ID and returns none.
-  const id = response.restoredTopicId === ZERO_UUID ? topicId : response.restoredTopicId
+  const id = response.restoredTopicId
   for (let attempt = 0; attempt < METADATA_ATTEMPTS_MAX; attempt++) {
     await client.refresh([name])
     if (client.cluster.topic(name)?.topicId === id) break

@@ -2,7 +2,7 @@ import { DecodeError } from './errors.ts'
 import type { Uuid } from '../ids.ts'
 import type { NativeText } from './native-text.ts'
 import { uuidAt } from './uuid.ts'
-import { UNBOUNDED_TAG, UNKNOWN_TAGS_MAX, UNKNOWN_TAG_BYTES_MAX } from './unknown-tags.ts'
+import { UNKNOWN_TAGS_MAX, UNKNOWN_TAG_BYTES_MAX } from './unknown-tags.ts'
 import type { UnknownTag } from './unknown-tags.ts'
 
 /** The limit on the total number of array elements per reader. It bounds the objects that one frame can allocate. */
@@ -319,8 +319,7 @@ export class Reader {
     const list = tags ?? []
     const data = this.#slice(end - this.offset)
     if (list.length >= UNKNOWN_TAGS_MAX) this.fail('too many unknown tagged fields')
-    const isUnbounded = tag === UNBOUNDED_TAG && this.messageName.startsWith('ApiVersions')
-    if (!isUnbounded && list.reduce((sum, one) => sum + one.data.length, data.length) > UNKNOWN_TAG_BYTES_MAX) {
+    if (list.reduce((sum, one) => sum + one.data.length, data.length) > UNKNOWN_TAG_BYTES_MAX) {
       this.fail('too many bytes of unknown tagged fields')
     }
     let at = list.length

@@ -8,7 +8,5 @@ export interface UnknownTag {
 export const UNKNOWN_TAGS_MAX = 64
 /** The maximum total size of the unknown tagged fields of one struct. */
 export const UNKNOWN_TAG_BYTES_MAX = 128 * 1024
-/** Only the frame size limits this tag of ApiVersions, in which version 0.3.0 sends HTTP bodies (`legacy-forms.ts`). */
-export const UNBOUNDED_TAG = 10_003
 
 export const NO_UNKNOWN_TAGS: readonly UnknownTag[] = []

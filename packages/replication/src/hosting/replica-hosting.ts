@@ -12,7 +12,6 @@ import type { LogConfig } from '@kavka/storage'
 import type { BrokerDirectory } from './broker-directory.ts'
 import type { DirectoryAssignments } from '../controller-requests/directory-assignments.ts'
 import type { LogReports } from '../controller-requests/log-reports.ts'
-import type { LegacyElections } from '../controller-requests/legacy-elections.ts'
 import type { FollowerFetchers } from '../streams/follower-fetchers.ts'
 import type { HostedPartitions } from './hosted-partitions.ts'
 import type { LeaderStreams } from '../streams/leader-streams.ts'
@@ -46,7 +45,6 @@ export interface ReplicaHostingDependencies extends DeferredReplicasDependencies
   readonly assignments: DirectoryAssignments
   readonly reports: LogReports
   readonly checks: ReassignmentChecks
-  readonly elections: LegacyElections
 }
 
 export class ReplicaHosting {
@@ -57,7 +55,6 @@ export class ReplicaHosting {
   readonly #streams: LeaderStreams
   readonly #listeners: LeadershipListeners
   readonly #assignments: DirectoryAssignments
-  readonly #elections: LegacyElections
   readonly #deferred: DeferredReplicas
   readonly #deletions: TopicDeletions
   readonly #removals: LogRemovals
@@ -75,7 +72,6 @@ export class ReplicaHosting {
     this.#streams = dependencies.streams
     this.#listeners = dependencies.listeners
     this.#assignments = dependencies.assignments
-    this.#elections = dependencies.elections
     this.#removals = new LogRemovals(dependencies)
     this.#deferred = new DeferredReplicas(
       {
@@ -199,7 +195,6 @@ export class ReplicaHosting {
     )
     this.#assignments.review(partition)
     this.#dependencies.reports.review(partition)
-    this.#elections.review(partition)
   }
 
   #applyTopic(topic: TopicImage, before: TopicImage | undefined, image: MetadataImage): void {
@@ -347,7 +342,6 @@ export class ReplicaHosting {
     this.#assignments.forget(partition)
     this.#dependencies.reports.forget(partition)
     this.#dependencies.checks.forget(partition)
-    this.#elections.forget(partition)
     this.#hosted.remove(partition)
     const change = partition.takeOffline(ErrorCode.NOT_LEADER_OR_FOLLOWER)
     this.#streams.partitionChanged(partition)

@@ -5,7 +5,6 @@ import type { IsrProposal } from '../core/leader-step.ts'
 import type { ReadReplica } from '../ports.ts'
 import type { LineageRules } from '../feature-ports.ts'
 import type { RecordStore } from '../record-store.ts'
-import type { KnownBrokers } from './legacy-new-disk.ts'
 import type { BrokerKnowledge } from './partition-role.ts'
 
 /** Events that a partition reports to the replica manager. */
@@ -37,9 +36,10 @@ export interface PartitionOptions {
   readonly isRebuilding?: boolean
 }
 
-export interface PartitionDependencies<Partition> extends BrokerKnowledge, KnownBrokers {
-  /** False while a controller of an older release is registered. */
-  readonly controllersCompareLogs: () => boolean
+export interface PartitionDependencies<Partition> extends BrokerKnowledge {
+  readonly isRegistered: (id: NodeId) => boolean
+  /** Live brokers count toward the low watermark of DeleteRecords. The others catch up when they return. */
+  readonly isAlive: (id: NodeId) => boolean
   readonly scheduler: Scheduler
   readonly logger: Logger
   readonly events: PartitionEvents<Partition>

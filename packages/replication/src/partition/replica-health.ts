@@ -14,8 +14,6 @@ import type { PartitionRegistration } from '@kavka/controller'
 import { assert } from '@kavka/kernel'
 import type { LeaderEpoch, NodeId, Uuid } from '@kavka/protocol'
 import type { PartitionLog } from '@kavka/storage'
-import { newDirectoryAction } from './legacy-new-disk.ts'
-import type { KnownBrokers, NewDirectoryAction } from './legacy-new-disk.ts'
 
 export class ReplicaHealth {
   readonly #localId: NodeId
@@ -86,15 +84,6 @@ export class ReplicaHealth {
     if (this.#log === null && this.#directory === null)
       return registered === UNASSIGNED_DIRECTORY ? LOST_DIRECTORY : null
     return this.#directory === registered ? null : this.#directory
-  }
-
-  /** Also returns `tell` if the controller already knows the directory. */
-  newDirectoryAction(registration: PartitionRegistration, brokers: KnownBrokers): NewDirectoryAction {
-    const log = this.#log
-    const isKnown = this.#directory === directoryOf(registration, this.#localId)
-    return log === null || isKnown || this.isCorrupt
-      ? 'tell'
-      : newDirectoryAction(this.#localId, log, registration, brokers)
   }
 
   /** Decides whether the replica awaits resync. Call it before the role changes. The parameters are as in `claim`. */

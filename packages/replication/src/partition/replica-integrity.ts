@@ -18,7 +18,6 @@ import type { PartitionStatus } from './partition-status.ts'
 import type { RecordStore } from '../record-store.ts'
 import type { PartitionWaiters } from './partition-waiters.ts'
 import type { LeaderPartitionFrame } from '../ports.ts'
-import type { NewDirectoryAction } from './legacy-new-disk.ts'
 import { logReportOf } from './log-report.ts'
 import type { LogReport } from './log-report.ts'
 import { ReplicaHealth } from './replica-health.ts'
@@ -64,17 +63,11 @@ export class ReplicaIntegrity<Replica extends HostedReplica> {
   get directoryClaim(): Uuid | null {
     const replica = this.#replica
     // An election needs the old directory in the metadata to recognize a replaced disk.
-    if (replica.leaderId === null && this.#dependencies.controllersCompareLogs()) return null
-    if (this.newDirectoryAction !== 'tell') return null
+    if (replica.leaderId === null) return null
     const claim = this.#health.claim(replica.registration, this.#followedEpoch())
     // The same request reports a verification.
     const isVerified = this.verifiedPartitionEpoch === replica.registration.partitionEpoch && this.#health.isIntact
     return claim ?? (isVerified ? this.#health.directory : null)
-  }
-
-  get newDirectoryAction(): NewDirectoryAction {
-    if (this.#replica.leaderId !== null || this.#dependencies.controllersCompareLogs()) return 'tell'
-    return this.#health.newDirectoryAction(this.#replica.registration, this.#dependencies)
   }
 
   get logReport(): LogReport {

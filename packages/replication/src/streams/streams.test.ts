@@ -39,7 +39,6 @@ function partitionAt(localId: typeof one, number: number, logs: LogManager, sche
       lineageRules: NO_LINEAGE_RULES,
       isEligible: () => true,
       isAlive: () => true,
-      controllersCompareLogs: () => true,
       isRegistered: () => true,
       hasOnlineDirectory: () => true,
       brokerEpochOf: () => 7,

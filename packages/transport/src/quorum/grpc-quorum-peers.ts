@@ -157,18 +157,16 @@ export class GrpcQuorumPeers implements QuorumPeers, LivenessPeers, GrpcServiceP
   }
 
   /** These messages are not counted as quorum traffic. */
-  sendLiveness(to: NodeId, message: LivenessMessage): 'attempted' | 'unsupported' {
+  sendLiveness(to: NodeId, message: LivenessMessage): void {
     const bytes = encodeLivenessMessage(this.#options.nodeId, message)
     if (message.kind === 'pong') {
       const writer = this.#inbound.get(to)?.writer
       if (writer?.full === false) writer.write(bytes, bytes.length)
-      return 'attempted'
+      return
     }
     if (this.#isRunning) this.#connectIfKnown(to)
     const stream = this.#outbound.get(to)
     if (stream?.readsPings === true) stream.send(bytes)
-    else if (stream?.isOpen === true) return 'unsupported'
-    return 'attempted'
   }
 
   addTo(server: Server): void {

@@ -330,7 +330,7 @@ describe('pings', () => {
     const node = makeNode(2, voterMap([1, port]), 'cluster', tcpProbe, systemScheduler, seen)
     node.peers.start()
     await until(() => node.peers.isConnected(voter.id))
-    expect(node.peers.sendLiveness(voter.id, ping)).toBe('attempted')
+    node.peers.sendLiveness(voter.id, ping)
     await until(() => seen.length === 1)
     const lost = [{ brokerId: 3 as NodeId, brokerEpoch: 12, silentMs: 1_600 }]
     const pong: LivenessMessage = {
@@ -345,10 +345,5 @@ describe('pings', () => {
     await until(() => seen.length === 2)
     expect(seen).toMatchObject([ping, pong])
     expect([voter.received, node.received]).toEqual([[], []])
-  })
-
-  test('no ping is sent to a peer that does not announce that it reads them', async () => {
-    const { voter, node } = await pair()
-    expect(node.peers.sendLiveness(voter.id, ping)).toBe('unsupported')
   })
 })

@@ -54,7 +54,7 @@ function missingTopic(
   const topic = INTERNAL_TOPICS.find((one) => one.keyType === keyType)
   if (topic === undefined || image.topics.byName.has(topic.name)) return null
   const keys = apiVersion >= SEVERAL_KEYS_FROM ? coordinatorKeys : [key]
-  return keys.some((one) => topic.rejectionOf(one, { apiVersion, image, may }) === null) ? topic.name : null
+  return keys.some((one) => topic.rejectionOf(one, { apiVersion, may }) === null) ? topic.name : null
 }
 
 function answer(
@@ -83,8 +83,7 @@ function find(
   const topic = INTERNAL_TOPICS.find((one) => one.keyType === keyType)
   if (topic === undefined) return notFound(key, ErrorCode.INVALID_REQUEST, `Unknown coordinator type: ${keyType}`)
   const image = services.image()
-  const partition =
-    topic.rejectionOf(key, { apiVersion: context.apiVersion, image, may }) ?? topic.partitionOf(key, services)
+  const partition = topic.rejectionOf(key, { apiVersion: context.apiVersion, may }) ?? topic.partitionOf(key, services)
   if (typeof partition !== 'number') return notFound(key, partition.errorCode, partition.errorMessage)
   const leader = image.topics.byName.get(topic.name)?.partitions[partition]?.leader ?? null
   const address = leader === null ? null : addressOf(image, leader, context.listener)

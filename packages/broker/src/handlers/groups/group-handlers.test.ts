@@ -9,7 +9,6 @@ import {
   SHARE_GROUP_STATE_TOPIC,
   TRANSACTION_STATE_TOPIC,
 } from '@kavka/protocol'
-import type { NodeId } from '@kavka/protocol'
 import { PROTOCOLS_BYTES_MAX } from '@kavka/coordinator'
 import type { AclOperation, AclResource } from '../../security/authorizer.ts'
 import { deleteGroupsHandler } from './delete-groups.ts'
@@ -189,26 +188,6 @@ describe('FindCoordinator', () => {
       nodeId: 1,
       host: 'kavka-1',
     })
-  })
-
-  test('transactions are unavailable while a node runs a version that does not support them', async () => {
-    const world = await setUp()
-    const image = imageOf({ ...GROUP_TOPIC, name: TRANSACTION_STATE_TOPIC })
-    const older = {
-      ...[...image.brokers.values()][0]!,
-      id: 7 as NodeId,
-      features: new Map([['transaction.version', { min: 0, max: 0 }]]),
-    }
-    const among = (fenced: boolean) => ({
-      ...image,
-      brokers: new Map([...image.brokers, [older.id, { ...older, fenced }]]),
-    })
-    world.world.image = among(false)
-    const answer = await world.ask(findCoordinatorHandler, 2, { key: 't', keyType: 1 })
-    expect(errorName(answer.errorCode)).toBe('COORDINATOR_NOT_AVAILABLE')
-    expect(answer.errorMessage).toContain('Node 7 runs a version without transactions')
-    world.world.image = among(true)
-    expect((await world.ask(findCoordinatorHandler, 2, { key: 't', keyType: 1 })).errorCode).toBe(ErrorCode.NONE)
   })
 
   test('PRODUCER_FENCED is returned only to versions that support it', async () => {

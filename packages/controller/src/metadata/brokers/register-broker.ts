@@ -21,8 +21,8 @@ import { ErrorCode, splitLegacyHost } from '@kavka/protocol'
 import type { ApiError, Decision, DecisionContext } from '../decision.ts'
 import { apiError, decided } from '../decision.ts'
 import type { BrokerRegistration, Endpoint } from '../image.ts'
+import { checkNotOutdated } from '../features/outdated-nodes.ts'
 import { checkReadableParts } from '../features/readable-parts.ts'
-import { checkEnforcesValidation } from '../features/schema-validation.ts'
 import { modeRecord } from '../placement-part.ts'
 import type { MetadataRecord, RegisterBrokerRecord } from '../records.ts'
 import type { BrokerSessions } from './broker-sessions.ts'
@@ -75,8 +75,8 @@ function checkRegistration({ image, settings }: DecisionContext, request: Broker
   }
   return (
     checkFeatures(image.features, featuresOf(features)) ??
+    checkNotOutdated(image, request.brokerId as NodeId, featuresOf(features)) ??
     checkReadableParts(image, featuresOf(features)) ??
-    checkEnforcesValidation(image, featuresOf(features)) ??
     checkLogDirs(request.brokerId as NodeId, logDirs, image.brokers.values())
   )
 }

@@ -5,8 +5,8 @@ import type { ControllerRegistrationRequest, ControllerRegistrationResponse, Enc
 import { ErrorCode } from '@kavka/protocol'
 import type { ApiError, Decision, DecisionContext } from '../decision.ts'
 import { apiError, decided } from '../decision.ts'
+import { checkNotOutdated } from '../features/outdated-nodes.ts'
 import { checkReadableParts } from '../features/readable-parts.ts'
-import { checkEnforcesValidation } from '../features/schema-validation.ts'
 import { checkFeatures, endpointsOf, featuresOf } from './registration-checks.ts'
 
 export function decideRegisterController(
@@ -22,8 +22,8 @@ export function decideRegisterController(
   }
   const error =
     checkFeatures(image.features, features) ??
-    checkReadableParts(image, features) ??
-    checkEnforcesValidation(image, features)
+    checkNotOutdated(image, request.controllerId as NodeId, features) ??
+    checkReadableParts(image, features)
   if (error !== null) return refused(error)
   const controllerId = request.controllerId as NodeId
   const { incarnationId } = request

@@ -12,27 +12,25 @@ import { imageParts } from '../image-parts.ts'
 import type { PartImages, PartName } from '../image-parts.ts'
 import { isEmptyPart } from '../part-records.ts'
 import type { SupportedFeature } from '../records.ts'
-import { UNCLEAN_RECOVERY_FEATURE } from './unclean-recovery.ts'
 import { HANDOVER_FEATURE } from './handover.ts'
-import { REASSIGNMENT_CHECK_FEATURE } from './reassignment-check.ts'
-import { REPLICA_REBUILD_FEATURE } from './replica-rebuild.ts'
-import { SCHEMA_VALIDATION_FEATURE } from './schema-validation.ts'
 import { supportedFeatures } from './supported-features.ts'
 
 const partNames = Object.keys(imageParts) as PartName[]
 
-/** A node with this feature decodes Kavka's own APIs. */
-export const EXTENSION_APIS_FEATURE: SupportedFeature = { name: 'kavka.extension.apis', min: 0, max: 1 }
+/** A node of 0.7.0 takes a node without these features for an older one, and falls back or rejects it. */
+export const BASELINE_FEATURES: readonly SupportedFeature[] = [
+  'kavka.schema.validation',
+  'kavka.unclean.recovery',
+  'kavka.replica.rebuild',
+  'kavka.reassignment.check',
+  'kavka.extension.apis',
+].map((name) => ({ name, min: 0, max: 1 }))
 
 /** The features that this version registers. Clients see only `supportedFeatures`. */
 export const registeredFeatures: readonly SupportedFeature[] = [
   ...supportedFeatures,
-  SCHEMA_VALIDATION_FEATURE,
-  UNCLEAN_RECOVERY_FEATURE,
-  REPLICA_REBUILD_FEATURE,
-  REASSIGNMENT_CHECK_FEATURE,
+  ...BASELINE_FEATURES,
   HANDOVER_FEATURE,
-  EXTENSION_APIS_FEATURE,
   ...partNames.map((name) => ({ name: featureOf(name), min: 0, max: 1 })),
 ]
 

@@ -5,7 +5,6 @@ import { wireFeatures } from '../../testing/wire-features.ts'
 
 const VALIDATION = 'confluent.value.schema.validation'
 const FEATURES = {
-  older: wireFeatures.filter(({ name }) => name !== 'kavka.schema.validation'),
   withoutRegistry: wireFeatures,
   withRegistry: [...wireFeatures, { name: 'kavka.schema.registry', minSupportedVersion: 0, maxSupportedVersion: 1 }],
 }
@@ -47,17 +46,6 @@ test.each([VALIDATION, 'redpanda.key.schema.id.validation', 'kavka.value.schema.
     expect([set(cluster, 'retention.ms', '1'), set(cluster, name, 'false')]).toEqual([null, null])
     expect(set(cluster, name, 'TRUE')).toContain('broker 2 does not run the built-in schema registry')
     expect(() => cluster.createTopic('other', [[1]], { [name]: 'true' })).toThrow('kavka.schema.registry.enable=true')
-  },
-)
-
-test.each([ApiKey.BrokerRegistration, ApiKey.ControllerRegistration])(
-  'an older node and a validated topic exclude each other (API %d)',
-  (apiKey) => {
-    const cluster = clusterWithTopic({ [VALIDATION]: 'true' })
-    expect(register(cluster, 2, 'older', apiKey)).toBe(ErrorCode.UNSUPPORTED_VERSION)
-    set(cluster, VALIDATION, 'false')
-    expect(register(cluster, 2, 'older', apiKey)).toBe(ErrorCode.NONE)
-    expect(set(cluster, VALIDATION, 'true')).toContain('node 2 runs a version that cannot enforce it')
   },
 )
 

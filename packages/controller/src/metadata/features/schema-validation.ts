@@ -1,17 +1,13 @@
 /**
- * Schema validation is enabled only where it is enforced. Older versions ignore its topic settings, so they and a
- * validated topic exclude each other. A broker that restarts without the registry may register: it rejects the writes.
+ * Schema validation is enabled only where it is enforced. A broker that restarts without the registry may register: it
+ * rejects the writes.
  */
 import { contradictionInSchemaValidation, schemaRulesOf } from '@kavka/kernel'
 import { ErrorCode, isInternalTopic } from '@kavka/protocol'
 import { apiError } from '../decision.ts'
 import type { ApiError, DecisionContext, Overrides } from '../decision.ts'
-import { topicOverrides } from '../effective-configs.ts'
-import type { MetadataImage } from '../image.ts'
 import type { SupportedFeature } from '../records.ts'
 
-/** Registered by every node of a version that knows the topic settings. */
-export const SCHEMA_VALIDATION_FEATURE: SupportedFeature = { name: 'kavka.schema.validation', min: 0, max: 1 }
 /** Registered by a broker that runs the built-in registry. */
 export const SCHEMA_REGISTRY_FEATURE: SupportedFeature = { name: 'kavka.schema.registry', min: 0, max: 1 }
 
@@ -33,26 +29,8 @@ export function checkSchemaValidation(
 }
 
 function obstacleToValidation({ image, settings }: DecisionContext, topic: string): string | null {
-  const { brokers, controllers } = image
   if (isInternalTopic(topic) || topic === settings.config.kavkaSchemaRegistryTopic) return 'it is an internal topic.'
-  const older = [...brokers.values(), ...controllers.values()].find(
-    ({ features }) => !features.has(SCHEMA_VALIDATION_FEATURE.name),
-  )
-  if (older !== undefined) return `node ${older.id} runs a version that cannot enforce it. Upgrade all nodes first.`
-  const without = brokers.values().find(({ features }) => !features.has(SCHEMA_REGISTRY_FEATURE.name))
+  const without = image.brokers.values().find(({ features }) => !features.has(SCHEMA_REGISTRY_FEATURE.name))
   if (without === undefined) return null
   return `broker ${without.id} does not run the built-in schema registry. Set kavka.schema.registry.enable=true on every broker.`
-}
-
-/** Rejects the registration of a node that would accept invalid records. */
-export function checkEnforcesValidation(image: MetadataImage, supported: readonly SupportedFeature[]): ApiError | null {
-  if (supported.some(({ name }) => name === SCHEMA_VALIDATION_FEATURE.name)) return null
-  for (const topic of image.topics.byName.keys()) {
-    if (schemaRulesOf(topicOverrides(image, topic)) === null) continue
-    return apiError(
-      ErrorCode.UNSUPPORTED_VERSION,
-      `Unable to register because this version cannot enforce the schema validation of topic ${topic}.`,
-    )
-  }
-  return null
 }

@@ -2,14 +2,6 @@
 import type { UpgradeEvidence } from '@kavka/protocol'
 import type { BrokerRegistration, MetadataImage } from '../image.ts'
 import { FORMAT_FEATURE, formatLevel } from './format-level.ts'
-import { EXTENSION_APIS_FEATURE } from './readable-parts.ts'
-
-/** Releases before 0.5.0 register no format level. Each of them is the first to register the feature shown here. */
-const EARLIER_LEVELS = [
-  [EXTENSION_APIS_FEATURE.name, 4],
-  ['kavka.metadata.trash', 3],
-  ['kavka.metadata.acls', 2],
-] as const
 
 export function upgradeStatus(image: MetadataImage): UpgradeEvidence {
   const { brokers, controllers } = image
@@ -22,6 +14,7 @@ export function upgradeStatus(image: MetadataImage): UpgradeEvidence {
   return { formatLevel: formatLevel(image), nodes }
 }
 
+/** Releases before 0.5.0 register no format level. */
 function newestLevel({ features }: Pick<BrokerRegistration, 'features'>): number {
-  return features.get(FORMAT_FEATURE.name)?.max ?? EARLIER_LEVELS.find(([name]) => features.has(name))?.[1] ?? 1
+  return features.get(FORMAT_FEATURE.name)?.max ?? 4
 }

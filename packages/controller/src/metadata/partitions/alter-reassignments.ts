@@ -17,7 +17,6 @@ import type {
 import type { ApiError, Decision, DecisionContext, PartOutcome } from '../decision.ts'
 import { apiError, decidedInParts } from '../decision.ts'
 import { directoriesFor } from '../directories.ts'
-import { controllersAwaitVerification } from '../features/reassignment-check.ts'
 import type { PartitionRegistration } from '../image.ts'
 import type { LocatedPartition } from '../partition-index.ts'
 import type { MetadataRecord } from '../records.ts'
@@ -93,9 +92,7 @@ export function reassign(
     const message = `Unable to revert partition assignment for ${where} because it would require an unclean leader election.`
     return failed(apiError(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message))
   }
-  // A controller of an older release would never complete a reassignment that both adds and removes a replica.
-  const keepsFilled = !losesAll && controllersAwaitVerification(context.image)
-  const target = keepsFilled ? withFilledReplicas(assignment.value, registration) : assignment.value
+  const target = losesAll ? assignment.value : withFilledReplicas(assignment.value, registration)
   const record = decidePartition({
     ...partitionDecision(context, located),
     assignment: target,

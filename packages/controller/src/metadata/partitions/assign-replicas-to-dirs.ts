@@ -8,8 +8,7 @@
  * broker retries. Kafka would leave the partition without a leader.
  *
  * The request also carries the reports for unclean recovery (`../unclean-recovery`), and the verification
- * that completes a reassignment (`reassignment-verifier.ts`). A controller of an older release ignores that field, but
- * this request makes it complete the reassignment too.
+ * that completes a reassignment (`reassignment-verifier.ts`).
  *
  * Races:
  * - Two replicas find corruption at the same time. Decisions are serialized, so the second replica leaves only if a

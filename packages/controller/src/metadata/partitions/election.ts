@@ -37,8 +37,6 @@ export interface PartitionDecision {
   readonly stalled?: readonly number[] | undefined
   /** The replica's broker can use that log directory (KIP-858). */
   isOnline(replica: NodeId, directory: Uuid): boolean
-  /** False if the broker runs a release that does not verify its replica for a reassignment. */
-  canVerify(replica: NodeId): boolean
   /** Whether the leader is alive and prepares a handover (`handover.ts`). Otherwise it is replaced at once. */
   readonly canHandOver?: boolean
   readonly handoverOutcome?: HandoverOutcome
@@ -48,8 +46,6 @@ export interface PartitionDecision {
   readonly yieldsTo?: ((replica: NodeId, lastLeader: NodeId) => boolean) | undefined
   /** Null if ELR is disabled. */
   readonly elr: { readonly minIsr: number } | null
-  /** False while a controller of an older release, which expects only the last leader there, is registered. */
-  readonly keepsLastKnownElr: boolean
   /** A replica whose broker shut down uncleanly. It moves from the ISR or the ELR to the last known ELR. */
   readonly restarted?: NodeId
   /** A replica whose log is corrupt or on a new disk. It leaves the ELR and the last known ELR. */
@@ -166,7 +162,7 @@ function withAssignment(decision: PartitionDecision, progress?: 'stays-ongoing')
   const isCaughtUp = remaining.length > 0 && added.every((id) => remaining.includes(id))
   const hasJustCopied = added.some((id) => !partition.isr.includes(id))
   const verifier = hasJustCopied ? null : verifierOf({ ...ongoing, isr })
-  const awaitsVerification = verifier !== null && verifier !== decision.verified && decision.canVerify(verifier)
+  const awaitsVerification = verifier !== null && verifier !== decision.verified
   if (!isCaughtUp || awaitsVerification || progress === 'stays-ongoing')
     return { ...decision, partition: ongoing, isr, directories }
   const kept = directories.filter((_, i) => stays(replicas[i]!))
@@ -289,16 +285,15 @@ function eligibleAfterElection(
  * replica that a reassignment removed has deleted its log.
  */
 function lastKnownAfter(decision: PartitionDecision, isr: readonly NodeId[], elected: Elected): readonly NodeId[] {
-  const { partition, elr, restarted, lost, keepsLastKnownElr } = decision
+  const { partition, elr, restarted, lost } = decision
   const canCommit = elr === null || isr.length >= Math.min(elr.minIsr, partition.replicas.length)
-  if (elected.leader !== null && (canCommit || elected.unclean || !keepsLastKnownElr)) return []
+  if (elected.leader !== null && (canCommit || elected.unclean)) return []
   const lastLeader = elected.leader === null && isr.length === 0 && partition.leader !== null ? [partition.leader] : []
   const dropped = [...partition.isr, ...partition.elr].filter((id) => id === restarted)
   const isReplica = (id: NodeId): boolean => partition.replicas.includes(id)
-  const known = [...new Set([...lastLeader, ...partition.lastKnownElr, ...dropped])].filter(
+  return [...new Set([...lastLeader, ...partition.lastKnownElr, ...dropped])].filter(
     (id) => isReplica(id) && !isr.includes(id) && id !== lost,
   )
-  return keepsLastKnownElr ? known : known.slice(0, 1)
 }
 
 type PartitionAfter = Pick<

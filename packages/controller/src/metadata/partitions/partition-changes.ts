@@ -10,8 +10,6 @@ import { degradationOf, isAvoided } from '../degradation-part.ts'
 import type { PartitionChangeRecord } from '../records.ts'
 import { minIsrCap } from '../started-moves.ts'
 import { controllersCompleteHandovers, preparesHandovers } from '../features/handover.ts'
-import { verifiesForReassignments } from '../features/reassignment-check.ts'
-import { controllersCompareLogs } from '../features/unclean-recovery.ts'
 import type { ElectionKind, PartitionDecision } from './election.ts'
 import { decidePartition } from './election.ts'
 
@@ -61,9 +59,7 @@ export class PartitionDecisions {
   readonly #isAvoided: (replica: NodeId) => boolean
   readonly #isFull: (replica: NodeId, directory: Uuid) => boolean
   readonly #isHeld: (replica: NodeId, isr: readonly NodeId[]) => boolean
-  readonly #canVerify: (replica: NodeId) => boolean
   readonly #elrEnabled: boolean
-  readonly #keepsLastKnownElr: boolean
   readonly #completesHandovers: boolean
   #policy: Pick<PartitionDecision, 'topicId' | 'elr'> | null = null
 
@@ -72,7 +68,6 @@ export class PartitionDecisions {
     const { image } = context
     this.#isActive = (replica) => isActive(image, replica)
     this.#isConfirmed = (replica) => isActive(image, replica) && context.isUnconfirmed?.(replica) !== true
-    this.#keepsLastKnownElr = controllersCompareLogs(image)
     this.#completesHandovers = controllersCompleteHandovers(image)
     this.#isOnline = (replica, directory) => {
       const broker = image.brokers.get(replica)
@@ -81,7 +76,6 @@ export class PartitionDecisions {
     this.#isAvoided = (replica) => isAvoided(image, replica)
     this.#isFull = (replica, directory) => isOnFullDisk(context, replica, directory)
     this.#isHeld = (replica, isr) => context.reachability?.isHeld(image, replica, isr) === true
-    this.#canVerify = (replica) => verifiesForReassignments(image, replica)
     this.#elrEnabled = elrEnabled(context.image)
   }
 
@@ -94,13 +88,11 @@ export class PartitionDecisions {
       topicId,
       partition: registration,
       election: 'online',
-      keepsLastKnownElr: this.#keepsLastKnownElr,
       isActive: registration.leader === null ? this.#isConfirmed : this.#isActive,
       isOnline: this.#isOnline,
       isAvoided: this.#isAvoided,
       isFull: this.#isFull,
       isHeld: this.#isHeld,
-      canVerify: this.#canVerify,
       yieldsTo: this.#context.yieldsTo,
       canHandOver: this.#completesHandovers && leader !== null && preparesHandovers(this.#context.image, leader),
       stalled:
@@ -166,9 +158,9 @@ export function afterTransition(
   }
   // After a power failure, the remaining ISR member may be down without being fenced yet. If it led alone, it would be
   // the only replica known to be complete. The partition therefore has no leader until that broker sends a heartbeat.
-  const { partition, elr, keepsLastKnownElr } = decision
+  const { partition, elr } = decision
   const isUnconfirmed = (id: NodeId): boolean => context.isUnconfirmed?.(id) === true
-  const isInDoubt = keepsLastKnownElr && isr.length === 1 && isUnconfirmed(isr[0]!) && partition.isr.includes(brokerId)
+  const isInDoubt = isr.length === 1 && isUnconfirmed(isr[0]!) && partition.isr.includes(brokerId)
   const leaderless = (): PartitionDecision => ({ ...left, isActive: () => false, isr: elr === null ? isr : [] })
   if (transition === 'stopped-uncleanly') return { ...(isInDoubt ? leaderless() : left), restarted: brokerId }
   // A higher min ISR keeps the broker in the ELR anyway. With two replicas, a broker that dies together with the active

@@ -170,55 +170,6 @@ describe('ElectLeaders', () => {
   })
 })
 
-describe('a broker of an older release with a replaced disk requests an election among the other replicas', () => {
-  const ask = (cluster: TestCluster): void => {
-    cluster.principal = 'Node:1'
-    cluster.request(ApiKey.ElectLeaders, 2, {
-      electionType: 1,
-      topicPartitions: [{ topic: 't', partitions: [0] }],
-      timeoutMs: 0,
-    })
-    for (const id of [2, 3]) cluster.reportLog(id, 't')
-    cluster.recover()
-  }
-  /** Broker 1 was the last leader and returns with an empty disk. */
-  function clusterWithNewDisk(): TestCluster {
-    const cluster = clusterWithTopic()
-    for (const id of [2, 3, 1]) cluster.fence(id)
-    cluster.register(1, { logDirs: [testUuid(11)], lacks: 'kavka.unclean.recovery' })
-    cluster.heartbeat(1)
-    return cluster
-  }
-
-  test('the election waits until all other replicas are online', () => {
-    const cluster = clusterWithNewDisk().start(2)
-    ask(cluster)
-    expect(cluster.partition('t').leader).toBeNull()
-    cluster.start(3)
-    ask(cluster)
-    expect(cluster.partition('t')).toMatchObject({ leader: 2, isr: [2] })
-  })
-
-  test('a delayed duplicate does not elect a replica that lacks newer committed records', () => {
-    const cluster = clusterWithNewDisk().start(2, 3)
-    ask(cluster)
-    cluster.fence(2)
-    expect(cluster.partition('t')).toMatchObject({ leader: null, elr: [2] })
-    ask(cluster)
-    expect(cluster.partition('t').leader).toBeNull()
-  })
-
-  test('a delayed duplicate does not affect a recreated topic', () => {
-    const cluster = clusterWithNewDisk().start(2, 3)
-    cluster.request(ApiKey.DeleteTopics, 5, { topicNames: ['t'], topics: [], timeoutMs: 0 })
-    cluster.createTopic('t', [[1, 2, 3]])
-    for (const id of [3, 2, 1]) cluster.fence(id)
-    cluster.start(2, 3)
-    ask(cluster)
-    expect(cluster.partition('t').leader).toBeNull()
-  })
-})
-
 describe('handback', () => {
   const broker = 1 as NodeId
 

@@ -1,6 +1,5 @@
 import { ApiKey } from '@kavka/protocol'
 import { TestCluster } from '../../testing/test-cluster.ts'
-import { REASSIGNMENT_CHECK_FEATURE } from '../features/reassignment-check.ts'
 
 class Cluster extends TestCluster {
   constructor(replicas: readonly number[]) {
@@ -43,13 +42,4 @@ test('a repeated cancellation still restores the original replicas', () => {
   expect(cluster.reassign(null).reassign(null).replicas).toEqual([1, 2])
   cluster.reportVerified(1, 't')
   expect(cluster.replicas).toEqual([1])
-})
-
-test('a removal does not wait for a broker whose release does not verify', () => {
-  const cluster = new Cluster([1, 2]).reassign([2])
-  cluster.fence(2)
-  cluster.register(2, { lacks: REASSIGNMENT_CHECK_FEATURE.name })
-  cluster.heartbeat(2)
-  cluster.alterIsr('t', [1, 2])
-  expect(cluster.replicas).toEqual([2])
 })

@@ -1,7 +1,6 @@
 import { ApiKey, ErrorCode, placementIntent, placementRequest } from '@kavka/protocol'
 import type { PlacementCommand, PlacementIntent } from '@kavka/protocol'
 import { TestCluster, testUuid } from '../../testing/test-cluster.ts'
-import { REPLICA_REBUILD_FEATURE } from '../features/replica-rebuild.ts'
 import { decodePartRecord, encodePartRecord, partRecords } from '../part-records.ts'
 
 const [FAILED, SPARE] = [testUuid(30), testUuid(31)]
@@ -17,9 +16,9 @@ function start(type: PlacementIntent['type'], brokers: number[] = []): void {
 }
 
 describe('a rebuild on the same broker', () => {
-  function prepare(replicas: number[], lacks = ''): void {
+  function prepare(replicas: number[]): void {
     cluster = new TestCluster().start(1, 2)
-    cluster.register(3, { logDirs: [FAILED, SPARE], lacks })
+    cluster.register(3, { logDirs: [FAILED, SPARE] })
     cluster.heartbeat(3)
     cluster.createTopic('a', [replicas], { 'min.insync.replicas': '2' })
     const topics = [{ topicId: cluster.topic('a').id, partitions: [{ partitionIndex: 0 }] }]
@@ -62,13 +61,12 @@ describe('a rebuild on the same broker', () => {
     expect(cluster.partition('a').replicas).toEqual([2, 3])
   })
 
-  test.each<[string, number[], () => unknown, string?]>([
+  test.each<[string, number[], () => unknown]>([
     ['the disk works', [2, 3], () => {}],
     ['the disk has the only replica', [3], failDisk],
     ['the disk has the most complete replica', [2, 3], () => [cluster.fence(2), failDisk()]],
-    ['the broker runs an earlier release', [2, 3], failDisk, REPLICA_REBUILD_FEATURE.name],
-  ])('does not start if %s', (_, replicas, fault, lacks = '') => {
-    prepare(replicas, lacks)
+  ])('does not start if %s', (_, replicas, fault) => {
+    prepare(replicas)
     fault()
     const before = cluster.partition('a')
     step(true)

@@ -3,7 +3,6 @@ import type { NodeId, PlacementCommand, Uuid } from '@kavka/protocol'
 import { lostSchemasGap } from '../configs/schema-id-gap.ts'
 import type { DecisionContext } from '../decision.ts'
 import { directoriesFor, directoryOf, LOST_DIRECTORY } from '../directories.ts'
-import { supportsReplicaRebuild } from '../features/replica-rebuild.ts'
 import type { MetadataImage, PartitionRegistration } from '../image.ts'
 import type { LocatedPartition } from '../partition-index.ts'
 import { removeLostReplica } from '../partitions/assign-replicas-to-dirs.ts'
@@ -34,7 +33,7 @@ export function rebuildRecord(
   const { leader, replicas, isr, directories } = registration
   const id = broker as NodeId
   if (leader === null || isr.includes(id) || !replicas.includes(id)) return null
-  if (!isDirectoryOffline(image, registration, id) || !supportsReplicaRebuild(image, id)) return null
+  if (!isDirectoryOffline(image, registration, id)) return null
   if (!image.brokers.get(id)!.logDirs.includes(directory)) return null
   const decision = {
     ...partitionDecision(context, located),

@@ -15,8 +15,6 @@ export const GRACE_MS = 2_000
 export interface RecoveryFacts {
   /** The logs of the replicas that can lead now. Their order decides if nothing else does. */
   readonly logs: readonly ReplicaLog[]
-  /** Replicas that can lead now, but whose brokers run a release that does not report logs. */
-  readonly legacy: readonly NodeId[]
   /** Replicas on active brokers whose report has not arrived. */
   readonly pending: readonly NodeId[]
   /** Replicas that cannot lead now and may have records that no other replica has. */
@@ -51,17 +49,15 @@ export function chooseLeader(facts: RecoveryFacts): Choice {
   // An equal log that left the ISR earlier can have missed a DeleteRecords request.
   const best = bestOf(
     proof === null ? logs : [proof, ...logs.filter((log) => log.isIntact && !divergesFrom(log, proof))],
-  )
-  const legacy = proof === null ? legacyLeaderOf(facts, best) : null
-  const leader = legacy ?? best!.replica
-  const isLegacyLastKnown = legacy !== null && lastKnownElr.includes(legacy)
-  const isComplete = proof !== null || (isLegacyLastKnown && facts.isSynced && !facts.isMetadataStale)
+  )!
+  const leader = best.replica
+  const isComplete = proof !== null
   const elect = (why: string): Choice => ({ kind: 'elect', leader, isComplete, why })
   const electAfter = (until: 'grace' | 'timeout', why: string): Choice =>
     waitedMs >= (until === 'grace' ? Math.min(GRACE_MS, timeoutMs) : timeoutMs) ? elect(why) : { kind: 'wait', until }
 
   const missing = [...pending, ...absent]
-  const isEmpty = legacy === null && best!.endOffset === 0
+  const isEmpty = best.endOffset === 0
   if (missing.length === 0) {
     // The disk of the only replica may just be unmounted.
     const isDiskMissing = facts.hasOneReplica && isEmpty && logs.some(({ isOnKnownDisk }) => !isOnKnownDisk)
@@ -72,24 +68,21 @@ export function chooseLeader(facts: RecoveryFacts): Choice {
     return pending.length === 0 ? elect(why) : electAfter('timeout', why)
   }
   // An empty log is complete if its replica was in sync and has kept its files. Any other may have been deleted.
-  const mayBeDeleted = isEmpty && !(best!.wasAlwaysEmpty && isSound(best!) && lastKnownElr.includes(leader))
+  const mayBeDeleted = isEmpty && !(best.wasAlwaysEmpty && isSound(best) && lastKnownElr.includes(leader))
   // One log alone waits longer for an eligible replica.
   const awaitsEligible = missing.some((id) => eligible.includes(id))
   const isConfirmed =
     logs.filter((log) => isSound(log) && !isNew(log, facts)).length > 1 || !(awaitsEligible || mayBeDeleted)
   if (proof !== null && isConfirmed) return electAfter('grace', `replica ${proof.replica} was in sync until it stopped`)
-  if (isLegacyLastKnown && !awaitsEligible && !facts.isMetadataStale)
-    return electAfter('grace', 'it is the last known leader, and its release does not report logs')
   if (consent === 'setting') {
-    const isDoubtful = pending.length > 0 || mayBeDeleted || (legacy === null && !best!.isIntact)
+    const isDoubtful = pending.length > 0 || mayBeDeleted || !best.isIntact
     return electAfter(isDoubtful ? 'timeout' : 'grace', 'unclean.leader.election.enable is true')
   }
   if (proof !== null && !mayBeDeleted)
     return electAfter('timeout', `replica ${proof.replica} was in sync until it stopped`)
   // After a quorum recovery, the missing members of the last known ELR are usually the hosts that were lost.
   const awaitsLastKnown = proof === null && !facts.isMetadataStale && missing.some((id) => lastKnownElr.includes(id))
-  const wasInSync =
-    isLegacyLastKnown || logs.some((log) => isSound(log) && !log.hasLostFiles && lastKnownElr.includes(log.replica))
+  const wasInSync = logs.some((log) => isSound(log) && !log.hasLostFiles && lastKnownElr.includes(log.replica))
   if (awaitsEligible || awaitsLastKnown || !wasInSync) return { kind: 'wait', until: 'consent' }
   return electAfter('timeout', 'kavka.unclean.recovery.timeout.ms has passed')
 }
@@ -101,14 +94,6 @@ function proofOf({ logs, lastKnownElr, isSynced, isMetadataStale, isFromBackup }
   const hasRecords = logs.some(({ endOffset }) => endOffset > 0)
   const isLongEnough = ({ endOffset }: ReplicaLog): boolean => endOffset >= committed && endOffset > 0 === hasRecords
   return bestOf(logs.filter((log) => lastKnownElr.includes(log.replica) && isSound(log) && isLongEnough(log)))
-}
-
-/** An unknown log is preferred if its replica was in sync more recently, or if the known logs are empty. */
-function legacyLeaderOf({ legacy, logs, lastKnownElr }: RecoveryFacts, best: ReplicaLog | null): NodeId | null {
-  const isReported = (id: NodeId): boolean => logs.some((log) => log.replica === id && isSound(log))
-  const lastKnown = lastKnownElr.find((id) => legacy.includes(id) || isReported(id))
-  if (lastKnown !== undefined && legacy.includes(lastKnown)) return lastKnown
-  return best === null || best.endOffset === 0 ? (legacy[0] ?? null) : null
 }
 
 /** A replica that a reassignment has not filled yet says nothing about the committed records. */

@@ -4,10 +4,9 @@ import type { LocatedPartition } from '../partition-index.ts'
 import type { RecoveryFacts } from './choose-leader.ts'
 import { describeLog } from './replica-log.ts'
 
-export function describeReplicas({ logs, legacy, pending, absent }: RecoveryFacts): string {
+export function describeReplicas({ logs, pending, absent }: RecoveryFacts): string {
   return [
     ...logs.map(describeLog),
-    ...legacy.map((id) => `replica ${id}: runs an older release`),
     ...pending.map((id) => `replica ${id}: has not reported`),
     ...absent.map((id) => `replica ${id}: offline`),
   ].join('; ')

@@ -3,10 +3,9 @@ import type { NodeId, ReportReplicaLogsRequestReplicaLog } from '@kavka/protocol
 import type { DecisionContext } from '../decision.ts'
 import { directoryOf, hasOnlineDirectory, MIGRATING_DIRECTORY, UNASSIGNED_DIRECTORY } from '../directories.ts'
 import { syncsBeforeAcknowledging } from '../effective-configs.ts'
-import { UNCLEAN_RECOVERY_FEATURE } from '../features/unclean-recovery.ts'
 import type { PartitionRegistration } from '../image.ts'
 import type { LocatedPartition } from '../partition-index.ts'
-import { canServe, isActive } from '../partitions/partition-changes.ts'
+import { isActive } from '../partitions/partition-changes.ts'
 import { modeOf } from '../placement-part.ts'
 import type { RecoveryFacts } from './choose-leader.ts'
 import { ReplicaLogState, UNKNOWN_EPOCH } from './replica-log.ts'
@@ -24,22 +23,18 @@ export function replicaFacts(
   { image, settings }: DecisionContext,
   { topic, registration }: LocatedPartition,
   reportOf: (replica: NodeId) => Report | null,
-  lostDisks: ReadonlySet<NodeId>,
 ): ReplicaFacts {
   const { replicas, isr, elr, lastKnownElr, addingReplicas } = registration
   const eligible = [...isr, ...elr]
   const reports = new Map<NodeId, Report>()
-  const [legacy, pending, absent]: [NodeId[], NodeId[], NodeId[]] = [[], [], []]
+  const [pending, absent]: [NodeId[], NodeId[]] = [[], []]
   for (const id of replicas) {
     const broker = image.brokers.get(id)
     const report = reportOf(id)
     if (broker === undefined) {
       if (eligible.includes(id) || lastKnownElr.includes(id)) absent.push(id)
     } else if (!isActive(image, id)) absent.push(id)
-    else if (!broker.features.has(UNCLEAN_RECOVERY_FEATURE.name)) {
-      if (canServe(image, registration, id) && !eligible.includes(id)) legacy.push(id)
-      else if ((eligible.includes(id) || lastKnownElr[0] === id) && !lostDisks.has(id)) absent.push(id)
-    } else if (report === null) pending.push(id)
+    else if (report === null) pending.push(id)
     else if (report.state === ReplicaLogState.OFFLINE || !hasOnlineDirectory(broker, report.directoryId))
       absent.push(id)
     else reports.set(id, report)
@@ -51,7 +46,6 @@ export function replicaFacts(
   return {
     // A leader under min ISR cannot advance its high watermark, so the highest one shows the most records.
     logs: logs.toSorted((one, other) => avoidance(one) - avoidance(other) || other.highWatermark - one.highWatermark),
-    legacy,
     pending,
     absent,
     eligible,

@@ -6,7 +6,6 @@ import type { TestBroker } from '../../testing/test-cluster.ts'
 import { fenceBroker } from '../brokers/broker-transitions.ts'
 import { LOST_DIRECTORY } from '../directories.ts'
 import { ELIGIBLE_LEADER_REPLICAS } from '../features/supported-features.ts'
-import { UNCLEAN_RECOVERY_FEATURE } from '../features/unclean-recovery.ts'
 import { overdueElections } from '../partitions/maintenance.ts'
 import { partitionChange } from '../records.ts'
 import { GRACE_MS } from './choose-leader.ts'
@@ -19,7 +18,6 @@ const CORRUPT = { state: ReplicaLogState.CORRUPT }
 const EMPTY = { endOffset: 0, lastEpoch: -1 }
 const ALWAYS_EMPTY = { ...EMPTY, wasAlwaysEmpty: true }
 const NEW_DISK = { logDirs: [testUuid(50)] }
-const OLD_RELEASE = { lacks: UNCLEAN_RECOVERY_FEATURE.name }
 const UNSYNCED = { 'flush.messages': '1000' }
 
 class Cluster extends TestCluster {
@@ -317,26 +315,5 @@ describe('after a quorum recovery', () => {
         .start(1)
         .after(TIMEOUT_MS - 1, { 1: {} }),
     ).toBeNull()
-  })
-})
-
-describe('during a rolling upgrade', () => {
-  test('a last leader that does not report is elected as before', () => {
-    expect(new Cluster().crash(3, 2, 1).restart([1], OLD_RELEASE).after(GRACE_MS)).toBe(1)
-  })
-
-  test('a replica that does not report is elected once the last leader has declared its disk lost', () => {
-    const cluster = new Cluster().crash(3, 2, 1).restart([1], { ...OLD_RELEASE, ...NEW_DISK })
-    expect(cluster.restart([2, 3], OLD_RELEASE).after(FOREVER_MS)).toBeNull()
-    cluster.principal = 'Node:1'
-    cluster.electUncleanly()
-    expect(cluster.after(0)).toBe(2)
-  })
-
-  test('an older controller finds only the last leader in the last known ELR', () => {
-    const cluster = new Cluster({ 'min.insync.replicas': '2' })
-    const controller = { controllerId: 9 as NodeId, incarnationId: testUuid(9), endpoints: [], features: [] }
-    cluster.commit([{ kind: 'register-controller', ...controller }])
-    expect(cluster.crash(3, 2, 1).restart([1, 2, 3]).partition('t').lastKnownElr).toEqual([1])
   })
 })

@@ -8,7 +8,7 @@
  */
 import { assertPresent } from '@kavka/kernel'
 import type { LogEvent } from '@kavka/kernel'
-import type { ElectLeadersRequest, NodeId, ReportReplicaLogsRequest, Uuid } from '@kavka/protocol'
+import type { NodeId, ReportReplicaLogsRequest, Uuid } from '@kavka/protocol'
 import { ErrorCode } from '@kavka/protocol'
 import { lostSchemasGap } from '../configs/schema-id-gap.ts'
 import type { DecisionContext } from '../decision.ts'
@@ -41,7 +41,6 @@ interface Attempt {
   readonly partition: number
   readonly partitionEpoch: number
   readonly reports: Map<NodeId, { readonly brokerEpoch: number; readonly report: Report }>
-  readonly lostDisks: Set<NodeId>
   /** The time at which a replica was first able to lead. */
   sinceMs: number | null
   loggedWait: string | null
@@ -71,15 +70,6 @@ export class UncleanRecovery {
     for (const [key, { topicId, partition, partitionEpoch }] of this.#attempts) {
       const registration = committed.topics.byId.get(topicId)?.partitions[partition]
       if (registration === undefined || registration.partitionEpoch > partitionEpoch) this.#attempts.delete(key)
-    }
-  }
-
-  /** A broker of an older release sends no reports. It requests an election if it led last and lost its disk. */
-  receiveDiskLoss(image: MetadataImage, brokerId: NodeId, { topicPartitions }: ElectLeadersRequest): void {
-    for (const { topic: name, partitions } of topicPartitions ?? []) {
-      const topic = image.topics.byName.get(name)
-      for (const registration of partitions.flatMap((partition) => topic?.partitions[partition] ?? []))
-        if (registration.leader === null) this.#attemptOf(topic!.id, registration).lostDisks.add(brokerId)
     }
   }
 
@@ -117,8 +107,7 @@ export class UncleanRecovery {
     for (const located of partitionsIn(image, image.index.leaderless)) {
       if (!needsRecovery(image, located.registration)) continue
       const attempt = this.#attemptOf(located.topic.id, located.registration)
-      if (replicaFacts(context, located, (id) => reportOf(image, attempt, id), attempt.lostDisks).pending.length > 0)
-        return true
+      if (replicaFacts(context, located, (id) => reportOf(image, attempt, id)).pending.length > 0) return true
     }
     return false
   }
@@ -131,8 +120,8 @@ export class UncleanRecovery {
   #recover(context: DecisionContext, located: LocatedPartition, consent: RecoveryFacts['consent']): MetadataRecord[] {
     const { image, settings } = context
     const attempt = this.#attemptOf(located.topic.id, located.registration)
-    const replicas = replicaFacts(context, located, (id) => reportOf(image, attempt, id), attempt.lostDisks)
-    if (replicas.logs.length + replicas.legacy.length === 0) {
+    const replicas = replicaFacts(context, located, (id) => reportOf(image, attempt, id))
+    if (replicas.logs.length === 0) {
       attempt.sinceMs = null
       return []
     }
@@ -158,15 +147,7 @@ export class UncleanRecovery {
     const key = `${topicId}/${partition}`
     const known = this.#attempts.get(key)
     if (known?.partitionEpoch === partitionEpoch) return known
-    const attempt: Attempt = {
-      topicId,
-      partition,
-      partitionEpoch,
-      reports: new Map(),
-      lostDisks: new Set(),
-      sinceMs: null,
-      loggedWait: null,
-    }
+    const attempt: Attempt = { topicId, partition, partitionEpoch, reports: new Map(), sinceMs: null, loggedWait: null }
     this.#attempts.set(key, attempt)
     return attempt
   }

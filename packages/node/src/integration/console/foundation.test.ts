@@ -3,8 +3,7 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import { delegationRequest } from '@kavka/broker'
 import { KafkaClient } from '@kavka/client'
-import { ApiKey, ErrorCode, reportRequest, toLegacyForm } from '@kavka/protocol'
-import type { ApiName } from '@kavka/protocol'
+import { ApiKey } from '@kavka/protocol'
 import { httpConnectionsMax } from '@kavka/network'
 import { probeRoutes } from '../../testing/probe-routes.ts'
 import { TestNodes } from '../../testing/test-nodes.ts'
@@ -53,20 +52,6 @@ test("ApiVersions lists Kavka's own APIs only on request", async () => {
   }
   expect(Math.max(...(await keysOf(false)))).toBeLessThan(ApiKey.DescribeReport)
   expect(await keysOf(true)).toEqual(expect.arrayContaining([ApiKey.DescribeReport, ApiKey.RestoreTopic]))
-  client.close()
-})
-
-test('the CLI of version 0.3.0 gets reports and the trash listing, but cannot send the calls of brokers', async () => {
-  const client = new KafkaClient({ 'bootstrap.servers': `127.0.0.1:${nodes.nodes.get(2)!.port}` })
-  const connection = await client.connectTo(2)
-  const send = async (apiKey: number, request: object): Promise<object> => {
-    const legacy = toLegacyForm(apiKey, request)!
-    return legacy.convertResponse(await connection.request(legacy.api.name as ApiName, legacy.body))
-  }
-  expect(await send(ApiKey.DescribeReport, reportRequest('groups', null))).toMatchObject({ report: Buffer.from('[]') })
-  expect(await send(ApiKey.ListTrash, {})).toMatchObject({ errorCode: ErrorCode.NONE, topics: [] })
-  expect(await send(ApiKey.UpdateTrash, {})).not.toMatchObject({ errorCode: ErrorCode.NONE })
-  await expect(send(ApiKey.CallService, { service: 'x' })).rejects.toThrow('closed the connection')
   client.close()
 })
 

@@ -2,6 +2,7 @@
  * Tests two brokers without `kavka.cluster.secret`. The user of these brokers is subject to ACLs and quotas, like every
  * client.
  */
+import { KafkaClient } from '@kavka/client'
 import { sleep, systemScheduler } from '@kavka/kernel'
 import { ApiKey, ErrorCode, errorCodesIn } from '@kavka/protocol'
 import type {
@@ -82,9 +83,12 @@ async function deny(resourceName: string, operation: number): Promise<void> {
   expect(errorCodesIn(await clientOf(1).ask(ApiKey.CreateAcls, 3, { creations }))).toEqual([])
 }
 
-async function produce(nodeId: number, name: string, more: object = {}): Promise<readonly number[]> {
-  const topicData = [{ name, partitionData: [{ index: 0, records: batchOf('job') }] }]
-  return errorCodesIn(await clientOf(nodeId).ask(ApiKey.Produce, 9, { acks: -1, timeoutMs: 5_000, topicData, ...more }))
+function produceRequest(name: string) {
+  return { acks: -1, timeoutMs: 5_000, topicData: [{ name, partitionData: [{ index: 0, records: batchOf('job') }] }] }
+}
+
+async function produce(nodeId: number, name: string): Promise<readonly number[]> {
+  return errorCodesIn(await clientOf(nodeId).ask(ApiKey.Produce, 9, produceRequest(name)))
 }
 
 async function metricsOf(nodeId: number): Promise<string> {
@@ -160,9 +164,14 @@ test('a blocked DLQ is reported, and a broker writes to it without Write permiss
   await deny('dlq.jobs', WRITE)
   await until(async () => (await produce(2, 'dlq.jobs')).includes(ErrorCode.TOPIC_AUTHORIZATION_FAILED))
   const guessed = Buffer.concat([Buffer.from([0, 0, 0, 1]), Buffer.alloc(32)])
-  expect(await produce(2, 'dlq.jobs', { unknownTags: [{ tag: 10_000, data: guessed }] })).toEqual([
-    ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-  ])
+  const client = new KafkaClient({ 'bootstrap.servers': `127.0.0.1:${cluster.nodes.get(2)!.port}` })
+  const connection = await client.connectTo(2)
+  const response = await connection.request('Produce', produceRequest('dlq.jobs'), {
+    brokerProof: guessed,
+    versionMax: 9,
+  })
+  client.close()
+  expect(errorCodesIn(response)).toEqual([ErrorCode.TOPIC_AUTHORIZATION_FAILED])
   await until(async () => (await produce(1, 'jobs')).length === 0)
   await join('workers', 'jobs', topicId)
   const ann = await readerOn(1, 'workers', topicId)

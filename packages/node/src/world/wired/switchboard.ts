@@ -109,7 +109,6 @@ export class Switchboard {
           },
           sendLiveness: (to, message) => {
             wires.datagram(nodeId, to, () => this.#listening.get(to)?.quorum.receiveLiveness(nodeId, message))
-            return 'attempted'
           },
           start: () => {
             this.#listening.set(nodeId, {
