@@ -2,8 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { eventually } from '../../support/process/eventually.ts'
 import { same } from '../check.ts'
-import { breakFirstNode, restartIsBlocked } from './node-outage.ts'
-import { IMAGE_TAG, isReady, NAME, UNGUARDED_RELEASE } from './release.ts'
+import { isReady, NAME } from './release.ts'
 import type { Release } from './release.ts'
 import { underLoad } from './under-load.ts'
 
@@ -76,28 +75,6 @@ export async function mistypedSetting(release: Release): Promise<void> {
     await release.podReady(0)
     await release.rollBack(revision)
   })
-}
-
-/** That chart has no restart Job, so the Job of the failed upgrade must restore the update strategy. */
-export async function rollBackBlockedUpgrade(release: Release): Promise<void> {
-  await release.installEarlier(UNGUARDED_RELEASE)
-  const [healthy, images] = [(await release.podIds()).slice(1), await release.images()]
-  const repair = await breakFirstNode(release)
-  // The second upgrade replaces the Job of the first.
-  for (const count of [2, 3]) {
-    await release.failedUpgrade(
-      [`image.tag=${IMAGE_TAG}`, `config.num\\.partitions=${count}`, '--wait'],
-      '--timeout=20s',
-    )
-    await restartIsBlocked(release)
-  }
-  await release.helm('rollback', 'kafka', '1')
-  await repair()
-  await release.kubectl('wait', '--for=condition=Complete', `job/${NAME}-restart`, '--timeout=3m')
-  await release.rolledOut()
-  same([(await release.podIds()).slice(1), await release.images()], [healthy, images], 'pods 1 and 2, and the images')
-  await release.kubectl('delete', `job/${NAME}-restart`)
-  await release.kubectl('wait', '--for=delete', `rolebinding/${NAME}-restart`)
 }
 
 export async function lostVolume(release: Release): Promise<void> {

@@ -11,8 +11,6 @@ export const NAME = 'kafka-kavka'
 export const IMAGE_TAG = 'current'
 /** Lets five pods and a Job fit on a host with two cores. */
 export const SMALL = 'resources.requests.cpu=250m'
-/** 0.5.0, the last release whose chart left the restarts to Kubernetes. */
-export const UNGUARDED_RELEASE = '999d13e7'
 export const KAVKA = fileURLToPath(new URL('../../../packages/kavka/bin/kavka.cjs', import.meta.url))
 /** A shell command for a `kavka` that cannot resolve the names of the pods. */
 export const KAVKA_ON_LAPTOP = `unshare --mount sh -c 'mount --bind /dev/null /etc/resolv.conf && exec "$@"' - "${process.execPath}" "${KAVKA}"`

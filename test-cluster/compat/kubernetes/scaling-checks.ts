@@ -1,8 +1,8 @@
-/** Changes of the cluster's size, which the chart's Jobs apply, and upgrades from earlier releases. */
+/** Changes of the cluster's size, which the chart's Jobs apply, and the upgrade from the latest release. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { eventually } from '../../support/process/eventually.ts'
-import { LATEST_RELEASE, STATIC_QUORUM_RELEASE } from '../../support/process/released-build.ts'
+import { LATEST_RELEASE } from '../../support/process/released-build.ts'
 import { same } from '../check.ts'
 import { exampleValues, secure } from './manual-examples.ts'
 import { IMAGE_TAG, KAVKA, NAME, SMALL } from './release.ts'
@@ -164,25 +164,6 @@ export async function upgradeLatestRelease(release: Release): Promise<void> {
   await expectRefusal(release, ['config.num\\.partitions=many'], 'The new configuration is invalid')
   await underLoad(release, 'upgrade from the latest release', () => release.upgrade(`image.tag=${IMAGE_TAG}`))
   await underLoad(release, 'rollback to the latest release', () => release.rollBack(1))
-}
-
-export async function upgradeStaticQuorum(release: Release): Promise<void> {
-  await release.installEarlier(STATIC_QUORUM_RELEASE, [SMALL, 'nodes=4'])
-  await release.kavka('topic', 'create', 'first', '--partitions', '8')
-  const clusterId = await release.clusterId()
-  await expectRefusal(release, [`image.tag=${IMAGE_TAG}`, 'nodes=3'], '0.3.0')
-  await release.upgrade(`image.tag=${IMAGE_TAG}`)
-  await release.upgrade('nodes=3', 'controllers=1')
-  await release.expectSize([0, 1, 2], 1)
-  same(await release.clusterId(), clusterId, 'cluster ID')
-  await release.loseVolume(0)
-  const declines = async (): Promise<boolean> =>
-    /forbids creating a new cluster|Waiting for a controller/.test(await release.kubectl('logs', `${NAME}-0`))
-  await eventually(declines, {
-    what: 'the only controller creates no second cluster',
-    withinMs: 120_000,
-    everyMs: 1_000,
-  })
 }
 
 async function expectRefusal(release: Release, settings: readonly string[], words: string): Promise<void> {

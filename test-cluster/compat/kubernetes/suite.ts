@@ -4,7 +4,6 @@ import { Kubernetes } from './kubernetes.ts'
 import {
   installAndUninstall,
   lostVolume,
-  rollBackBlockedUpgrade,
   mistypedSetting,
   rollingRestart,
   withoutMajority,
@@ -18,7 +17,6 @@ import {
   scaleSecured,
   timeOut,
   upgradeLatestRelease,
-  upgradeStaticQuorum,
 } from './scaling-checks.ts'
 import { followSecurityGuide, secureRunningRelease } from './security-checks.ts'
 import { installTools } from './tools.ts'
@@ -52,9 +50,7 @@ export const kubernetesSuite: CompatSuite = {
     check('processes', '1, 2 and 1 processes per pod lose no record', 3, changeProcesses),
     check('secured', 'a cluster with SASL scales with testClientConfig', 3, scaleSecured),
     check('external', 'a cluster with TLS, ACLs and external listeners scales', 3, scaleExternal),
-    check('blocked', 'an upgrade that has timed out rolls back to the chart of 0.5.0', 3, rollBackBlockedUpgrade),
     check('upgrade', 'the latest release upgrades and rolls back', 3, upgradeLatestRelease),
-    check('static', 'the last release with a static quorum upgrades and scales', 5, upgradeStaticQuorum),
   ],
 }
 

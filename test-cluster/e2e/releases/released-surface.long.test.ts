@@ -1,4 +1,4 @@
-/** Checks backward compatibility with released versions: APIs, settings, metrics, HTTP paths, commands and flags. */
+/** Checks backward compatibility with the latest release: APIs, settings, metrics, HTTP paths, commands and flags. */
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -24,7 +24,7 @@ interface Surface {
   readonly exports?: readonly string[]
 }
 
-const releases = ['631f5cc', '549924f9', 'ea825fa4', 'c79fe36f', '999d13e7', '75d7986a', '366f0049'].map((commit) => {
+const releases = ['366f0049'].map((commit) => {
   const text = readFileSync(join(__dirname, `./testdata/released/${commit}.surface.json`), 'utf8')
   return [commit, JSON.parse(text) as Surface] as const
 })

@@ -1,15 +1,12 @@
-// `npm run scenario -- quorum [CASE…] [--released DIRECTORY]`: changes the voters of clusters of real processes.
+// `npm run scenario -- quorum [CASE…]`: changes the voters of clusters of real processes.
 import { parseArgs } from 'node:util'
 import { ProcessCluster } from '../../support/process/process-cluster.ts'
-import { buildOf, commandIn, STATIC_QUORUM_RELEASE } from '../../support/process/released-build.ts'
 import { QuorumOperator } from './quorum-operator.ts'
 import { stories } from './quorum-stories.ts'
 
 const LOG_CHARACTERS = 1_500
 
-const { values, positionals } = parseArgs({ options: { released: { type: 'string' } }, allowPositionals: true })
-const released = (): string =>
-  values.released === undefined ? buildOf(STATIC_QUORUM_RELEASE, console.log) : commandIn(values.released)!
+const { positionals } = parseArgs({ allowPositionals: true })
 
 for (const name of positionals.length > 0 ? positionals : Object.keys(stories)) {
   const story = stories[name]
@@ -17,7 +14,7 @@ for (const name of positionals.length > 0 ? positionals : Object.keys(stories)) 
   const cluster = await ProcessCluster.create({ nodes: story.nodes })
   const startMs = performance.now()
   try {
-    await story.play(new QuorumOperator(cluster), released)
+    await story.play(new QuorumOperator(cluster))
     console.log(`passed: ${name} (${Math.round((performance.now() - startMs) / 1000)} s)`)
   } catch (error) {
     process.exitCode = 1

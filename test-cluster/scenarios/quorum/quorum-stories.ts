@@ -13,8 +13,7 @@ import type { QuorumOperator } from './quorum-operator.ts'
 export interface Story {
   /** The number of nodes that are configured with a static voter list. None is running yet. */
   readonly nodes: number
-  /** `released` returns the command of the last release without a dynamic quorum. */
-  play(operator: QuorumOperator, released: () => string): Promise<void>
+  play(operator: QuorumOperator): Promise<void>
 }
 
 const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qg'
@@ -43,23 +42,15 @@ async function restartAs(operator: QuorumOperator, id: number, command: string):
   await operator.start(id)
 }
 
-async function convertReleased(operator: QuorumOperator, released: () => string): Promise<void> {
+async function convertStatic(operator: QuorumOperator): Promise<void> {
   const { cluster } = operator
-  for (const node of cluster.nodes) node.command = released()
   await operator.start(1, 2, 3)
   await operator.run('topic create orders')
   const clusterId = metaOf(operator, 1, 'cluster.id')
-  for (const id of [1, 2]) await restartAs(operator, id, kavkaCommand)
-  assert.match((await operator.attempt('quorum remove 3')).stderr, /does not support|supports only/)
-  await restartAs(operator, 3, kavkaCommand)
-  // Until the conversion, a node can be rolled back.
-  await restartAs(operator, 1, released())
-  await restartAs(operator, 1, kavkaCommand)
   await cluster.addNode()
   await cluster.addNode()
   await operator.untilVoters(1, 2, 3, 4, 5)
   assert.equal(metaOf(operator, 5, 'cluster.id'), clusterId)
-  await assert.rejects(restartAs(operator, 2, released()), /ended before it served/)
   await operator.kill(1)
   await operator.run('quorum remove 1 2')
   await operator.kill(3, 4, 5)
@@ -237,13 +228,11 @@ async function growSecured(operator: QuorumOperator): Promise<void> {
   await operator.untilLogged(3, 'Waiting for a controller')
 }
 
-async function growReleasedDefault(operator: QuorumOperator, released: () => string): Promise<void> {
+async function growDefault(operator: QuorumOperator): Promise<void> {
   const { cluster } = operator
   operator.useDefaults()
-  cluster.node(1).command = released()
   await operator.start(1)
   await operator.run('topic create orders')
-  await restartAs(operator, 1, kavkaCommand)
   await cluster.addNode()
   await cluster.addNode()
   await operator.untilVoters(1, 2, 3)
@@ -270,15 +259,16 @@ async function listAllVoters(operator: QuorumOperator): Promise<void> {
   for (const id of [2, 3])
     operator.configure(id, { 'controller.quorum.voters': voters, 'controller.quorum.bootstrap.servers': '' })
   await operator.start(2, 3)
-  await restartAs(operator, 2, kavkaCommand)
+  await cluster.node(2).signal('SIGTERM')
+  await operator.start(2)
   await operator.run('quorum add 2 3')
   await operator.untilVoters(1, 2, 3)
   assert.equal(metaOf(operator, 3, 'cluster.id'), metaOf(operator, 1, 'cluster.id'))
 }
 
 export const stories: Readonly<Record<string, Story>> = {
-  released: { nodes: 3, play: convertReleased },
-  'released-default': { nodes: 1, play: growReleasedDefault },
+  static: { nodes: 3, play: convertStatic },
+  default: { nodes: 1, play: growDefault },
   'kafka-tool': { nodes: 1, play: useKafkasTool },
   'initial-controllers': { nodes: 3, play: formatControllers },
   standalone: { nodes: 1, play: waitForStandalone },

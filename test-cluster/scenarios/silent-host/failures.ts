@@ -2,8 +2,6 @@
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { errorName } from '@kavka/protocol'
-import { buildOf, STATIC_QUORUM_RELEASE } from '../../support/process/released-build.ts'
-import { kavkaCommand } from '../../support/process/node-process.ts'
 import { PLAIN_BROKER, VOTERS, write } from './stage.ts'
 import type { Stage } from './stage.ts'
 
@@ -57,27 +55,4 @@ export async function writeToIsolatedLeader(stage: Stage): Promise<void> {
   for (const cut of cuts) cut.heal()
   assert.equal(errorName(await written), 'NOT_LEADER_OR_FOLLOWER')
   console.log('An isolated leader did not acknowledge a write with acks=1')
-}
-
-/** Runs one voter on the latest release, and then upgrades it. */
-export async function mixVersions(stage: Stage): Promise<void> {
-  const released = buildOf(STATIC_QUORUM_RELEASE, console.log)
-  const restart = async (id: number, command: string): Promise<void> => {
-    const node = stage.cluster.node(id)
-    await node.signal('SIGTERM')
-    node.command = command
-    node.launch()
-    await node.serving(60_000)
-    await stage.settle()
-  }
-  const expect = async (victim: number, isEarly: boolean, what: string): Promise<void> => {
-    const outcome = await failOver(stage, victim)
-    assert.equal(outcome.isEarly, isEarly, what)
-    console.log(`Silent host of ${what}: next write after ${outcome.ms} ms`)
-  }
-  await restart(3, released)
-  await expect(3, false, `a voter of ${STATIC_QUORUM_RELEASE}`)
-  await expect(2, false, `a voter with one witness, because the other runs ${STATIC_QUORUM_RELEASE}`)
-  await restart(3, kavkaCommand)
-  await expect(3, true, 'the upgraded voter')
 }

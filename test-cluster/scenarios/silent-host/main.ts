@@ -2,7 +2,7 @@
 import { parseArgs } from 'node:util'
 import { installTools, probeMachine } from '../../chaos/machine/machine.ts'
 import { timeClients } from './clients.ts'
-import { mixVersions, timeFailovers, writeToIsolatedLeader } from './failures.ts'
+import { timeFailovers, writeToIsolatedLeader } from './failures.ts'
 import { BACKLOG, raiseFalseAlarms, starveNodes } from './false-alarms.ts'
 import { Stage } from './stage.ts'
 
@@ -15,7 +15,6 @@ const parts: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
   acks: writeToIsolatedLeader,
   'false-alarms': raiseFalseAlarms,
   starvation: starveNodes,
-  upgrade: mixVersions,
   clients: timeClients,
 }
 const chosen = positionals.length > 0 ? positionals : ['failover', 'acks', 'false-alarms', 'starvation']

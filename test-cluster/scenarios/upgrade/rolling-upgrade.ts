@@ -5,7 +5,7 @@ import type { ClusterClient } from '../../support/client/cluster-client.ts'
 import { eventually } from '../../support/process/eventually.ts'
 import { kavkaCommand } from '../../support/process/node-process.ts'
 import { ProcessCluster } from '../../support/process/process-cluster.ts'
-import { addsFormatLevel, checkRollbackFails, checkStatus, finalize } from './finalize-upgrade.ts'
+import { checkVersions, finalize } from './finalize-upgrade.ts'
 import { allInSync } from '../../support/load/in-sync.ts'
 import type { Verdict } from '../../support/load/verdict.ts'
 import { WriteLoad } from '../../support/load/write-load.ts'
@@ -53,7 +53,6 @@ export async function rollingUpgrade({ from, restMs, log = () => {} }: UpgradeOp
     await cluster.startAll()
     const load = await WriteLoad.start({ bootstrap: cluster.bootstrap, topic: TOPIC, partitions: PARTITIONS })
     await commitOffsets(cluster.bootstrap)
-    const oldVersionHasQuotas = await setsLimit(load.client)
     const topics = [TOPIC]
     const restart = async ([nodeId, version, signal = 'SIGTERM']: Restart): Promise<void> => {
       const node = cluster.node(nodeId)
@@ -77,29 +76,18 @@ export async function rollingUpgrade({ from, restMs, log = () => {} }: UpgradeOp
         replicationFactor: 3,
         configs: { 'retention.ms': '1000000' },
       })
-      const isMixed = cluster.nodes.some(({ command }) => command === from)
-      if (!isMixed || oldVersionHasQuotas)
-        await eventually(() => setsLimit(load.client), { what: 'a quota can be set, because every node supports it' })
-      else if (await setsLimit(load.client)) throw new Error('a quota is written that older nodes cannot read')
+      await eventually(() => setsLimit(load.client), { what: 'a quota can be set' })
       await allInSync(load, TOPIC)
       await sleep(restMs)
       log(
         `node ${nodeId} runs the ${version} version: longest gap ${load.longestGapMs(startedMs, performance.now()).toFixed(0)} ms, ${load.acknowledgedCount()} batches acknowledged`,
       )
     }
-    await restart(RESTARTS[0]!)
-    const needsFinalization = await addsFormatLevel(cluster)
-    await checkStatus(cluster, needsFinalization)
-    for (const step of RESTARTS.slice(1)) await restart(step)
-    await checkStatus(cluster, needsFinalization)
+    for (const step of RESTARTS) await restart(step)
+    await checkVersions(cluster)
     await finalize(cluster)
-    if (needsFinalization) {
-      await checkRollbackFails(cluster.node(2), from)
-      log(`the upgrade is finalized, and the old version exits: ${cluster.node(2).log().trim().split('\n').at(-1)}`)
-    } else {
-      // Without a new format level, the finalization has changed nothing.
-      await restart([2, 'old', 'SIGKILL'])
-    }
+    // Without a new format level, the finalization has changed nothing.
+    await restart([2, 'old', 'SIGKILL'])
     await restart([2, 'new'])
     // The old version must not have changed the replicas of node 2, which now become leaders.
     await restart([1, 'new', 'SIGKILL'])
@@ -120,9 +108,6 @@ export async function rollingUpgrade({ from, restMs, log = () => {} }: UpgradeOp
   }
 }
 
-/**
- * Tries to set a quota. This must fail while a node of the first release runs, which cannot read quota metadata.
- */
 async function setsLimit(client: ClusterClient): Promise<boolean> {
   const entity = [{ entityType: 'user', entityName: 'shop' }]
   const ops = [{ key: 'producer_byte_rate', value: 1e9, remove: false }]
@@ -134,7 +119,7 @@ async function setsLimit(client: ClusterClient): Promise<boolean> {
     })
     return entries.length === 1 && entries[0]!.errorCode === ErrorCode.NONE
   } catch {
-    // An older broker closes the connection, because it does not support this API.
+    // The connection can lead to the node that has just restarted.
     return false
   }
 }

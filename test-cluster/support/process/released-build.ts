@@ -7,8 +7,6 @@ import { fileURLToPath } from 'node:url'
 
 /** The baseline of upgrade scenarios and regression benchmarks. */
 export const LATEST_RELEASE = '366f0049'
-/** The last release without a dynamic quorum and without silent host detection. */
-export const STATIC_QUORUM_RELEASE = '549924f9'
 
 export const repository = fileURLToPath(new URL('../../..', import.meta.url))
 
