@@ -1,5 +1,5 @@
 /** These packages have only ES modules, which Jest's own loader does not take. */
-const ES_MODULES = 'commander|fast-check|hono|hysnappy|jose|pure-rand'
+const ES_MODULES = '@exodus/bytes|commander|fast-check|hono|hysnappy|jose|pure-rand'
 
 /** Unit tests run from source across packages. Scenarios start the built command: `npm test` builds it first. */
 export default {

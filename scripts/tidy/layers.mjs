@@ -19,7 +19,7 @@ export function packageAt(path) {
 /** The imports of each package: `packages` through their index only, and `outside` from npm. */
 export const layers = {
   // packages/
-  kernel: { packages: [], outside: ['pino', 'prom-client', 'dot-properties'] },
+  kernel: { packages: [], outside: ['@exodus/bytes', 'pino', 'prom-client', 'dot-properties'] },
   testkit: { packages: ['kernel'], outside: [] },
   protocol: { packages: ['kernel'], outside: ['@node-rs/crc32', 'snappy', 'lz4-napi', 'hysnappy'] },
   security: { packages: ['kernel'], outside: ['node-forge'] },
@@ -145,7 +145,7 @@ export const layers = {
   // packages/libraries/
   'client-api': { packages: ['kernel', 'protocol', 'client'], outside: [] },
   streams: { packages: ['kernel', 'protocol', 'client', 'client-api', 'schemas'], outside: ['level', 'prom-client'] },
-  chaos: { packages: ['kernel', 'protocol', 'client', 'operations', 'coordinator'], outside: [] },
+  chaos: { packages: ['kernel', 'protocol', 'client', 'operations', 'coordinator'], outside: ['ws'] },
 }
 
 /** What tests may import besides. */
