@@ -1,17 +1,30 @@
-import { Readable } from 'node:stream'
+import { once } from 'node:events'
+import type { AddressInfo } from 'node:net'
+import { WebSocket, WebSocketServer } from 'ws'
 import { untilExecEnds } from './exec-stream.ts'
 
-function frame(channel: number, text: string): number[] {
-  const length = text.length + 1
-  return [0x82, ...(length < 126 ? [length] : [126, length >> 8, length & 0xff]), channel, ...Buffer.from(text)]
-}
-
-function byteByByte(...frames: number[][]): Promise<void> {
-  return untilExecEnds(Readable.from(frames.flat().map((byte) => Buffer.of(byte))), 'kafka-0')
+/** The server sends each message in two fragments, with a ping between them. */
+async function exec(...messages: (readonly [channel: number, text: string])[]): Promise<void> {
+  const server = new WebSocketServer({ host: '127.0.0.1', port: 0 }).on('connection', (socket) => {
+    socket.on('error', () => {})
+    for (const [channel, text] of messages) {
+      socket.send(Buffer.of(channel), { fin: false })
+      socket.ping()
+      socket.send(Buffer.from(text))
+    }
+    socket.close()
+  })
+  await once(server, 'listening')
+  const socket = new WebSocket(`ws://127.0.0.1:${(server.address() as AddressInfo).port}`)
+  try {
+    await untilExecEnds(socket, 'kafka-0', { signal: new AbortController().signal, failure: (error) => error as Error })
+  } finally {
+    await new Promise((resolve) => server.close(resolve))
+  }
 }
 
 test('only a status of success counts as success', async () => {
-  await byteByByte(frame(3, ''), frame(2, 'x'.repeat(300)), frame(3, '{"status":"Success"}'))
-  await expect(byteByByte(frame(2, 'denied'), frame(3, '{"status":"Failure"}'))).rejects.toThrow('failed: denied')
-  await expect(byteByByte(frame(2, ''))).rejects.toThrow('closed before its command ended')
+  await exec([3, ''], [2, 'x'.repeat(300)], [3, '{"status":"Success"}'])
+  await expect(exec([2, 'denied'], [3, '{"status":"Failure"}'])).rejects.toThrow('failed: denied')
+  await expect(exec([2, ''])).rejects.toThrow('closed before its command ended')
 })

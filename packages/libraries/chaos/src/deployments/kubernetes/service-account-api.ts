@@ -1,13 +1,11 @@
 /** Calls the Kubernetes API from inside a pod, because Kavka's image has no `kubectl`. */
-import { randomBytes } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import type { IncomingMessage } from 'node:http'
 import { request } from 'node:https'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
-import { addAbortSignal } from 'node:stream'
-import type { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
+import { WebSocket } from 'ws'
 import { errorText } from '../../error-text.ts'
 import { TOOL_MS_MAX } from '../run-tool.ts'
 import { untilExecEnds } from './exec-stream.ts'
@@ -37,14 +35,14 @@ export function serviceAccountApi(namespace = accountFile('namespace')): PodApi 
     },
     async exec(pod, command) {
       const words = command.map((word) => `command=${encodeURIComponent(word)}`).join('&')
-      const stream = await call('GET', `${pods}/${pod}/exec?container=${CONTAINER}&stderr=true&${words}`, {
-        connection: 'Upgrade',
-        upgrade: 'websocket',
-        'sec-websocket-version': '13',
-        'sec-websocket-key': randomBytes(16).toString('base64'),
-        'sec-websocket-protocol': 'v4.channel.k8s.io',
+      const path = `${pods}/${pod}/exec?container=${CONTAINER}&stderr=true&${words}`
+      const { url, options, failure } = requestOf('GET', path)
+      // The WebSocket client of Node.js takes no certificate authority.
+      const socket = new WebSocket(url, 'v4.channel.k8s.io', options)
+      socket.on('unexpected-response', (_, response) => {
+        void reasonOf(response).then((reason) => socket.emit('error', reason))
       })
-      await untilExecEnds(stream, pod)
+      await untilExecEnds(socket, pod, { signal: options.signal, failure })
     },
   }
 }
@@ -56,23 +54,27 @@ function accountFile(name: string): string {
   )
 }
 
-/** Resolves to the body of the response, or to the socket after an upgrade. */
-function call(method: string, path: string, extraHeaders: Readonly<Record<string, string>> = {}): Promise<Readable> {
-  const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = process.env
+function requestOf(method: string, path: string) {
+  const { KUBERNETES_SERVICE_HOST: host = '', KUBERNETES_SERVICE_PORT: port = '443' } = process.env
   // The kubelet rotates the token.
-  const headers = { ...extraHeaders, authorization: `Bearer ${accountFile('token')}` }
+  const headers = { authorization: `Bearer ${accountFile('token')}` }
   const signal = AbortSignal.timeout(TOOL_MS_MAX)
-  return new Promise((resolve, reject) => {
-    const fail = (reason: unknown): void => {
+  return {
+    url: `https://${host.includes(':') ? `[${host}]` : host}:${port}${path}`,
+    options: { method, headers, signal, ca: accountFile('ca.crt'), agent: false },
+    failure: (reason: unknown): Error => {
       const why = signal.aborted ? 'timed out' : errorText(reason)
-      reject(new Error(`The Kubernetes request ${method} ${path.split('?')[0]} failed: ${why}`))
-    }
-    request({ host, port, method, path, headers, signal, ca: accountFile('ca.crt'), agent: false })
+      return new Error(`The Kubernetes request ${method} ${path.split('?')[0]} failed: ${why}`)
+    },
+  }
+}
+
+function call(method: string, path: string): Promise<IncomingMessage> {
+  const { url, options, failure } = requestOf(method, path)
+  return new Promise((resolve, reject) => {
+    const fail = (reason: unknown): void => reject(failure(reason))
+    request(url, options)
       .on('error', fail)
-      .on('upgrade', (_, socket, head) => {
-        socket.unshift(head)
-        resolve(addAbortSignal(signal, socket))
-      })
       .on('response', (response) =>
         response.statusCode! < 300 ? resolve(response) : void reasonOf(response).then(fail),
       )
