@@ -1,7 +1,7 @@
 /** Translates the connection settings of librdkafka (kcat, and the Python, Go and C# clients) to Java's names. */
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { readTextFile } from '@kavka/kernel'
+import { readPemText } from '@kavka/kernel'
 import { formatLoginModule } from '@kavka/security'
 import type { ClientProperties } from './load-config.ts'
 import { ClientConfigError } from '../errors.ts'
@@ -123,7 +123,7 @@ function pemAt(file: Properties, name: string): string {
   if (!path || path === 'probe') return ''
   try {
     const paths = statSync(path).isDirectory() ? readdirSync(path).map((entry) => join(path, entry)) : [path]
-    const texts = paths.filter((one) => statSync(one, { throwIfNoEntry: false })?.isFile()).map(readTextFile)
+    const texts = paths.filter((one) => statSync(one, { throwIfNoEntry: false })?.isFile()).map(readPemText)
     const pem = [...new Set(texts)].filter((text) => text.includes('-----BEGIN ')).join('\n')
     if (pem === '') throw new Error('it has no content in PEM format')
     return pem

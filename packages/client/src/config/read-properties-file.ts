@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
-import { describeConfigError, parseProperties, readTextFile, withProvidedValues } from '@kavka/kernel'
+import { describeConfigError, parseProperties, readPropertiesText, withProvidedValues } from '@kavka/kernel'
 import { secretsWithBackslashes } from './librdkafka-properties.ts'
 import { ClientConfigError } from '../errors.ts'
 import type { ClientProperties } from './load-config.ts'
@@ -28,7 +28,7 @@ function withMovedAuthority(properties: ReadonlyMap<string, string>, path: strin
 
 function propertiesIn(path: string): ReadonlyMap<string, string> {
   try {
-    const text = readTextFile(path)
+    const text = readPropertiesText(path)
     const parsed = parseProperties(text)
     return new Map([...parsed, ...secretsWithBackslashes(text, parsed)])
   } catch (error) {

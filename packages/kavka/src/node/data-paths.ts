@@ -1,7 +1,7 @@
 /** The result of checking a node's data directories. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { mistakeInPath, parseProperties, QUORUM_FILE, readTextFile } from '@kavka/kernel'
+import { mistakeInPath, parseProperties, QUORUM_FILE, readPropertiesText } from '@kavka/kernel'
 import type { BrokerConfig, ConfigError, NodeLayout } from '@kavka/kernel'
 
 export interface CheckedDataPaths {
@@ -57,7 +57,7 @@ function metaPropertiesIn(directory: string): ReadonlyMap<string, string> {
     ? ['meta.properties', 'meta.properties.backup']
     : []) {
     try {
-      return parseProperties(readTextFile(join(directory, name)))
+      return parseProperties(readPropertiesText(join(directory, name)))
     } catch {
       // An unreadable file is restored or reported later, when the node opens the directory during startup.
     }

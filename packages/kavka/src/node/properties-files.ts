@@ -1,5 +1,5 @@
-/** Reads properties files in any encoding and detects mistakes that Java silently accepts. */
-import { parseProperties, readTextFile, swallowedLinesOf } from '@kavka/kernel'
+/** Reads properties files and detects mistakes that Java silently accepts. */
+import { parseProperties, readPropertiesText, swallowedLinesOf } from '@kavka/kernel'
 import { UsageError } from '../usage-error.ts'
 
 /**
@@ -26,7 +26,7 @@ export function readPropertiesFile(path: string): ReadonlyMap<string, string> {
 
 function textOf(path: string): string {
   try {
-    return readTextFile(path)
+    return readPropertiesText(path)
   } catch (error) {
     throw new UsageError(`kavka: cannot read ${path}: ${(error as Error).message}`)
   }

@@ -1,6 +1,6 @@
 /** The file in which a node records the host that it advertises when its settings name none. */
 import { join } from 'node:path'
-import { nodeFileSystem, parseProperties, readTextFile, replaceFileDurably } from '@kavka/kernel'
+import { nodeFileSystem, parseProperties, readPropertiesText, replaceFileDurably } from '@kavka/kernel'
 import type { NodeLayout } from '@kavka/kernel'
 
 const FILE = 'advertised-host.properties'
@@ -14,7 +14,7 @@ export interface StoredHost {
 /** Returns null if the file is missing or unreadable, as it is for a user other than the node's. */
 export function storedHostOf({ metadataDirectory }: NodeLayout): StoredHost | null {
   try {
-    const properties = parseProperties(readTextFile(join(metadataDirectory, FILE)))
+    const properties = parseProperties(readPropertiesText(join(metadataDirectory, FILE)))
     const [hostName, advertised] = [properties.get('host.name'), properties.get('advertised.host')]
     return hostName && advertised ? { hostName, advertised } : null
   } catch {

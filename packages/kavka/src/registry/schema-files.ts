@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { buffer } from 'node:stream/consumers'
-import { encodingOf, TextEncodingError } from '@kavka/kernel'
+import { TextEncodingError } from '@kavka/kernel'
 import { contextPrefix, parseSchema, referencedSubject, type Schema, type SchemaType } from '@kavka/schemas'
 import { UsageError } from '../usage-error.ts'
 import type { RegisteredSchemas } from './registered-schemas.ts'
@@ -63,10 +63,7 @@ function read(file: string): Buffer {
 
 function bodyIn(bytes: Buffer, file: string, type: SchemaType | undefined): ReturnType<typeof schemaIn> {
   try {
-    const body = schemaIn(bytes, file, type)
-    if (encodingOf(bytes) === 'Windows-1252')
-      process.stderr.write(`kavka: ${file} is not valid UTF-8, so it is read as Windows-1252\n`)
-    return body
+    return schemaIn(bytes, file, type)
   } catch (error) {
     throw error instanceof TextEncodingError ? new UsageError(`kavka: ${error.message}`) : error
   }

@@ -15,13 +15,11 @@ test.each(['utf8', 'utf16le'] as const)('a file in %s with a byte order mark is 
   expect(schemaIn(Buffer.from('\uFEFF"int"', encoding), 'a.avsc').schema).toBe('"int"')
 })
 
-test('Windows-1252 is read, and another code page is tolerated only in comments', () => {
+test('a byte that is not valid UTF-8 is tolerated only in comments', () => {
   const read = (text: string): string => schemaIn(Buffer.from(text, 'latin1'), 'a.avsc').schema
-  const [cyrillic, utf8] = ['\xcc\xee\xf1\xea\xe2\xe0', 'K\xc3\xb6ln']
-  expect(read('{"doc":"Gr\xf6\xdfe: 5 \x80"}')).toBe('{"doc":"Größe: 5 €"}')
-  expect(read(`/*${cyrillic}*/{"doc":"${utf8}"}`)).toBe('/*      */{"doc":"Köln"}')
-  for (const doc of [cyrillic, `${utf8} K\xf6ln`])
-    expect(() => read(`{\n"doc":"${doc}"}`)).toThrow('a.avsc is neither UTF-8 nor Windows-1252 (see line 2)')
+  expect(read('/*\xcc*/{"doc":"K\xc3\xb6ln"} // \xf6')).toBe('/*\uFFFD*/{"doc":"Köln"} // \uFFFD')
+  for (const doc of ['K\xf6ln', 'http://k\xf6ln', '/* \x80 */'])
+    expect(() => read(`/*\xf6\n*/{"doc":"${doc}"}`)).toThrow('a.avsc has a byte that is not valid UTF-8 in line 2')
 })
 
 test('Avro needs the full names that it uses but does not define', () => {

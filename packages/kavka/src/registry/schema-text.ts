@@ -1,6 +1,6 @@
 /** Reads a schema file as people save it, and finds the other schemas that it needs. */
 import { extname } from 'node:path'
-import { decodeText, encodingOf, lineUnlikeWindows1252, TextEncodingError } from '@kavka/kernel'
+import { decodeText, withoutJavaComments } from '@kavka/kernel'
 import { protobufImports, type SchemaType } from '@kavka/schemas'
 import type { SchemaBody } from './registry-client.ts'
 
@@ -13,7 +13,6 @@ const DATA_KEYWORDS = ['const', 'default', 'enum', 'examples']
 /** The values of these map names, which may equal a keyword, to schemas. */
 const MAP_KEYWORDS = ['properties', 'patternProperties', 'definitions', '$defs']
 const DEPTH_MAX = 256
-const STRING_OR_COMMENT = /("[^"\\]*(?:\\.[^"\\]*)*"|'[^'\\\n]*(?:\\.[^'\\\n]*)*')|\/\/.*|\/\*[^]*?\*\//g
 
 /** Also accepts a saved response of the registry. Throws a `TextEncodingError`. */
 export function schemaIn(
@@ -21,25 +20,13 @@ export function schemaIn(
   file: string,
   type?: SchemaType,
 ): SchemaBody & { readonly schemaType: SchemaType } {
-  const text = textOf(bytes, file === '-' ? 'standard input' : file)
+  const text = decodeText(bytes, file === '-' ? 'standard input' : file, withoutJavaComments)
   const json = jsonOf(text)
   if (isObject(json) && typeof json['schema'] === 'string' && json['type'] === undefined) {
     const { schema, schemaType = type ?? 'AVRO', references = [], metadata, ruleSet } = json as unknown as SchemaBody
     return { schema, schemaType, references, metadata, ruleSet }
   }
   return { schema: text, schemaType: type ?? typeOf(file, text, json) }
-}
-
-/** A registered schema is permanent, so bytes that may be in another code page are tolerated only in comments. */
-function textOf(bytes: Buffer, source: string): string {
-  if (encodingOf(bytes) !== 'Windows-1252') return decodeText(bytes, source)
-  const blanked = bytes
-    .toString('latin1')
-    .replace(STRING_OR_COMMENT, (all, string?: string) => string ?? all.replaceAll(/[\x80-\xff]/g, ' '))
-  const code = Buffer.from(blanked, 'latin1')
-  const line = encodingOf(code) === 'Windows-1252' ? lineUnlikeWindows1252(code) : null
-  if (line === null) return decodeText(code, source)
-  throw new TextEncodingError(source, `is neither UTF-8 nor Windows-1252 (see line ${line})`)
 }
 
 function typeOf(file: string, text: string, json: unknown): SchemaType {
@@ -56,7 +43,7 @@ function typeOf(file: string, text: string, json: unknown): SchemaType {
 /** Undefined if the text is not JSON. Avro's parser accepts comments. */
 function jsonOf(text: string): unknown {
   try {
-    return JSON.parse(text.replace(STRING_OR_COMMENT, '$1'))
+    return JSON.parse(withoutJavaComments(text))
   } catch {
     return undefined
   }

@@ -3,7 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { isIP, SocketAddress } from 'node:net'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
-import { readTextFile, systemScheduler } from '@kavka/kernel'
+import { readPemText, systemScheduler } from '@kavka/kernel'
 import { loadAuthority, nodeUri } from '@kavka/security'
 import type { CertificateAuthority, KeyGenerator } from '@kavka/security'
 import type { ClusterMember } from '../cluster/cluster-directory.ts'
@@ -35,9 +35,9 @@ export async function authorityIn(directory: string, newKey?: KeyGenerator): Pro
     writeFileSync(key, made.own.key, { mode: 0o600 })
     return made
   }
-  const keyText = existsSync(key) ? readTextFile(key) : null
+  const keyText = existsSync(key) ? readPemText(key) : null
   // The file has two CAs during a rotation.
-  const own = certificatesIn(readTextFile(certificate)).find((pem) => keyText !== null && isKeyOf(pem, keyText))
+  const own = certificatesIn(readPemText(certificate)).find((pem) => keyText !== null && isKeyOf(pem, keyText))
   if (keyText === null || own === undefined) {
     throw new UsageError(
       `kavka: the private key of the CA ${certificate} is missing. Restore ${AUTHORITY_KEY_FILE} to the same directory. If it is lost, ` +
@@ -103,7 +103,7 @@ export function ownNamesOf({ config, layout }: LoadedNodeSettings): readonly str
 /** Returns the host names and IP addresses in a certificate file, or none if the file does not exist. */
 export function namesIn(file: string): readonly string[] {
   if (!existsSync(file)) return []
-  const { subjectAltName = '' } = new X509Certificate(readTextFile(file))
+  const { subjectAltName = '' } = new X509Certificate(readPemText(file))
   return Array.from(subjectAltName.matchAll(/(DNS|IP Address):([^,\s]+)/g), ([, kind, name]) =>
     kind === 'DNS' || isIP(name!) === 4 ? name! : shortest(name!),
   )

@@ -1,7 +1,7 @@
 /** The options of earlier runs of `kavka secure`, which later runs keep and apply to new nodes. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { parseProperties, readTextFile } from '@kavka/kernel'
+import { parseProperties, readPropertiesText } from '@kavka/kernel'
 import { parseLoginModules } from '@kavka/security'
 import type { ClusterMember } from '../cluster/cluster-directory.ts'
 import { certificateFileOf, namesIn, ownNamesOf } from './certificates.ts'
@@ -22,7 +22,7 @@ export function withEarlierChoices(
   security: string,
 ): SecureOptions {
   const secured = members.filter(isSecured)
-  const lines = secured.flatMap((member) => readTextFile(member.file).split(/\r?\n/))
+  const lines = secured.flatMap((member) => readPropertiesText(member.file).split(/\r?\n/))
   const installedAt = lines.find((line) => line.startsWith(INSTALLED_AT))?.slice(INSTALLED_AT.length) ?? null
   return {
     ...options,
@@ -47,7 +47,7 @@ function sharedNames(members: readonly ClusterMember[], security: string): reado
 
 /** Returns the user of a client properties file, or null if the file is missing or has none. */
 export function userInFile(file: string): User | null {
-  return existsSync(file) ? userIn(parseProperties(readTextFile(file)).get('sasl.jaas.config') ?? null) : null
+  return existsSync(file) ? userIn(parseProperties(readPropertiesText(file)).get('sasl.jaas.config') ?? null) : null
 }
 
 export function administratorIn(security: string): User | null {

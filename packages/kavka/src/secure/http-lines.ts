@@ -1,5 +1,5 @@
 /** The settings that secure a node's HTTP ports. Null removes a setting. */
-import { isLoopbackHost, parseProperties, readTextFile } from '@kavka/kernel'
+import { isLoopbackHost, parseProperties, readPropertiesText } from '@kavka/kernel'
 import type { NodeSettings } from '@kavka/node'
 import type { ClusterMember } from '../cluster/cluster-directory.ts'
 import { AUTO_TLS } from './protections.ts'
@@ -56,7 +56,7 @@ function usersOf(member: ClusterMember, { models, scraper }: HttpChoices): strin
   const entry = `${scraper.name}:${scraper.password}`
   const source = [member, ...models].find(({ settings }) => settings.config.kavkaHttpUsers.length > 0)
   if (source === undefined) return entry
-  const written = parseProperties(readTextFile(source.file)).get(USERS)!.trim()
+  const written = parseProperties(readPropertiesText(source.file)).get(USERS)!.trim()
   const hasScraper = source.settings.config.kavkaHttpUsers.some(({ name }) => name === scraper.name)
   return hasScraper ? written : `${written},${entry}`
 }

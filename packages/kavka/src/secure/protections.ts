@@ -2,7 +2,7 @@
  * Decides which protections a node gets in addition to TLS and SASL. A first run enables all of them. A later run keeps
  * the earlier choices, so that a certificate renewal never locks out clients, and it never disables what is enforced.
  */
-import { isLoopbackHost, readTextFile, servesHttps } from '@kavka/kernel'
+import { isLoopbackHost, readPropertiesText, servesHttps } from '@kavka/kernel'
 import type { NodeSettings } from '@kavka/node'
 import type { ClusterMember } from '../cluster/cluster-directory.ts'
 import { UsageError } from '../usage-error.ts'
@@ -68,7 +68,7 @@ export function protectionsOf(
   members: readonly ClusterMember[],
   { phase, protections = {}, hasConsole }: ProtectionOptions,
 ): NodeProtections {
-  const secured = members.filter(({ file }) => hasSecuredLines(readTextFile(file)))
+  const secured = members.filter(({ file }) => hasSecuredLines(readPropertiesText(file)))
   // A node added to a secured cluster inherits the choices of the others.
   const models = secured.includes(member) ? [member] : secured
   const { http, isBroker } = member.settings.layout
@@ -118,5 +118,5 @@ export function phaseOf(member: ClusterMember): ProtectionOptions['phase'] {
 }
 
 function hasRemark({ file }: ClusterMember, remark: string): boolean {
-  return readTextFile(file).replace(EARLIER_ACLS_REMARK, DECLARATIONS.acls.remark).split(/\r?\n/).includes(remark)
+  return readPropertiesText(file).replace(EARLIER_ACLS_REMARK, DECLARATIONS.acls.remark).split(/\r?\n/).includes(remark)
 }

@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { addressText } from '@kavka/client'
-import { makeDirectory, parseProperties, readTextFile, servesHttps } from '@kavka/kernel'
+import { makeDirectory, parseProperties, readPropertiesText, servesHttps } from '@kavka/kernel'
 import type { NodeSettings } from '@kavka/node'
 import type { KeyGenerator } from '@kavka/security'
 import { readClusterDirectory } from '../cluster/cluster-directory.ts'
@@ -87,7 +87,7 @@ export async function prepareSecuring(
       ...httpLines(member, { protections: own, isConsoleRequested: options.hasConsole === true, models, scraper }),
       ['kavka.http.port', String(httpPorts[index])],
     ])
-    const before = readTextFile(file)
+    const before = readPropertiesText(file)
     const after = withSecuredLines(before, lines, [...protectionRemarks(own), ...remarksOf(options)])
     return { member, before, after, replacesStore: replacesStore(before, lines) }
   })

@@ -1,7 +1,7 @@
 /** A directory that `kavka secure` has written: the nodes' properties files and `security/`. */
 
 import { join, resolve } from 'node:path'
-import { readTextFile } from '@kavka/kernel'
+import { readPropertiesText } from '@kavka/kernel'
 import { readClusterDirectory } from '../cluster/cluster-directory.ts'
 import type { ClusterMember } from '../cluster/cluster-directory.ts'
 import type { ClientOptions } from '../session/client-options.ts'
@@ -26,7 +26,7 @@ export function securityDirectoryIn(directory: string): string {
 /** Throws a UsageError unless `kavka secure` has written the file of every node. */
 export function readSecuredDirectory(directory: string): SecuredDirectory {
   const members = readClusterDirectory(directory)
-  const other = members.find((member) => !hasSecuredLines(readTextFile(member.file)))
+  const other = members.find((member) => !hasSecuredLines(readPropertiesText(member.file)))
   if (other !== undefined) {
     throw new UsageError(
       `kavka: \`kavka secure\` has not written ${other.file}, so this command cannot change its credentials. ` +
@@ -48,5 +48,5 @@ export function administratorOptions(directory: string): ClientOptions {
 /** Changes settings that `kavka secure` wrote. Null removes a setting. */
 export function changeSecuredValues(member: ClusterMember, values: ReadonlyMap<string, string | null>): void {
   const access = accessOfNode(member.file, member.settings.layout.dataDirectories)
-  writeSecret(member.file, withSecuredValues(readTextFile(member.file), values), access)
+  writeSecret(member.file, withSecuredValues(readPropertiesText(member.file), values), access)
 }

@@ -8,7 +8,7 @@ import { failure, success } from '../result.ts'
 import type { Result } from '../result.ts'
 import type { ConfigError } from './config-error.ts'
 import { parseProperties } from './properties-file.ts'
-import { readTextFile } from './text-encoding.ts'
+import { readPropertiesText, readTextFile } from './text-encoding.ts'
 
 /** Returns the value, or throws if it cannot be resolved. */
 type LookUp = (path: string, key: string) => string
@@ -22,8 +22,11 @@ const VARIABLE = /\$\{([^}:]*):(?:([^}:]*):)?([^}]*)\}/g
 
 const providers: Readonly<Record<string, (parameters: Parameters, environment: Environment) => LookUp>> = {
   FileConfigProvider: (parameters) => (path, key) =>
-    found(parseProperties(textOf(path, parameters)).get(key), `${path} does not contain the key ${key}`),
-  DirectoryConfigProvider: (parameters) => (path, key) => textOf(join(path, key), parameters),
+    found(
+      parseProperties(readPropertiesText(allowedPath(path, parameters))).get(key),
+      `${path} does not contain the key ${key}`,
+    ),
+  DirectoryConfigProvider: (parameters) => (path, key) => readTextFile(allowedPath(join(path, key), parameters)),
   EnvVarConfigProvider: (parameters, environment) => (_, name) => {
     const allowed = parameters('allowlist.pattern')
     if (allowed !== undefined && !new RegExp(`^(?:${allowed})$`).test(name))
@@ -74,14 +77,14 @@ function lookUpOf(name: string, properties: ReadonlyMap<string, string>, environ
   }
 }
 
-function textOf(path: string, parameters: Parameters): string {
+function allowedPath(path: string, parameters: Parameters): string {
   const allowed = parameters('allowed.paths')
     ?.split(',')
     .map((directory) => resolve(directory.trim()))
   const isAllowed =
     allowed?.some((directory) => resolve(path) === directory || resolve(path).startsWith(directory + sep)) ?? true
   if (!isAllowed) throw new Error(`allowed.paths does not include ${path}`)
-  return readTextFile(path)
+  return path
 }
 
 function found(value: string | undefined, problem: string): string {

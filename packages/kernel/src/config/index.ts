@@ -39,8 +39,16 @@ export { isLogDirectoryIn, PROCESS_ID_STEP, processDirectoryName, PROCESSES_MAX 
 export { parseProperties } from './properties-file.ts'
 export { swallowedLinesOf } from './swallowed-lines.ts'
 export type { SwallowedLine } from './swallowed-lines.ts'
-export { recordTextIn, recordTextOf } from './record-text.ts'
-export { decodeText, encodingOf, lineUnlikeWindows1252, readTextFile, TextEncodingError } from './text-encoding.ts'
+export { recordTextOf } from './record-text.ts'
+export {
+  decodeText,
+  readPemText,
+  readPropertiesText,
+  readTextFile,
+  TextEncodingError,
+  withoutJavaComments,
+  withoutPemComments,
+} from './text-encoding.ts'
 export { mistakeInPath } from './value-mistakes.ts'
 export {
   brokerSynonymsOf,

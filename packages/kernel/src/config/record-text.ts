@@ -1,48 +1,32 @@
 /** Input whose lines become records. It need not be text, so only a byte order mark (BOM) changes its bytes. */
-import { TextEncodingError, UTF8_BOM, utf16MarkOf } from './text-encoding.ts'
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js'
+import { TextEncodingError } from './text-encoding.ts'
 
-/** A BOM and one UTF-16 character. */
-const HEAD_BYTES = 4
+const UTF8_BOM_BYTES = 3
 
 /** Drops the BOM of UTF-8, and converts UTF-16 with a BOM to UTF-8. Throws a `TextEncodingError` for invalid UTF-16. */
 export async function* recordTextOf(input: AsyncIterable<Uint8Array>, source: string): AsyncGenerator<Uint8Array> {
-  let head = Buffer.alloc(0)
-  let convert: Converter | null = null
-  for await (const chunk of input) {
-    if (convert !== null) {
-      yield convert(chunk, false)
-      continue
-    }
-    head = Buffer.concat([head, chunk])
-    // A line that is typed must not wait for more input.
-    if (head.length < HEAD_BYTES && !head.includes('\n')) continue
-    convert = converterFor(head, source)
-    yield convert(head, false)
-  }
-  yield convert === null ? recordTextIn(head, source) : convert(Buffer.alloc(0), true)
-}
-
-/** Like `recordTextOf`, for a whole file. */
-export function recordTextIn(bytes: Buffer, source: string): Buffer {
-  return Buffer.from(converterFor(bytes, source)(bytes, true))
-}
-
-type Converter = (chunk: Uint8Array, isLast: boolean) => Uint8Array
-
-function converterFor(head: Buffer, source: string): Converter {
-  const encoding = utf16MarkOf(head)
-  // Binary data can start with the same two bytes, but text has ASCII characters and no control characters.
-  const sample = encoding === null ? '' : new TextDecoder(encoding).decode(head, { stream: true })
-  if (encoding === null || !/[\n -~]/.test(sample) || /(?![\t\n\r])\p{Cc}/u.test(sample)) {
-    const bomBytes = UTF8_BOM.equals(head.subarray(0, UTF8_BOM.length)) ? UTF8_BOM.length : 0
-    return (chunk) => (chunk === head ? chunk.subarray(bomBytes) : chunk)
-  }
-  const decoder = new TextDecoder(encoding, { fatal: true })
-  return (chunk, isLast) => {
+  let head: Buffer | null = Buffer.alloc(0)
+  let decoder: InstanceType<typeof TextDecoder> | null = null
+  const converted = (chunk: Uint8Array, stream: boolean): Uint8Array => {
     try {
-      return Buffer.from(decoder.decode(chunk, { stream: !isLast }))
+      return decoder === null ? chunk : Buffer.from(decoder.decode(chunk, { stream }))
     } catch {
       throw new TextEncodingError(source, 'starts as UTF-16, but is truncated or continues in another encoding')
     }
   }
+  for await (let chunk of input) {
+    if (head !== null) {
+      head = Buffer.concat([head, chunk])
+      // A line that is typed must not wait for more input.
+      if (head.length < UTF8_BOM_BYTES && !head.includes('\n')) continue
+      const encoding = getBOMEncoding(head)
+      if (encoding !== null && encoding !== 'utf-8') decoder = new TextDecoder(encoding, { fatal: true })
+      chunk = head.subarray(encoding === 'utf-8' ? UTF8_BOM_BYTES : 0)
+      head = null
+    }
+    yield converted(chunk, true)
+  }
+  // An empty UTF-16 file is only its BOM.
+  if (head === null || getBOMEncoding(head) === null) yield converted(head ?? Buffer.alloc(0), false)
 }

@@ -1,5 +1,5 @@
 /** Reads a PEM, PKCS12 or JKS file. The format is detected from the content, because file names are unreliable. */
-import { decodeText, failure, TextEncodingError } from '@kavka/kernel'
+import { decodeText, failure, TextEncodingError, withoutPemComments } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import { isJavaStore, readJavaStore } from './java-store.ts'
 import { readPemStore } from './pem-store.ts'
@@ -22,7 +22,7 @@ export async function readKeyStore(content: Buffer, access: StoreAccess): Promis
 
 function readPemFile(content: Buffer, access: StoreAccess): Result<KeyStore, string> {
   try {
-    return readPemStore(decodeText(content, 'the file'), access)
+    return readPemStore(decodeText(content, 'the file', withoutPemComments), access)
   } catch (error) {
     if (!(error instanceof TextEncodingError)) throw error
     return failure(`is not in PEM, PKCS12 or JKS format: ${error.message}`)

@@ -1,8 +1,7 @@
 /** The file format of `kavka apply`. The loader and the JSON Schema both follow from this declaration. */
-import { readFileSync } from 'node:fs'
 import { dirname, isAbsolute, join } from 'node:path'
 import { isMap, isSeq } from 'yaml'
-import { decodeText, expandUnit, groupConfigKeys, rowsOf, topicConfigKeys } from '@kavka/kernel'
+import { expandUnit, groupConfigKeys, readTextFile, rowsOf, topicConfigKeys } from '@kavka/kernel'
 import type { AnyConfigKey } from '@kavka/kernel'
 import { COMPATIBILITY_LEVELS } from '@kavka/operations'
 import type { SchemaType } from '@kavka/schemas'
@@ -66,7 +65,7 @@ const passwordSource = converted(
   ({ env, file, at }): Password => {
     if ((env === undefined) === (file === undefined)) invalid('specify either env or file')
     try {
-      const content = file === undefined ? process.env[env!] : decodeText(readFileSync(file), file)
+      const content = file === undefined ? process.env[env!] : readTextFile(file)
       const value = content?.replace(/\r?\n$/, '') ?? ''
       if (/[\r\n]/.test(value)) return { at, problem: 'the password must be a single line' }
       if (value !== '') return { at, value }

@@ -1,8 +1,9 @@
 /** Reads the files of `kavka apply`, and checks everything that does not depend on the cluster. */
-import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
+import { readdirSync, realpathSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { QuotaEntity } from '@kavka/client'
-import { decodeText } from '@kavka/kernel'
+import { readTextFile } from '@kavka/kernel'
+import { Lexer } from 'yaml'
 import { aclPrincipalOf, quotaEntityKey } from '@kavka/operations'
 import { topicNameProblem, unifiedTopicName } from '@kavka/protocol'
 import { UsageError } from '../../usage-error.ts'
@@ -24,7 +25,7 @@ export function loadDeclaration(paths: readonly string[]): Declaration {
     const files = new Map(
       paths.flatMap(filesAt).map((file) => [file.startsWith('/dev/') ? file : realpathSync(file), file]),
     )
-    texts = Array.from(files.values(), (file) => [file, decodeText(readFileSync(file), file)])
+    texts = Array.from(files.values(), (file) => [file, readTextFile(file, withoutYamlComments)])
   } catch (error) {
     throw new UsageError(`kavka: cannot read the files to apply: ${(error as Error).message}`)
   }
@@ -159,4 +160,8 @@ function checkAcrossFiles({ topics, schemas, queues, users, quotas }: Declaratio
     if (one.schema === undefined && one.references.length > 0)
       report(one, 'references apply only to schema; the imports of a file are found beside it')
   }
+}
+
+function withoutYamlComments(text: string): string {
+  return [...new Lexer().lex(text)].filter((token) => !token.startsWith('#')).join('')
 }

@@ -3,7 +3,7 @@ import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { addressText, addVoter, describeQuorum, parseBrokerAddress, QuorumChangeError } from '@kavka/client'
 import type { BrokerAddress, KafkaClient } from '@kavka/client'
-import { readTextFile } from '@kavka/kernel'
+import { readPropertiesText } from '@kavka/kernel'
 import { placementIntent } from '@kavka/protocol'
 import { readClusterDirectory } from '../../cluster/cluster-directory.ts'
 import type { ClusterMember } from '../../cluster/cluster-directory.ts'
@@ -50,7 +50,7 @@ export async function prepareGrowth(
     throw new UsageError(
       `kavka: ${foreign} belongs to another node, and this command grows only a single node; nothing was changed`,
     )
-  const text = readTextFile(first.file)
+  const text = readPropertiesText(first.file)
   const missing =
     dryRun === true
       ? []
@@ -81,7 +81,7 @@ function instructions(
   first: ClusterMember,
   nodes: readonly { readonly nodeId: number; readonly host: string; readonly file: string }[],
 ): string {
-  const isSecured = hasSecuredLines(readTextFile(first.file))
+  const isSecured = hasSecuredLines(readPropertiesText(first.file))
   const hasOwnCertificate =
     !isSecured && first.settings.layout.listeners.some((one) => one.securityProtocol.endsWith('SSL'))
   const copies = nodes.map(({ nodeId, host, file }) => {
@@ -102,7 +102,7 @@ export function finishGrowth(directory: string, options: OperationOptions): Prom
     throw new UsageError(
       `kavka: ${directory} must contain the files of three nodes: run the command with two hosts first`,
     )
-  const connection = hasSecuredLines(readTextFile(first.file)) ? administratorOptions(directory) : {}
+  const connection = hasSecuredLines(readPropertiesText(first.file)) ? administratorOptions(directory) : {}
   const brokers = addressText(brokerAddressOf(first.settings))
   return runAndPrint({ ...connection, brokers, ...options }, async (client) => {
     const ids = others.map(({ settings }) => settings.config.nodeId)
@@ -114,7 +114,7 @@ export function finishGrowth(directory: string, options: OperationOptions): Prom
         first.settings,
         others.map(({ settings }) => settings),
       )
-      writeSecret(first.file, withSettings(readTextFile(first.file), changes), accessOf(first.file))
+      writeSecret(first.file, withSettings(readPropertiesText(first.file), changes), accessOf(first.file))
     }
     const closing = `${first.file} now lists all controllers, from the next restart of its node. Add the new brokers to your clients' bootstrap.servers.`
     return runOperation(

@@ -1,5 +1,5 @@
 /** Bitnami's variables for TLS, and the certificates that are mounted in its `certs` directory. */
-import { listenerKeyName } from '@kavka/kernel'
+import { listenerKeyName, readPemText } from '@kavka/kernel'
 import { UsageError } from '../../usage-error.ts'
 import type { BitnamiVariables } from './bitnami-variables.ts'
 import type { DeclaredListener } from './declared-listeners.ts'
@@ -86,8 +86,8 @@ function addStores(properties: Map<string, string>, variables: BitnamiVariables)
   const key = type === 'PEM' ? mounted('kafka.keystore.key') : null
   if (key === null) properties.set('ssl.keystore.location', keyStore)
   else {
-    properties.set('ssl.keystore.key', variables.read(key, 'KAFKA_TLS_TYPE=PEM'))
-    properties.set('ssl.keystore.certificate.chain', variables.read(keyStore, 'KAFKA_TLS_TYPE=PEM'))
+    properties.set('ssl.keystore.key', variables.read(key, 'KAFKA_TLS_TYPE=PEM', readPemText))
+    properties.set('ssl.keystore.certificate.chain', variables.read(keyStore, 'KAFKA_TLS_TYPE=PEM', readPemText))
   }
   return true
 }

@@ -49,9 +49,9 @@ export class BitnamiVariables {
   }
 
   /** Reads a file. `origin` is the variable that refers to it, for the error message. */
-  read(path: string, origin: string): string {
+  read(path: string, origin: string, reader: (path: string) => string = readTextFile): string {
     try {
-      return readTextFile(path)
+      return reader(path)
     } catch (error) {
       throw new UsageError(`kavka: cannot read ${path} (${origin}): ${(error as Error).message}`)
     }

@@ -1,6 +1,6 @@
 /** Converts a static JAAS file into `sasl.jaas.config` settings. `-Djava.security.auth.login.config` names the file. */
 import { fileURLToPath } from 'node:url'
-import { listenerKeyName, readTextFile } from '@kavka/kernel'
+import { listenerKeyName, readTextFile, withoutJavaComments } from '@kavka/kernel'
 import { formatLoginModule, parseJaasFile } from '@kavka/security'
 import type { LoginModule } from '@kavka/security'
 import { UsageError } from '../../usage-error.ts'
@@ -39,7 +39,7 @@ export function withJaasFile(
   if (location === null || secured.length === 0) return { properties: given, warnings: [] }
   let text: string
   try {
-    text = readTextFile(location.startsWith('file:') ? fileURLToPath(location) : location)
+    text = readTextFile(location.startsWith('file:') ? fileURLToPath(location) : location, withoutJavaComments)
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT'
     if (isMissing && hasUserVariables && GENERATED_BY_BITNAMI.test(location)) return { properties: given, warnings: [] }

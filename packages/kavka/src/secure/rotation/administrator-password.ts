@@ -3,7 +3,7 @@ import { existsSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { AuthenticationError, BrokerError, describeUser, setUserPassword } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { readTextFile } from '@kavka/kernel'
+import { readPropertiesText } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import { SCRAM_MECHANISMS } from '@kavka/security'
 import { written } from '../../session/local-change.ts'
@@ -40,7 +40,7 @@ export function rotateAdministratorPassword(
     const client = open(loginFile)
     try {
       const before = await describeUser(client, next.name)
-      writeSecret(nextFile, withSecuredValues(readTextFile(file), values), accessOf(file))
+      writeSecret(nextFile, withSecuredValues(readPropertiesText(file), values), accessOf(file))
       await setUserPassword(client, before, { password: next.password, mechanisms: SCRAM_MECHANISMS })
     } finally {
       client.close()

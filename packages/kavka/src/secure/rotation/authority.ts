@@ -5,7 +5,7 @@
 import { X509Certificate } from 'node:crypto'
 import { existsSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
-import { readTextFile } from '@kavka/kernel'
+import { readPemText } from '@kavka/kernel'
 import type { KeyGenerator } from '@kavka/security'
 import { removed, written } from '../../session/local-change.ts'
 import type { LocalChange } from '../../session/local-change.ts'
@@ -57,7 +57,7 @@ export function switchToNewAuthority(
 ): LocalChange<void> {
   const [, next] = bothAuthorities(trustStoreIn(security))
   const [key, nextKey] = [join(security, AUTHORITY_KEY_FILE), join(security, NEXT_KEY_FILE)]
-  const found = [nextKey, key].find((file) => existsSync(file) && isKeyOf(next, readTextFile(file)))
+  const found = [nextKey, key].find((file) => existsSync(file) && isKeyOf(next, readPemText(file)))
   if (found === undefined)
     throw new UsageError(`kavka: the private key of the new CA is missing. Restore ${nextKey}; nothing was changed`)
   const keySteps = [
@@ -82,7 +82,7 @@ export async function distrustOldAuthority({ members, security }: SecuredDirecto
   const { publicKey } = new X509Certificate(next)
   const stale = members
     .map(({ settings }) => certificateFileOf(settings, security))
-    .find((file) => existsSync(file) && !new X509Certificate(readTextFile(file)).verify(publicKey))
+    .find((file) => existsSync(file) && !new X509Certificate(readPemText(file)).verify(publicKey))
   if (stale !== undefined)
     throw new UsageError(`kavka: ${stale} is from the old CA: run the command with --switch first; nothing was changed`)
   const warning = await requireOfRunningNodes(members, {
@@ -111,7 +111,7 @@ interface TrustStore {
 
 function trustStoreIn(security: string): TrustStore {
   const file = join(security, AUTHORITY_FILE)
-  const text = existsSync(file) ? readTextFile(file) : ''
+  const text = existsSync(file) ? readPemText(file) : ''
   const authorities = certificatesIn(text).filter((pem) =>
     new X509Certificate(pem).subject.startsWith(`CN=${AUTHORITY_NAME}`),
   )

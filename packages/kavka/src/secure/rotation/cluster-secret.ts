@@ -4,7 +4,7 @@
  */
 
 import { join } from 'node:path'
-import { readTextFile } from '@kavka/kernel'
+import { readPemText } from '@kavka/kernel'
 import { greet, GreetingError } from '@kavka/security'
 import { written } from '../../session/local-change.ts'
 import type { LocalChange } from '../../session/local-change.ts'
@@ -46,7 +46,7 @@ export async function finishSecretRotation(directory: SecuredDirectory): Promise
     }
   }
   const warning = await requireOfRunningNodes(directory.members, {
-    trusted: readTextFile(join(directory.security, AUTHORITY_FILE)),
+    trusted: readPemText(join(directory.security, AUTHORITY_FILE)),
     check,
     problem: 'does not accept the new secret yet. Copy its properties file to its host and restart it',
   })

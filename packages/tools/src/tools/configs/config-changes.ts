@@ -1,4 +1,4 @@
-import { parseProperties, readTextFile } from '@kavka/kernel'
+import { parseProperties, readPropertiesText } from '@kavka/kernel'
 import { javaStringHash } from '@kavka/protocol'
 import { existsSync } from 'node:fs'
 import { inHashOrder } from '../../text/java-hash-order.ts'
@@ -21,7 +21,7 @@ export function changesOf(options: ConfigsOptions): ConfigChanges {
   const file = options.value('add-config-file')
   if (file !== undefined) {
     if (!existsSync(file)) throw new Error(file)
-    for (const [key, value] of parseProperties(readTextFile(file))) set.set(key, value)
+    for (const [key, value] of parseProperties(readPropertiesText(file))) set.set(key, value)
   }
   if (options.has('add-config')) {
     const pairs = options

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { KafkaClient } from '@kavka/client'
-import { parseListener, parseProperties, readTextFile } from '@kavka/kernel'
+import { parseListener, parseProperties, readPropertiesText } from '@kavka/kernel'
 import { parseJavaUuid } from '../../text/uuid.ts'
 import { Exit } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
@@ -21,7 +21,7 @@ export async function addController(
   isDryRun: boolean,
   terminal: Terminal,
 ): Promise<void> {
-  const properties = parseProperties(readTextFile(file))
+  const properties = parseProperties(readPropertiesText(file))
   const voterId = controllerIdOf(properties)
   const voterDirectoryId = directoryIdOf(directoryOf(properties))
   const listeners = endpointsOf(properties)
@@ -61,7 +61,7 @@ function directoryIdOf(directory: string) {
   const file = join(directory, 'meta.properties')
   if (!existsSync(file)) fail(`Unable to read meta.properties from ${directory}`)
   return parseJavaUuid(
-    parseProperties(readTextFile(file)).get('directory.id') ?? fail(`No directory id found in ${directory}`),
+    parseProperties(readPropertiesText(file)).get('directory.id') ?? fail(`No directory id found in ${directory}`),
   )
 }
 

@@ -1,8 +1,7 @@
 /** The record payloads of `kafka-producer-perf-test`. */
-import { isUtf8 } from 'node:buffer'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { recordTextIn } from '@kavka/kernel'
+import { readTextFile } from '@kavka/kernel'
 import type { Random } from '@kavka/kernel'
 import type { ParsedCommand } from '../../subcommands/parse-command.ts'
 import type { Terminal } from '../../tool.ts'
@@ -13,7 +12,7 @@ const A = 65
 /** Returns the payload of the record with this index. */
 export type Payloads = (index: number) => Buffer
 
-/** Throws if the payload file is missing or empty. */
+/** Throws if the payload file is missing, empty or not text. */
 export function payloadsOf(command: ParsedCommand, random: Random, terminal: Terminal): Payloads {
   const [size, file] = [command.number('recordSize'), command.text('payloadFile')]
   if (file !== undefined) {
@@ -30,12 +29,10 @@ export function payloadsOf(command: ParsedCommand, random: Random, terminal: Ter
 
 function readPayloads(file: string, delimiter: string, terminal: Terminal): readonly Buffer[] {
   terminal.out(`Reading payloads from: ${resolve(file)}\n`)
-  const bytes = existsSync(file) ? recordTextIn(readFileSync(file), file) : Buffer.alloc(0)
-  if (bytes.length === 0) throw new Error('File does not exist or empty file provided.')
-  // Latin-1 maps each byte to one character, so payloads that are not UTF-8 keep their bytes.
-  const encoding = isUtf8(bytes) ? 'utf8' : 'latin1'
-  const parts = bytes.toString(encoding).split(new RegExp(delimiter === '\\n' ? '\r?\n' : delimiter))
+  const text = existsSync(file) ? readTextFile(file) : ''
+  if (text === '') throw new Error('File does not exist or empty file provided.')
+  const parts = text.split(new RegExp(delimiter === '\\n' ? '\r?\n' : delimiter))
   if (parts.at(-1) === '') parts.pop()
   terminal.out(`Number of records read: ${parts.length}\n`)
-  return parts.map((part) => Buffer.from(part, encoding))
+  return parts.map((part) => Buffer.from(part))
 }

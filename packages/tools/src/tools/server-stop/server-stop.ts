@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { parseProperties, readTextFile } from '@kavka/kernel'
+import { parseProperties, readPropertiesText } from '@kavka/kernel'
 import { Exit } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 import { findServers } from './running-servers.ts'
@@ -41,7 +41,7 @@ function propertiesOf({ directory, args }: RunningServer): ReadonlyMap<string, s
   )
   try {
     return new Map([
-      ...(file === undefined ? [] : parseProperties(readTextFile(resolve(directory, file)))),
+      ...(file === undefined ? [] : parseProperties(readPropertiesText(resolve(directory, file)))),
       ...overrides,
     ])
   } catch {

@@ -1,6 +1,6 @@
 import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { parseProperties, readTextFile } from '@kavka/kernel'
+import { parseProperties, readPropertiesText } from '@kavka/kernel'
 import type { Terminal } from '../../tool.ts'
 import type { StorageSettings } from './storage-settings.ts'
 
@@ -19,7 +19,7 @@ export function printStorageInfo({ directories }: StorageSettings, { out }: Term
         problems.push(`${directory} is not formatted.`)
         continue
       }
-      const meta = parseProperties(readTextFile(file))
+      const meta = parseProperties(readPropertiesText(file))
       if (first !== undefined && first.get('cluster.id') !== meta.get('cluster.id'))
         problems.push('Mismatched cluster IDs between storage directories.')
       else if (first !== undefined && first.get('node.id') !== meta.get('node.id'))

@@ -2,7 +2,7 @@ import {
   defaultLogDir,
   describeConfigError,
   parseProperties,
-  readTextFile,
+  readPropertiesText,
   TextEncodingError,
   withProvidedValues,
 } from '@kavka/kernel'
@@ -43,7 +43,7 @@ export function readStorageSettings(file: string): StorageSettings {
 
 function readText(file: string): string {
   try {
-    return readTextFile(file)
+    return readPropertiesText(file)
   } catch (error) {
     throw new Exit(1, `${error instanceof TextEncodingError ? error.message : file}\n`)
   }
