@@ -5,10 +5,7 @@ import { PROCESS_ID_STEP } from '@kavka/kernel'
  * the brokers are recognized by their host name and derived IDs.
  */
 export function groupedByHost(brokers: readonly { readonly id: number; readonly host: string }[]): number[][] {
-  const hosts = new Map<string, number[]>()
-  for (const { id, host } of brokers.toSorted((a, b) => a.id - b.id)) {
-    const key = `${id % PROCESS_ID_STEP} ${host}`
-    hosts.getOrInsert(key, []).push(id)
-  }
-  return [...hosts.values()]
+  const sorted = brokers.toSorted((a, b) => a.id - b.id)
+  const hosts = Map.groupBy(sorted, ({ id, host }) => `${id % PROCESS_ID_STEP} ${host}`)
+  return Array.from(hosts.values(), (ofHost) => ofHost.map(({ id }) => id))
 }
