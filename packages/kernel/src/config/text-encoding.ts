@@ -1,9 +1,9 @@
 /** The reader of all text that users supply in files: UTF-8, unless a byte order mark (BOM) announces UTF-16. */
 import { isUtf8 } from 'node:buffer'
 import { readFileSync } from 'node:fs'
-import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js'
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js'
 
-/** The message names the file, the line if it is known, and the remedy. It never quotes the text, which may be secret. */
+/** The message names the file, the cause and the remedy. It never quotes the text, which may be secret. */
 export class TextEncodingError extends Error {
   override readonly name = 'TextEncodingError'
 
@@ -21,7 +21,8 @@ const STRING_OR_COMMENT = /("[^"\\]*(?:\\.[^"\\]*)*"|'[^'\\\n]*(?:\\.[^'\\\n]*)*
 
 /** Drops the BOM. Throws a `TextEncodingError` for an invalid byte outside the comments. */
 export function decodeText(bytes: Uint8Array, source: string, withoutComments: WithoutComments = String): string {
-  const text = legacyHookDecode(bytes)
+  // The WHATWG "decode" algorithm. Importing the library's own decoders would add 1.5 ms to every start.
+  const text = new TextDecoder(getBOMEncoding(bytes) ?? 'utf-8').decode(bytes)
   // A valid file may contain U+FFFD. Zero bytes are valid UTF-8, but in a text file they mean UTF-16 without a BOM.
   const invalid = isUtf8(bytes) ? /\0/ : /[\0\uFFFD]/
   const values = invalid.test(text) ? withoutComments(text) : ''
