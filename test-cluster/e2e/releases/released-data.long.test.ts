@@ -244,6 +244,10 @@ async function expectRecords(topic: string, { partitions }: ExpectedTopic): Prom
 }
 
 function testsOfEveryFormat(): void {
+  test('the cluster is at format level 5, with nothing to finalize', () => {
+    expect(JSON.parse(kavka('cluster upgrade --json'))).toMatchObject({ formatLevel: 5, targetFormatLevel: 5 })
+  }, 60_000)
+
   test('topics keep their settings and replicas, and deleted topics stay deleted', async () => {
     const metadata = await client.toAnyBroker('Metadata', { topics: null })
     const own = metadata.topics.filter(({ isInternal, name }) => !isInternal && name !== '_schemas')
@@ -408,14 +412,6 @@ describe('format 4 (c79fe36f)', () => {
   testsSinceFormat2()
   testsSinceFormat3()
   testsSinceFormat4()
-
-  test('the cluster stays at its format level until finalization, which keeps every record', async () => {
-    expect(kavka('cluster upgrade')).toContain('A rollback to 0.4 is possible')
-    kavka('cluster upgrade --finalize')
-    expect(JSON.parse(kavka('cluster upgrade --json'))).toMatchObject({ formatLevel: 5, rollbackTo: null })
-    for (const [topic, content] of Object.entries(expected.topics)) await expectRecords(topic, content)
-  }, 60_000)
-
   testsAtFormatLevel5()
 })
 
@@ -432,10 +428,6 @@ describe.each([
   testsSinceFormat3()
   testsSinceFormat4()
   testsAtFormatLevel5()
-
-  test('the upgrade has nothing to finalize', () => {
-    expect(JSON.parse(kavka('cluster upgrade --json'))).toMatchObject({ formatLevel: 5, targetFormatLevel: 5 })
-  }, 60_000)
 
   test('a streams application continues with its state directory, and restores nothing', () => {
     const counts = expected.format5!

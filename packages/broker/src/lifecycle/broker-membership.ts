@@ -173,7 +173,7 @@ export class BrokerMembership implements Membership {
 
   /** Sends metadata updates to `publisher`, starting with this broker's registration. */
   follow(publisher: MetadataPublisher): void {
-    const { loader, incarnation } = this.#deps
+    const { loader, incarnation, logger } = this.#deps
     const followed: MetadataPublisher = {
       publish: (image, changes, previous) => {
         publisher.publish(image, changes, previous)
@@ -183,7 +183,12 @@ export class BrokerMembership implements Membership {
         this.#applied(image, isLeaving ? 'broker-leaving' : 'routine')
       },
     }
-    this.#gate = new RegistrationGate({ loader, publisher: followed, brokerEpoch: () => incarnation.brokerEpoch })
+    this.#gate = new RegistrationGate({
+      loader,
+      logger,
+      publisher: followed,
+      brokerEpoch: () => incarnation.brokerEpoch,
+    })
     loader.addPublisher(this.#gate)
   }
 

@@ -1,5 +1,6 @@
 import { emptyImage } from '@kavka/controller'
 import type { MetadataImage, MetadataPublisher } from '@kavka/controller'
+import { silentLogger } from '@kavka/kernel'
 import { RegistrationGate } from './registration-gate.ts'
 
 const noChanges = {
@@ -22,12 +23,13 @@ function setUp() {
         return state.image
       },
     },
+    logger: silentLogger,
     brokerEpoch: () => state.brokerEpoch,
     publisher: { publish: ({ offset }) => void applied.push(offset) },
   })
-  const publish = (offset: number): void => {
+  const publish = (offset: number, features = new Map<string, number>()): void => {
     const previous = state.image
-    state.image = { ...emptyImage, offset }
+    state.image = { ...emptyImage, offset, features }
     gate.publish()
     for (const publisher of publishers) publisher.publish(state.image, noChanges, previous)
   }
@@ -53,6 +55,14 @@ test('publishes the image that contains the registration and all later ones', ()
   publish(101)
   expect(applied).toEqual([100, 101])
   expect(gate.appliedOffset).toBe(101)
+})
+
+test('publishes nothing below format level 5', () => {
+  const { state, applied, publish } = setUp()
+  state.brokerEpoch = 100
+  publish(100, new Map([['metadata.version', 30]]))
+  publish(101, new Map([['kavka.format.level', 5]]))
+  expect(applied).toEqual([101])
 })
 
 test('opens when the registration response arrives after its record', () => {

@@ -6,8 +6,10 @@
  * contain only this broker. The broker could then treat its unflushed log tail as committed, or make followers truncate
  * their logs to match its wiped log. The controller removes the previous incarnation's leadership in the same batch as
  * the registration record. As in Kafka, the first image that the replicas see is therefore the one that contains this
- * record.
+ * record. Metadata below format level 5 is not applied either, because the broker would write newer formats.
  */
+import { awaitsMigration, nodesOfEarlierReleases } from '@kavka/controller'
+import type { Logger } from '@kavka/kernel'
 import type { MetadataChanges, MetadataImage, MetadataLoader, MetadataPublisher } from '@kavka/controller'
 
 export interface RegistrationGateDependencies {
@@ -16,6 +18,7 @@ export interface RegistrationGateDependencies {
   brokerEpoch(): number
   /** Receives the image that contains the registration, and every later image. */
   readonly publisher: MetadataPublisher
+  readonly logger: Logger
 }
 
 const NOTHING_APPLIED = -1
@@ -23,6 +26,7 @@ const NOTHING_APPLIED = -1
 export class RegistrationGate implements MetadataPublisher {
   readonly #deps: RegistrationGateDependencies
   #isOpen = false
+  #loggedNodes = ''
   #appliedOffset = NOTHING_APPLIED
 
   constructor(dependencies: RegistrationGateDependencies) {
@@ -44,8 +48,19 @@ export class RegistrationGate implements MetadataPublisher {
     const { loader } = this.#deps
     const epoch = this.#deps.brokerEpoch()
     if (this.#isOpen || epoch < 0 || loader.publishedImage.offset < epoch) return
+    if (awaitsMigration(loader.publishedImage)) return this.#logWait(loader.publishedImage)
     this.#isOpen = true
     loader.addPublisher({ publish: (...step) => this.#apply(...step) })
+  }
+
+  #logWait(image: MetadataImage): void {
+    const nodes = nodesOfEarlierReleases(image).join(', ')
+    if (nodes === this.#loggedNodes || nodes === '') return
+    this.#loggedNodes = nodes
+    this.#deps.logger.warn(
+      { event: 'format-migration-waits' },
+      `The broker stays fenced until the metadata is migrated to format level 5, which waits for nodes ${nodes} to start with this release. Remove a broker that no longer exists with \`kafka-cluster unregister --bootstrap-controller HOST:PORT --id ID\``,
+    )
   }
 
   #apply(image: MetadataImage, changes: MetadataChanges, previous: MetadataImage): void {

@@ -12,7 +12,7 @@ import { jsonRecordCodec } from '../testing/json-record-codec.ts'
 import { TestCluster, testUuid } from '../testing/test-cluster.ts'
 import { RECORDS_PER_CHUNK, recordsOf } from '../metadata/snapshot.ts'
 import { MetadataLoader } from './metadata-loader.ts'
-import { storedForm } from '../metadata/features/legacy-records.ts'
+import { LOG_ID_SETTING } from '../metadata/features/legacy-records.ts'
 
 interface Step {
   readonly image: MetadataImage
@@ -55,7 +55,8 @@ test.each([4, 5])(
     const { loader } = loaderUnderTest()
     const current = logIdRecord(5, seededRandom(1))
     const { logId } = current
-    const record = level === 4 ? storedForm(loader.image, current) : current
+    const legacy = { kind: 'config', ...LOG_ID_SETTING, value: logId } as const
+    const record = level === 4 ? legacy : current
     const entries = [
       entry(0, { kind: 'feature-level', name: 'metadata.version', level: 30 }, record),
       entry(1, topic(1)),
@@ -65,12 +66,8 @@ test.each([4, 5])(
     expect(loader.identify([])).toEqual(empty)
     expect(loader.identify(entries.slice(0, 1))).toEqual({ ...empty, proposedId: logId })
     expect(loader.identify(entries)).toEqual(used)
-    // An upgraded cluster gets its ID late, and before finalization.
-    expect(loader.identify([entry(0, topic(1)), entry(1, storedForm(loader.image, current))])).toEqual({
-      ...used,
-      id: null,
-      proposedId: logId,
-    })
+    // An upgraded cluster gets its ID late.
+    expect(loader.identify([entry(0, topic(1)), entry(1, legacy)])).toEqual({ ...used, id: null, proposedId: logId })
     loader.onCommitted(entries.slice(0, 1))
     expect(loader.identify([])).toEqual({ ...used, hasTopics: false })
     loader.onCommitted(entries.slice(1))

@@ -12,6 +12,7 @@ import type { IndexedImage } from '../metadata/partition-index.ts'
 import { emptyIndexedImage } from '../metadata/partition-index.ts'
 import type { RecordCodec } from '../metadata/record-codec.ts'
 import { imageInSlices, snapshotChunks } from '../metadata/snapshot.ts'
+import { awaitsMigration } from '../metadata/features/format-migration.ts'
 import type { QuorumStateMachine } from '../quorum/driver-contract.ts'
 import type { Entry, LogIdentity } from '../raft/messages.ts'
 import type { RoleState } from '../raft/ready.ts'
@@ -111,6 +112,10 @@ export class MetadataLoader implements QuorumStateMachine {
     const image = yield* imageInSlices(this.#codec.decodeEach(bytes), offset - 1, epoch, recordsPerSlice)
     this.#log.info({ offset, epoch }, 'metadata snapshot loaded')
     this.#advance(image, changesBetween(this.#image, image))
+  }
+
+  canSnapshot(): boolean {
+    return !awaitsMigration(this.#image)
   }
 
   snapshotState(): Iterable<Uint8Array> {

@@ -1,4 +1,4 @@
-/** The degraded brokers, and what a demotion means for leaderships and ISRs. Empty below format level 5. */
+/** The degraded brokers, and what a demotion means for leaderships and ISRs. */
 import { brokerDegradationRecordCodec } from '@kavka/protocol'
 import type { BrokerDegradationRecord, Degradation, DegradationCause, NodeId } from '@kavka/protocol'
 import type { ImagePart } from './image-part.ts'

@@ -9,8 +9,8 @@ import type { MessageCodec } from '@kavka/protocol'
 export interface ImagePart<State, Records extends object> {
   readonly empty: State
   readonly records: { readonly [Kind in keyof Records]: RecordKind<State, Records[Kind]> }
-  /** Returns the records that rebuild `state` when replayed on `empty`. The default format is the oldest. */
-  snapshot(state: State, formatLevel?: number): Iterable<RecordOfKinds<Records>>
+  /** Returns the records that rebuild `state` when replayed on `empty`. */
+  snapshot(state: State): Iterable<RecordOfKinds<Records>>
 }
 
 export interface RecordKind<State, Message> {

@@ -1,5 +1,4 @@
 import { uuidFromBytes } from '@kavka/protocol'
-import { legacyEntryText } from './legacy-link-entries.ts'
 import { ledgerOf } from './link-ledger.ts'
 import { linksPart } from './links-part.ts'
 import type { Links } from './links-part.ts'
@@ -43,15 +42,9 @@ function legacyRecords(texts: readonly string[], isRemoved = false): PartRecord[
   return texts.map((entry) => ({ kind: 'link-entry', linkId: ID, entry, isRemoved }))
 }
 
-test('a snapshot at format level 4 has the texts that release 0.4.0 has written', () => {
-  const snapshot = [...linksPart.snapshot(replayed(legacyRecords(STORED)), 4)]
-  expect(snapshot).toHaveLength(STORED.length)
-  expect(snapshot).toEqual(expect.arrayContaining(legacyRecords(STORED)))
-})
-
-test('a snapshot at format level 5 has typed records with the same entries', () => {
+test('a snapshot has typed records with the same entries', () => {
   const links = replayed(legacyRecords(STORED))
-  const snapshot = [...linksPart.snapshot(links, 5)]
+  const snapshot = [...linksPart.snapshot(links)]
   expect(snapshot.map(({ kind }) => kind)).toEqual(STORED.map(() => 'link-ledger'))
   expect(replayed(snapshot)).toEqual(links)
   expect(ledgerOf(links, ID).values('setting')).toEqual([
@@ -60,10 +53,7 @@ test('a snapshot at format level 5 has typed records with the same entries', () 
 })
 
 test('a typed record removes the entry that a text has added', () => {
-  const removals = [...linksPart.snapshot(replayed(legacyRecords(STORED)), 5)].map((one) => ({
-    ...one,
-    isRemoved: true,
-  }))
+  const removals = [...linksPart.snapshot(replayed(legacyRecords(STORED)))].map((one) => ({ ...one, isRemoved: true }))
   expect(replayed([...legacyRecords(STORED), ...removals]).ledgers.size).toBe(0)
 })
 
@@ -78,9 +68,4 @@ test('replay drops obsolete, unknown and malformed entries', () => {
     '',
   ]
   expect(replayed(legacyRecords(texts)).ledgers.size).toBe(0)
-})
-
-test('the text of an entry does not depend on the order of its fields', () => {
-  const text = legacyEntryText({ kind: 'group', value: { epoch: 1, groupId: 'workers' } })
-  expect(text).toBe('group {"groupId":"workers","epoch":1}')
 })

@@ -1,28 +1,10 @@
-/**
- * Release 0.4.0 has the entries of a link's ledger as texts: a name, a space and JSON. A cluster keeps that form below
- * format level 5, and version 0 of UpdateLink always has it. That release compares the texts, so the order of the JSON
- * keys matters. It stores the texts of newer kinds without reading them.
- */
+/** Reads the entries of a link's ledger that were stored below format level 5, as texts: a name, a space and JSON. */
 import type { Uuid } from '@kavka/protocol'
 import { declaredForm, LEDGER_KINDS } from './link-ledger.ts'
 import type { LedgerEntry } from './link-ledger.ts'
 
 /** These entries served deletions and warnings that the link no longer makes. */
 const OBSOLETE = new Set(['group-topic', 'deleted-offsets', 'chained-topic'])
-
-export function legacyEntryText(given: LedgerEntry): string {
-  const { kind, value } = declaredForm(given)
-  if (kind === 'term') return `term ${value.version} ${value.term}`
-  if (kind === 'mark') return textOf(value.mark, value.name)
-  if (kind === 'setting') return textOf('group-setting', [value.groupId, value.name, value.value])
-  if (kind === 'problem') return textOf('failure', value)
-  if (kind === 'warning')
-    return textOf(kind, Object.fromEntries(Object.entries(value).filter(([, one]) => one !== null)))
-  if (kind !== 'offset') return textOf(kind, value)
-  const { reason, ...former } = value
-  const { groupId, topic, partition, offset } = former
-  return textOf(`${reason}-offset`, reason === 'former' ? former : { groupId, topic, partition, offset })
-}
 
 /** Returns null for an obsolete or unreadable entry. Without an entry, a link deletes less, so it can be dropped. */
 export function legacyEntryIn(text: string): LedgerEntry | null {
@@ -57,8 +39,4 @@ function parsed(name: string, content: string): { kind: string; value: unknown }
     default:
       return LEDGER_KINDS.some((kind) => kind === name) ? { kind: name, value: json } : null
   }
-}
-
-function textOf(name: string, content: unknown): string {
-  return `${name} ${JSON.stringify(content)}`
 }

@@ -17,9 +17,8 @@ import type {
   LinkRecord,
   Uuid,
 } from '@kavka/protocol'
-import { FormatLevel } from './features/level-names.ts'
 import type { ImagePart } from './image-part.ts'
-import { legacyEntryIn, legacyEntryText } from './legacy-link-entries.ts'
+import { legacyEntryIn } from './legacy-link-entries.ts'
 import { entryIn, entryMessage, ledgerOf } from './link-ledger.ts'
 import type { LedgerEntry, LinkLedger } from './link-ledger.ts'
 import type { LinkedPartition } from './links/linked-partition.ts'
@@ -85,22 +84,19 @@ export const linksPart: ImagePart<
       replay: (links, { linkId, entry, isRemoved }) => withEntry(links, linkId, legacyEntryIn(entry), isRemoved),
     },
   },
-  *snapshot({ byId, topics, ledgers }, formatLevel = FormatLevel.V0_4) {
+  *snapshot({ byId, topics, ledgers }) {
     for (const link of byId.values()) yield { ...link, kind: 'link' }
     for (const topic of topics.values()) {
       yield linkedTopicRecord(topic, topic.state, topic.cutoverMs)
       for (const one of topic.partitions.values()) yield { ...encodePartition(one), kind: 'linked-partition' }
     }
-    for (const [linkId, { entries }] of ledgers)
-      for (const entry of entries) yield ledgerRecord(formatLevel, linkId, entry, false)
+    for (const [linkId, { entries }] of ledgers) for (const entry of entries) yield ledgerRecord(linkId, entry, false)
   },
 }
 
-/** The record that adds or removes an entry, in the form of the cluster's format level. */
-export function ledgerRecord(formatLevel: number, linkId: Uuid, entry: LedgerEntry, isRemoved: boolean) {
-  return formatLevel >= FormatLevel.V0_5
-    ? ({ kind: 'link-ledger', linkId, entry: entryMessage(entry), isRemoved } as const)
-    : ({ kind: 'link-entry', linkId, entry: legacyEntryText(entry), isRemoved } as const)
+/** The record that adds or removes an entry. */
+export function ledgerRecord(linkId: Uuid, entry: LedgerEntry, isRemoved: boolean) {
+  return { kind: 'link-ledger', linkId, entry: entryMessage(entry), isRemoved } as const
 }
 
 function withEntry(links: Links, linkId: Uuid, entry: LedgerEntry | null, isRemoved: boolean): Links {

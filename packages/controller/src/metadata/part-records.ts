@@ -48,17 +48,17 @@ export class PartsDelta {
 }
 
 /** Returns the snapshot records of all parts. */
-export function* partRecords(images: PartImages, formatLevel?: number): Generator<PartRecord> {
-  for (const name of names) yield* snapshotOf(images, name, formatLevel)
+export function* partRecords(images: PartImages): Generator<PartRecord> {
+  for (const name of names) yield* snapshotOf(images, name)
 }
 
 export function isEmptyPart(images: PartImages, name: PartName): boolean {
   return snapshotOf(images, name)[Symbol.iterator]().next().done === true
 }
 
-function snapshotOf(images: PartImages, name: PartName, formatLevel?: number): Iterable<PartRecord> {
-  const part = imageParts[name] as { snapshot(state: unknown, formatLevel?: number): Iterable<PartRecord> }
-  return part.snapshot(images[name], formatLevel)
+function snapshotOf(images: PartImages, name: PartName): Iterable<PartRecord> {
+  const part = imageParts[name] as { snapshot(state: unknown): Iterable<PartRecord> }
+  return part.snapshot(images[name])
 }
 
 /** Encodes the record in the format of Kafka's metadata log. */

@@ -3,7 +3,6 @@ import type { BrokerRegistration, MetadataImage } from './image.ts'
 import type { MetadataRecord, SupportedFeature } from './records.ts'
 import type { RecordCodec } from './record-codec.ts'
 import { MetadataDelta } from './delta.ts'
-import { formatLevel } from './features/format-level.ts'
 import { partRecords } from './part-records.ts'
 import { producerIdsFrom } from './producer-ids/allocate-producer-ids.ts'
 import { emptyIndexedImage } from './partition-index.ts'
@@ -34,7 +33,7 @@ function* eachRecordOf(image: MetadataImage): Generator<MetadataRecord> {
   yield* topicRecords(image)
   yield* configRecords(image)
   yield* producerIdRecords(image)
-  yield* partRecords(image, formatLevel(image))
+  yield* partRecords(image)
 }
 
 /** The image of a snapshot that holds everything up to and including `offset`. */

@@ -9,7 +9,7 @@ import { isDemoted } from '../metadata/degradation-part.ts'
 import { DegradedBrokers } from '../metadata/degradation/degraded-brokers.ts'
 import { demotionRecords, RecentImages } from '../metadata/degradation/demotion.ts'
 import { VITALS_INTERVAL_MS } from '../metadata/degradation/thresholds.ts'
-import { formatLevel, FormatLevel } from '../metadata/features/format-level.ts'
+import { awaitsMigration } from '../metadata/features/format-migration.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Reachability } from '../metadata/reachability.ts'
 import type { Quorum } from '../quorum/driver-contract.ts'
@@ -81,7 +81,7 @@ export class DegradationWatch implements TimerHandle {
     this.#nowMs += Math.min(STEP_MS_MAX, reviewMs - this.#lastReviewMs)
     this.#lastReviewMs = reviewMs
     const image = this.#deps.committedImage()
-    if (formatLevel(image) < FormatLevel.V0_5) return
+    if (awaitsMigration(image)) return
     const active = [...image.brokers.keys()].filter((id) => isActive(image, id))
     this.#recent.add(image, Math.min(...active.map((id) => this.#leaseOffsets.get(id) ?? -1)), this.#nowMs)
     if (!this.#isChanging) this.#compare(image)

@@ -9,7 +9,7 @@ import { fenceBroker } from '../metadata/brokers/broker-transitions.ts'
 import { elrAfterMinIsrChange } from '../metadata/configs/min-isr-change.ts'
 import type { Decision, DecisionContext } from '../metadata/decision.ts'
 import { decided } from '../metadata/decision.ts'
-import { storedForm } from '../metadata/features/legacy-records.ts'
+import { formatMigration } from '../metadata/features/format-migration.ts'
 import { KRAFT_VERSION } from '../metadata/features/supported-features.ts'
 import { bootstrapRecords } from '../metadata/bootstrap.ts'
 import { logIdRecord } from '../metadata/log-id.ts'
@@ -33,13 +33,17 @@ export function duty(cause: ChangeCause, decide: (context: DecisionContext) => D
   return { cause, assurance: 'lease', isFor: 'cluster', decide, completed: () => {}, dropped: () => {} }
 }
 
-/** Writes the first records of a new cluster. A log that an earlier version created only gets its ID. */
+/** Writes the first records of a new cluster. */
 export function bootstrapDuty(nowMs: number): Operation {
   return duty({ reason: 'bootstrap', description: 'the cluster was created' }, (context) => {
-    const records = bootstrapRecords(context)
-    if (records.length === 0) return decided([storedForm(context.image, logIdRecord(0, context.random))], null)
-    return decided([...records, logIdRecord(Math.max(1, Math.floor(nowMs)), context.random)], null)
+    const logId = logIdRecord(Math.max(1, Math.floor(nowMs)), context.random)
+    return decided([...bootstrapRecords(context), logId], null)
   })
+}
+
+export function formatMigrationDuty(voterIds: readonly NodeId[]): Operation {
+  const cause = { reason: 'format-migration', description: 'all nodes run a release that needs format level 5' }
+  return duty(cause, (context) => decided(formatMigration(context, voterIds), null))
 }
 
 /** Finalizes `kraft.version=1` for a quorum that became dynamic when it was formatted or recovered. */

@@ -11,6 +11,7 @@ import { authorizerOf } from '../metadata/access/permissions.ts'
 import { BrokerSessions } from '../metadata/brokers/broker-sessions.ts'
 import { Reachability } from '../metadata/reachability.ts'
 import type { ControllerSettings } from '../metadata/decision.ts'
+import { awaitsMigration } from '../metadata/features/format-migration.ts'
 import { KRAFT_VERSION } from '../metadata/features/supported-features.ts'
 import type { BrokerRegistration } from '../metadata/image.ts'
 import { logIdOf } from '../metadata/log-id.ts'
@@ -26,6 +27,7 @@ import {
   bootstrapDuty,
   dynamicQuorumDuty,
   fenceDuty,
+  formatMigrationDuty,
   replicationDefaultsDuty,
   silenceDuty,
   topicDuties,
@@ -243,7 +245,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
       { event: 'controller-active', epoch: role.epoch, offset: image.offset },
       `Becoming the active controller at epoch ${role.epoch}`,
     )
-    if (logIdOf(image) === null) this.#run(bootstrapDuty(scheduler.wallMs()))
+    if (logIdOf(image) === null && !awaitsMigration(image)) this.#run(bootstrapDuty(scheduler.wallMs()))
     // The feature level and the first voters entry are two commits, and a failover may have come between them.
     if (quorum.state.votersRecord !== null) this.#run(dynamicQuorumDuty())
     else if (image.features.has(KRAFT_VERSION)) void voters.convert()
@@ -304,6 +306,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
   #tendTopics(): void {
     const image = this.#queue()?.speculativeImage
     if (image === undefined) return
+    if (awaitsMigration(image)) return this.#run(formatMigrationDuty(this.#deps.quorum.state.voterIds))
     for (const due of topicDuties(image, this.#services.scheduler)) this.#run(due)
     if (this.#replicationUpkeep.isDue({ image, settings: this.#settings })) this.#run(replicationDefaultsDuty())
   }

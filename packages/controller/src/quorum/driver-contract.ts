@@ -24,6 +24,8 @@ export interface QuorumStateMachine {
    * The chunks are read over many event-loop ticks, and entries that are committed meanwhile must not affect them.
    */
   snapshotState(): Iterable<Uint8Array>
+  /** False postpones a snapshot. */
+  canSnapshot?(): boolean
   /** Always called before the entries committed under the new role are delivered. */
   onRoleChange(role: RoleState): void
   /** Identifies the log from the applied state and the `later` entries. Without it, logs are not compared. */

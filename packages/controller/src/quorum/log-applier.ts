@@ -64,6 +64,7 @@ export class LogApplier {
     )
     this.#schedule.applied(committed)
     if (core.appliedOffset < core.highWatermark || this.#taking.isPending) return
+    if (this.#deps.stateMachine.canSnapshot?.() === false) return
     if (this.#schedule.isDue(scheduler.monotonicMs())) this.#taking.start(this.#takeSnapshot())
   }
 

@@ -2,7 +2,7 @@
  * The runner encrypts the stored credentials again when the cluster secret changes, and for the first time after an
  * upgrade. That includes paused and ended links, which still need their source.
  */
-import { FormatLevel, formatLevel, runnerOf } from '@kavka/controller'
+import { runnerOf } from '@kavka/controller'
 import type { TimerHandle } from '@kavka/kernel'
 import type { LinkRecord } from '@kavka/protocol'
 import { attempt } from './attempts.ts'
@@ -27,7 +27,7 @@ export class CredentialRotation {
     const { image, nodeId, stopped } = this.#ports
     if (stopped.count > 0) return this.#retry?.cancel()
     const unchecked = [...image().links.byId.values()].filter((link) => !this.#checked.has(link))
-    if (unchecked.length === 0 || runnerOf(image()) !== nodeId || formatLevel(image()) < FormatLevel.V0_5) return
+    if (unchecked.length === 0 || runnerOf(image()) !== nodeId) return
     for (const link of unchecked) void this.#encrypt(link)
   }
 

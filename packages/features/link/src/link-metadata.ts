@@ -1,6 +1,6 @@
 /** Reads and changes the metadata of a link. */
 import { BrokerError, throwUnlessNone } from '@kavka/client'
-import { currentTopicId, formatLevel, nodeRequest, storedStop, updateLinkRequest } from '@kavka/controller'
+import { currentTopicId, nodeRequest, storedStop, updateLinkRequest } from '@kavka/controller'
 import type { LinkChange, LinkedPartition, LinkedTopic, MetadataImage } from '@kavka/controller'
 import { ApiKey, ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, UpdateLinkResponse, Uuid } from '@kavka/protocol'
@@ -22,7 +22,7 @@ export async function changeLink(ports: LinkPorts, linkId: Uuid, change: LinkCha
   const { nodeId, controller, changes, image, scheduler, stopped } = ports
   if (stopped.count > 0) throw new BrokerError(ErrorCode.NOT_COORDINATOR, `Broker ${nodeId} is stopping`)
   const sender = { brokerId: nodeId, linkId, term: ports.term ?? ZERO_UUID }
-  const request = updateLinkRequest(formatLevel(image()), sender, change)
+  const request = updateLinkRequest(sender, change)
   const reply = await controller.request(
     nodeRequest(nodeId, { apiKey: ApiKey.UpdateLink, ...request }),
     REQUEST_TIMEOUT_MS,

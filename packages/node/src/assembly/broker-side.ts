@@ -1,5 +1,5 @@
 /** Assembles the broker role: logs, replicas, coordinators and cluster membership. */
-import { formatLevel, FormatLevel, scaledStallMs, SUSPECT_STALL_MS } from '@kavka/controller'
+import { scaledStallMs, SUSPECT_STALL_MS } from '@kavka/controller'
 import { failure, HEAP_SHARES, isCordonedPath, LONG_MAX, Signal, success } from '@kavka/kernel'
 import type { BrokerConfig, Logger, Result } from '@kavka/kernel'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
@@ -106,7 +106,6 @@ export async function openLogs(
         ...logManagerDefaults.journal,
         ...settings.journal,
         loopActiveMs: () => deps.process.loopActiveMs?.() ?? 0,
-        isEnabled: () => formatLevel(dynamicConfig.image) >= FormatLevel.V0_5,
       },
       openFilesMax: config.kavkaOpenFilesMax,
       cleaner: () => cleanerSettings(dynamicConfig.current),

@@ -373,6 +373,7 @@ function withRoleListener(loader: MetadataLoader, onRole: (role: RoleState) => v
     onCommitted: (entries) => loader.onCommitted(entries),
     loadSnapshot: (bytes, offset, epoch) => loader.loadSnapshot(bytes, offset, epoch),
     snapshotState: () => loader.snapshotState(),
+    canSnapshot: () => loader.canSnapshot(),
     identify: (later) => loader.identify(later),
     onRoleChange: (role) => {
       loader.onRoleChange(role)

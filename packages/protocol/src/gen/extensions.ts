@@ -3999,8 +3999,8 @@ export interface LinkProgressRequest {
 export const linkProgressRequestCodec: MessageCodec<LinkProgressRequest> = defineCodec({
   name: 'LinkProgressRequest',
   apiKey: 10026,
-  versions: [0, 1],
-  flexibleFrom: 0,
+  versions: [1, 1],
+  flexibleFrom: 1,
   functions: () => {
     function defaultLinkProgressRequest(): LinkProgressRequest {
       return {
@@ -4029,7 +4029,6 @@ export const linkProgressRequestCodec: MessageCodec<LinkProgressRequest> = defin
 
 export interface LinkProgressResponse {
   readonly errorCode: number
-  readonly legacyJson: Buffer | null
   readonly partitions: readonly LinkProgressResponsePartitionProgress[]
   readonly bytesPerSecond: number
   readonly copiedBytes: number
@@ -4160,13 +4159,12 @@ export interface LinkProgressResponseVerification {
 export const linkProgressResponseCodec: MessageCodec<LinkProgressResponse> = defineCodec({
   name: 'LinkProgressResponse',
   apiKey: 10026,
-  versions: [0, 1],
-  flexibleFrom: 0,
+  versions: [1, 1],
+  flexibleFrom: 1,
   functions: () => {
     function defaultLinkProgressResponse(): LinkProgressResponse {
       return {
         errorCode: 0,
-        legacyJson: null,
         partitions: [],
         bytesPerSecond: 0,
         copiedBytes: 0,
@@ -4177,72 +4175,36 @@ export const linkProgressResponseCodec: MessageCodec<LinkProgressResponse> = def
 
     function readLinkProgressResponse(r: Reader, v: number): LinkProgressResponse {
       const errorCode: number = r.int16()
-      const legacyJson: Buffer | null = v <= 0 ? r.compactNullableBytes() : null
-      const partitions: readonly LinkProgressResponsePartitionProgress[] = v <= 0 ? [] : readLinkProgressResponsePartitionProgressList(r, v, r.compactArrayCount(92))
-      const bytesPerSecond: number = v <= 0 ? 0 : r.float64()
-      const copiedBytes: number = v <= 0 ? 0 : r.int64()
-      const compactionGaps: readonly LinkProgressResponseCompactionGap[] = v <= 0 ? [] : readLinkProgressResponseCompactionGapList(r, v, r.compactArrayCount(14))
-      const sync: LinkProgressResponseSync | null = v <= 0 ? null : (r.int8() < 0 ? null : readLinkProgressResponseSync(r, v))
+      const partitions: readonly LinkProgressResponsePartitionProgress[] = readLinkProgressResponsePartitionProgressList(r, v, r.compactArrayCount(92))
+      const bytesPerSecond: number = r.float64()
+      const copiedBytes: number = r.int64()
+      const compactionGaps: readonly LinkProgressResponseCompactionGap[] = readLinkProgressResponseCompactionGapList(r, v, r.compactArrayCount(14))
+      const sync: LinkProgressResponseSync | null = (r.int8() < 0 ? null : readLinkProgressResponseSync(r, v))
       const unknownTags = r.unknownTags()
       if (unknownTags !== undefined) {
-        return {
-          errorCode,
-          legacyJson,
-          partitions,
-          bytesPerSecond,
-          copiedBytes,
-          compactionGaps,
-          sync,
-          unknownTags,
-        }
+        return { errorCode, partitions, bytesPerSecond, copiedBytes, compactionGaps, sync, unknownTags }
       }
-      return { errorCode, legacyJson, partitions, bytesPerSecond, copiedBytes, compactionGaps, sync }
+      return { errorCode, partitions, bytesPerSecond, copiedBytes, compactionGaps, sync }
     }
 
     function writeLinkProgressResponse(w: Writer, x: Encodable<LinkProgressResponse>, v: number): void {
       const errorCode = x.errorCode ?? 0
       w.int16(errorCode)
-      const legacyJson = x.legacyJson ?? null
-      if (v <= 0) {
-        w.compactNullableBytes(legacyJson)
-      } else {
-        if (legacyJson !== null) w.lacks('legacyJson', v)
-      }
       const partitions = x.partitions ?? []
-      if (v <= 0) {
-        if (partitions.length !== 0) w.lacks('partitions', v)
-      } else {
-        w.unsignedVarint(partitions.length + 1)
-        writeLinkProgressResponsePartitionProgressList(w, partitions, v)
-      }
+      w.unsignedVarint(partitions.length + 1)
+      writeLinkProgressResponsePartitionProgressList(w, partitions, v)
       const bytesPerSecond = x.bytesPerSecond ?? 0
-      if (v <= 0) {
-        if (bytesPerSecond !== 0) w.lacks('bytesPerSecond', v)
-      } else {
-        w.float64(bytesPerSecond)
-      }
+      w.float64(bytesPerSecond)
       const copiedBytes = x.copiedBytes ?? 0
-      if (v <= 0) {
-        if (copiedBytes !== 0) w.lacks('copiedBytes', v)
-      } else {
-        w.int64(copiedBytes)
-      }
+      w.int64(copiedBytes)
       const compactionGaps = x.compactionGaps ?? []
-      if (v <= 0) {
-        if (compactionGaps.length !== 0) w.lacks('compactionGaps', v)
-      } else {
-        w.unsignedVarint(compactionGaps.length + 1)
-        writeLinkProgressResponseCompactionGapList(w, compactionGaps, v)
-      }
+      w.unsignedVarint(compactionGaps.length + 1)
+      writeLinkProgressResponseCompactionGapList(w, compactionGaps, v)
       const sync = x.sync ?? null
-      if (v <= 0) {
-        if (sync !== null) w.lacks('sync', v)
-      } else {
-        if (sync === null) w.int8(-1)
-        else {
-          w.int8(1)
-          writeLinkProgressResponseSync(w, sync, v)
-        }
+      if (sync === null) w.int8(-1)
+      else {
+        w.int8(1)
+        writeLinkProgressResponseSync(w, sync, v)
       }
       w.unknownTagsOnly(x.unknownTags)
     }
@@ -7432,7 +7394,6 @@ export interface UpdateLinkRequest {
   readonly brokerId: number
   readonly linkId: Uuid
   readonly term: Uuid
-  readonly legacyJson: Buffer
   readonly change: UpdateLinkRequestLinkChange
   readonly unknownTags?: readonly UnknownTag[]
 }
@@ -7887,15 +7848,14 @@ export interface UpdateLinkRequestExportedCredential {
 export const updateLinkRequestCodec: MessageCodec<UpdateLinkRequest> = defineCodec({
   name: 'UpdateLinkRequest',
   apiKey: 10027,
-  versions: [0, 1],
-  flexibleFrom: 0,
+  versions: [1, 1],
+  flexibleFrom: 1,
   functions: () => {
     function defaultUpdateLinkRequest(): UpdateLinkRequest {
       return {
         brokerId: 0,
         linkId: ZERO_UUID,
         term: ZERO_UUID,
-        legacyJson: NO_BYTES,
         change: defaultUpdateLinkRequestLinkChange(),
       }
     }
@@ -7904,13 +7864,12 @@ export const updateLinkRequestCodec: MessageCodec<UpdateLinkRequest> = defineCod
       const brokerId: number = r.int32()
       const linkId: Uuid = r.uuid()
       const term: Uuid = r.uuid()
-      const legacyJson: Buffer = v <= 0 ? r.compactBytes() : NO_BYTES
-      const change: UpdateLinkRequestLinkChange = v <= 0 ? defaultUpdateLinkRequestLinkChange() : readUpdateLinkRequestLinkChange(r, v)
+      const change: UpdateLinkRequestLinkChange = readUpdateLinkRequestLinkChange(r, v)
       const unknownTags = r.unknownTags()
       if (unknownTags !== undefined) {
-        return { brokerId, linkId, term, legacyJson, change, unknownTags }
+        return { brokerId, linkId, term, change, unknownTags }
       }
-      return { brokerId, linkId, term, legacyJson, change }
+      return { brokerId, linkId, term, change }
     }
 
     function writeUpdateLinkRequest(w: Writer, x: Encodable<UpdateLinkRequest>, v: number): void {
@@ -7920,18 +7879,8 @@ export const updateLinkRequestCodec: MessageCodec<UpdateLinkRequest> = defineCod
       w.uuid(linkId)
       const term = x.term ?? ZERO_UUID
       w.uuid(term)
-      const legacyJson = x.legacyJson ?? NO_BYTES
-      if (v <= 0) {
-        w.compactBytes(legacyJson)
-      } else {
-        if (legacyJson.length !== 0) w.lacks('legacyJson', v)
-      }
       const change = x.change ?? {}
-      if (v <= 0) {
-        if (!isDefaultUpdateLinkRequestLinkChange(change)) w.lacks('change', v)
-      } else {
-        writeUpdateLinkRequestLinkChange(w, change, v)
-      }
+      writeUpdateLinkRequestLinkChange(w, change, v)
       w.unknownTagsOnly(x.unknownTags)
     }
 
@@ -7952,38 +7901,6 @@ export const updateLinkRequestCodec: MessageCodec<UpdateLinkRequest> = defineCod
         partitions: null,
         users: null,
       }
-    }
-
-    function isDefaultUpdateLinkRequestLinkChange(x: Encodable<UpdateLinkRequestLinkChange>): boolean {
-      const barrier = x.barrier ?? false
-      if (barrier) return false
-      const put = x.put ?? null
-      if (put !== null) return false
-      const term = x.term ?? null
-      if (term !== null) return false
-      const entries = x.entries ?? null
-      if (entries !== null) return false
-      const access = x.access ?? null
-      if (access !== null) return false
-      const topic = x.topic ?? null
-      if (topic !== null) return false
-      const discard = x.discard ?? null
-      if (discard !== null) return false
-      const sourceIds = x.sourceIds ?? null
-      if (sourceIds !== null) return false
-      const reverse = x.reverse ?? null
-      if (reverse !== null) return false
-      const resolve = x.resolve ?? null
-      if (resolve !== null) return false
-      const release = x.release ?? null
-      if (release !== null) return false
-      const differences = x.differences ?? null
-      if (differences !== null) return false
-      const partitions = x.partitions ?? null
-      if (partitions !== null) return false
-      const users = x.users ?? null
-      if (users !== null) return false
-      return x.unknownTags === undefined || x.unknownTags.length === 0
     }
 
     function readUpdateLinkRequestLinkChange(r: Reader, v: number): UpdateLinkRequestLinkChange {
@@ -10236,8 +10153,8 @@ export interface UpdateLinkResponse {
 export const updateLinkResponseCodec: MessageCodec<UpdateLinkResponse> = defineCodec({
   name: 'UpdateLinkResponse',
   apiKey: 10027,
-  versions: [0, 1],
-  flexibleFrom: 0,
+  versions: [1, 1],
+  flexibleFrom: 1,
   functions: () => {
     function defaultUpdateLinkResponse(): UpdateLinkResponse {
       return {

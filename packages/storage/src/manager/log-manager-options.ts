@@ -104,7 +104,6 @@ export const logManagerDefaults = {
   indexBytesMax: 64 * MEBIBYTE,
   unsaved: { noticedBytes: 64 * MEBIBYTE, bytesMax: 512 * MEBIBYTE, logBytesMin: 16 * MEBIBYTE },
   journal: {
-    isEnabled: (): boolean => true,
     fileBytes: 4 * MEBIBYTE,
     filesMax: 64,
     writeBytesMax: 96 * 1024,

@@ -5,7 +5,7 @@ import type { StartRestoreRequest, StartRestoreRequestSetting } from '@kavka/pro
 import { hasEntry } from '../acls/same-entry.ts'
 import { isCopyOwner } from '../configs/dead-letter-copies.ts'
 import { clusterOverrides, MIN_INSYNC_REPLICAS } from '../effective-configs.ts'
-import { storedForm } from '../features/legacy-records.ts'
+import { currentForm } from '../features/legacy-records.ts'
 import { imageParts } from '../image-parts.ts'
 import { resourceKey, resourceOf } from '../image.ts'
 import type { MetadataImage } from '../image.ts'
@@ -64,7 +64,7 @@ export function restoredSettings(image: MetadataImage, { records, settings }: St
     const isSet = image.configs.get(resourceKey(resourceType, setting.resourceName))?.has(setting.name) === true
     return isSet && !SET_BY_KAVKA.includes(setting.name) ? [] : [{ ...setting, kind: 'config', resourceType } as const]
   })
-  return [...parts, ...configs.map((record) => storedForm(image, record))]
+  return [...parts, ...configs.map(currentForm)]
 }
 
 function isPortable({ resourceType, resourceName, name }: StartRestoreRequestSetting): boolean {

@@ -10,7 +10,6 @@ import { isLiveOrRestorable } from '../trash/trashed-topics.ts'
 import { rejected, updated } from '../runner-updates.ts'
 import type { Update } from '../runner-updates.ts'
 import { withLosses } from './restore-losses.ts'
-import { FormatLevel, formatLevel } from '../features/format-level.ts'
 
 const RECORDS_PER_PASS_MAX = 1_000
 
@@ -31,14 +30,13 @@ export function decideUpdateRestore({ image }: DecisionContext, request: UpdateR
 
 /** The last partition opens the topic. New leader epochs make its replicas and coordinators notice that. */
 function decideLoaded(image: MetadataImage, request: UpdateRestoreRequest): Update {
-  const { topicId, partition, leaderEpoch, nextOffset } = request
+  const { topicId, partition, leaderEpoch, nextOffset, timeMs: loadedAtMs } = request
   if (!isLoadingFromBackup(image, topicId)) return updated([])
   const registrations = image.topics.byId.get(topicId)?.partitions ?? []
   if (registrations[partition]?.leaderEpoch !== leaderEpoch)
     return rejected(ErrorCode.FENCED_LEADER_EPOCH, 'The partition has another leader')
   const { progress, partitions } = image.restores.topics.get(topicId)!
   const isLast = !progress.has(partition) && progress.size + 1 === partitions.length
-  const loadedAtMs = formatLevel(image) >= FormatLevel.V0_5 ? request.timeMs : -1
   return updated([
     { kind: 'restore-progress', topicId, partition, nextOffset, isTierCopied: false, loadedAtMs },
     ...(isLast ? registrations : []).map((one) =>

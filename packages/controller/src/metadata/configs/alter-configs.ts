@@ -29,7 +29,7 @@ import { elrEnabled } from '../partitions/partition-changes.ts'
 import type { ConfigRecord } from '../records.ts'
 import { defaultListText, isInt, isListConfig, problemOfConfig, problemOfLength } from './config-schema.ts'
 import { clusterOverrides, MIN_INSYNC_REPLICAS } from '../effective-configs.ts'
-import { storedForm } from '../features/legacy-records.ts'
+import { currentForm } from '../features/legacy-records.ts'
 import { checkReservationSetting, withReservationSetting } from '../schema-ids/reservation.ts'
 import { operatorMinIsrRecords } from '../replication-defaults/default-min-isr.ts'
 import { copyOwnerRecords } from './dead-letter-copies.ts'
@@ -93,7 +93,7 @@ function decideResources(
   // The ELR changes come first. Under the new minimum, a stale ELR member could be elected although it lacks records.
   const elrChanges = elrAfterMinIsrChange(context, records)
   const ofFeatures = context.rules.flatMap((rule) => rule.recordsBeforeConfigs?.(context, records) ?? [])
-  const changes = records.map((record) => storedForm(context.image, record))
+  const changes = records.map(currentForm)
   return decidedInParts([...elrChanges, ...ofFeatures, ...changes], { responses })
 }
 

@@ -17,14 +17,14 @@ export function schemaIdGap({ image, settings, random }: DecisionContext, topic:
   if (topic !== settings.config.kavkaSchemaRegistryTopic) return []
   // The source may have skipped IDs in the same way, which its topic does not show.
   const gap = SCHEMA_ID_GAP + random.below(RANDOM_BLOCKS_MAX) * BLOCK_SIZE
-  return [reservationRecord(image, gapReservation(SchemaIdGapCause.LINK, reservedSchemaIds(image).ceiling, gap))]
+  return [reservationRecord(gapReservation(SchemaIdGapCause.LINK, reservedSchemaIds(image).ceiling, gap))]
 }
 
 /** An unclean election can lose registrations too. Their IDs are at most the ceiling, which becomes the floor. */
 export function lostSchemasGap({ image, settings }: DecisionContext, topic: string): MetadataRecord[] {
   if (topic !== settings.config.kavkaSchemaRegistryTopic) return []
   const reserved = reservedSchemaIds(image)
-  return reserved.floor < reserved.ceiling ? [reservationRecord(image, { ...reserved, floor: reserved.ceiling })] : []
+  return reserved.floor < reserved.ceiling ? [reservationRecord({ ...reserved, floor: reserved.ceiling })] : []
 }
 
 /**

@@ -2,6 +2,7 @@
  * The format level decides which stored formats the nodes may write. A new cluster starts at the newest level. An
  * upgraded cluster keeps its level, and can be rolled back, until the operator finalizes the upgrade. The level is a
  * finalized feature (KIP-584), so every release rejects the registration of a node that does not support it.
+ * A cluster below level 5 is the exception: see `format-migration.ts`.
  */
 import { ErrorCode, FORMAT_LEVEL_FEATURE } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
@@ -9,9 +10,9 @@ import { apiError } from '../decision.ts'
 import type { ApiError } from '../decision.ts'
 import type { MetadataImage } from '../image.ts'
 import type { SupportedFeature } from '../records.ts'
-import { FormatLevel } from './level-names.ts'
 
-export { FormatLevel }
+/** Each level is named after the first release that reads it. */
+export const FormatLevel = { V0_4: 4, V0_5: 5 } as const
 
 export const FORMAT_FEATURE: SupportedFeature = {
   name: FORMAT_LEVEL_FEATURE,
@@ -19,7 +20,7 @@ export const FORMAT_FEATURE: SupportedFeature = {
   max: FormatLevel.V0_5,
 }
 
-/** The level never decreases. Level 4 is not stored, because release 0.4.0 could not register if it were. */
+/** The level never decreases. Level 4 is not stored, and stands for all earlier levels too. */
 export function formatLevel({ features }: Pick<MetadataImage, 'features'>): number {
   return features.get(FORMAT_FEATURE.name) ?? FormatLevel.V0_4
 }

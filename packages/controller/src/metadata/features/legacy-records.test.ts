@@ -1,5 +1,5 @@
-import { ApiKey, ErrorCode, NO_RESERVATION, SchemaIdGapCause } from '@kavka/protocol'
-import { bootstrapDuty } from '../../quorum-controller/duties.ts'
+import { ApiKey, ErrorCode, nodeId, NO_RESERVATION, RESERVATION_SETTING, SchemaIdGapCause } from '@kavka/protocol'
+import { formatMigrationDuty } from '../../quorum-controller/duties.ts'
 import { jsonRecordCodec } from '../../testing/json-record-codec.ts'
 import { TestCluster } from '../../testing/test-cluster.ts'
 import { clusterSettingsOf } from '../backup/cluster-settings.ts'
@@ -8,49 +8,64 @@ import type { ApiError } from '../decision.ts'
 import { logIdOf } from '../log-id.ts'
 import { reservedSchemaIds } from '../schema-ids/reservation.ts'
 import { imageOf, recordsOf } from '../snapshot.ts'
+import { formatLevel } from './format-level.ts'
+import { HANDOVER_FEATURE } from './handover.ts'
+import { LOG_ID_SETTING } from './legacy-records.ts'
 
 const SETTING = 'kavka.schema.registry.reserved.ids'
-const [BROKER, BROKER_LOGGER] = [4, 8]
+const BROKER = 4
 const RANGE = { owner: 'topic', floor: 0, ceiling: 1_000 }
 
-const reserve = (cluster: TestCluster): number => cluster.request<ApiError>(ApiKey.ReserveSchemaIds, 0, RANGE).errorCode
+function migrate(cluster: TestCluster, ...voterIds: number[]): number {
+  cluster.apply(formatMigrationDuty(voterIds.map(nodeId)).decide(cluster.context))
+  return formatLevel(cluster.image)
+}
 
-test('before finalization, the records are those of release 0.4.0', () => {
-  const cluster = new TestCluster().unfinalized()
-  cluster.apply(bootstrapDuty(5).decide(cluster.context))
-  reserve(cluster)
-  expect(cluster.batches.slice(-2).flat()).toEqual([
-    {
-      kind: 'config',
-      resourceType: BROKER_LOGGER,
-      resourceName: 'metadata-log',
-      name: 'kavka.metadata.log.id',
-      value: logIdOf(cluster.image),
-    },
-    { kind: 'config', resourceType: BROKER, resourceName: '', name: SETTING, value: 'topic:0:1000' },
-  ])
-})
+const reserve = (cluster: TestCluster): number => cluster.request<ApiError>(ApiKey.ReserveSchemaIds, 0, RANGE).errorCode
 
 test.each([
   ['topic:0:1000', { ...NO_RESERVATION, ...RANGE }],
   ['linked+7:9:9', { owner: '', floor: 9, ceiling: 9, gapCause: SchemaIdGapCause.LINK, gap: 7 }],
   ['restored+7:9:9', { owner: '', floor: 9, ceiling: 9, gapCause: SchemaIdGapCause.RESTORE, gap: 7 }],
-])('finalization moves the log ID and the reservation %s out of the configs', (value, schemaIds) => {
+])('the migration moves the log ID and the reservation %s out of the configs', (value, schemaIds) => {
   const cluster = new TestCluster().unfinalized()
-  cluster.apply(bootstrapDuty(5).decide(cluster.context))
-  cluster.setConfig(BROKER, '', SETTING, value)
+  cluster.commit([
+    { kind: 'config', ...LOG_ID_SETTING, value: '5-stored' },
+    { kind: 'config', ...RESERVATION_SETTING, value },
+  ])
   const before = cluster.image
-  cluster.setFormatLevel(5)
+  migrate(cluster)
   const snapshot = jsonRecordCodec.decode(jsonRecordCodec.encode(recordsOf(cluster.image)))
   const image = imageOf(snapshot, cluster.image.offset, cluster.image.epoch)
-  expect([image.logId, image.schemaIds]).toEqual([logIdOf(before), schemaIds])
+  expect([image.logId, image.schemaIds]).toEqual(['5-stored', schemaIds])
   expect(JSON.stringify(snapshot)).not.toMatch(/reserved\.ids|log\.id/)
   expect(new Set(clusterSettingsOf(image).settings)).toEqual(new Set(clusterSettingsOf(before).settings))
 })
 
-test.each([4, 5])('at format level %d, only deleting the setting removes a gap in the schema IDs', (level) => {
+test('the migration keeps a reservation that is newer than the setting', () => {
   const cluster = new TestCluster().unfinalized()
-  cluster.setFormatLevel(level)
+  cluster.commit([{ kind: 'config', ...RESERVATION_SETTING, value: 'topic:0:10' }])
+  reserve(cluster)
+  migrate(cluster)
+  expect(reservedSchemaIds(cluster.image)).toMatchObject(RANGE)
+})
+
+test('the migration waits for every broker, controller and voter, and gives the log an ID', () => {
+  const cluster = new TestCluster().unfinalized().start(1)
+  cluster.register(2, { lacks: HANDOVER_FEATURE.name })
+  cluster.fence(2)
+  expect(migrate(cluster)).toBe(4)
+  cluster.start(2)
+  expect(migrate(cluster, 7)).toBe(4)
+  cluster.registerController(7, HANDOVER_FEATURE.name)
+  expect(migrate(cluster, 7)).toBe(4)
+  cluster.registerController(7, '')
+  expect(migrate(cluster, 7)).toBe(5)
+  expect(logIdOf(cluster.image)).toMatch(/^0-/)
+})
+
+test('only deleting the setting removes a gap in the schema IDs', () => {
+  const cluster = new TestCluster()
   cluster.commit(schemaIdGap(cluster.context, '_schemas'))
   expect(reserve(cluster)).toBe(ErrorCode.INVALID_CONFIG)
   for (const value of ['topic:0:1000', 'malformed', `topic:0:${'9'.repeat(30)}`])

@@ -1,18 +1,11 @@
 /**
- * Below format level 5, the log ID and the reserved schema IDs are stored as configs, because earlier releases keep
- * those in their snapshots. Finalization replaces the configs with records of their own.
+ * Below format level 5, the log ID and the reserved schema IDs are stored as configs. The migration to level 5 replaces
+ * the configs with records of their own.
  */
-import {
-  ConfigResourceType,
-  NO_RESERVATION,
-  parseReservation,
-  RESERVATION_SETTING,
-  reservationSetting,
-} from '@kavka/protocol'
+import { ConfigResourceType, NO_RESERVATION, parseReservation, RESERVATION_SETTING } from '@kavka/protocol'
 import { resourceKey } from '../image.ts'
 import type { MetadataImage } from '../image.ts'
 import type { ConfigRecord, MetadataRecord } from '../records.ts'
-import { FormatLevel, formatLevel } from './format-level.ts'
 
 type Setting = Pick<ConfigRecord, 'resourceType' | 'resourceName' | 'name'>
 
@@ -23,13 +16,7 @@ export const LOG_ID_SETTING: Setting = {
   name: 'kavka.metadata.log.id',
 }
 
-/** Converts a record in either form to the form of the cluster's format level. */
-export function storedForm(image: MetadataImage, record: MetadataRecord): MetadataRecord {
-  if (formatLevel(image) >= FormatLevel.V0_5) return currentForm(record)
-  if (record.kind === 'log-id') return { kind: 'config', ...LOG_ID_SETTING, value: record.logId }
-  return record.kind === 'schema-id-reservation' ? { kind: 'config', ...reservationSetting(record) } : record
-}
-
+/** Converts either setting to its record. */
 export function currentForm(record: MetadataRecord): MetadataRecord {
   if (record.kind !== 'config') return record
   if (isSame(record, LOG_ID_SETTING) && record.value !== null) return { kind: 'log-id', logId: record.value }
@@ -41,7 +28,10 @@ export function currentForm(record: MetadataRecord): MetadataRecord {
 export function migrationRecords(image: MetadataImage): MetadataRecord[] {
   return [LOG_ID_SETTING, RESERVATION_SETTING].flatMap((setting) => {
     const record = { kind: 'config', ...setting, value: storedValue(image, setting) } as const
-    return record.value === null ? [] : [currentForm(record), { ...record, value: null }]
+    if (record.value === null) return []
+    // An unclean election before the migration writes a newer reservation.
+    const isReplaced = setting === RESERVATION_SETTING && image.schemaIds !== NO_RESERVATION
+    return [...(isReplaced ? [] : [currentForm(record)]), { ...record, value: null }]
   })
 }
 

@@ -2,7 +2,6 @@
 import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord } from '@kavka/protocol'
 import type { DecisionContext } from '../decision.ts'
-import { formatLevel } from '../features/format-level.ts'
 import { ledgerOf } from '../link-ledger.ts'
 import type { LedgerEntry } from '../link-ledger.ts'
 import { ledgerRecord, linkedTopicRecord } from '../links-part.ts'
@@ -16,7 +15,7 @@ import type { DiscardedTopic } from './link-change.ts'
 export function markAutoCreated({ image }: DecisionContext, { topicId, name }: TopicRecord): MetadataRecord[] {
   return [...image.links.byId.values()]
     .filter(({ state }) => state !== 'ended' && !name.startsWith('_'))
-    .map(({ linkId }) => ledgerRecord(formatLevel(image), linkId, markOf(topicId), false))
+    .map(({ linkId }) => ledgerRecord(linkId, markOf(topicId), false))
 }
 
 /** The `discarded` state reserves the name, so the waiting consumer does not create the topic again. */

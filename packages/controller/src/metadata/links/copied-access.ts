@@ -7,7 +7,6 @@ import type { LinkRecord } from '@kavka/protocol'
 import { decideCreateAcls } from '../acls/create-acls.ts'
 import { decideDeleteAcls } from '../acls/delete-acls.ts'
 import type { DecisionContext } from '../decision.ts'
-import { formatLevel } from '../features/format-level.ts'
 import { ledgerOf } from '../link-ledger.ts'
 import { ledgerRecord } from '../links-part.ts'
 import { decideAlterClientQuotas } from '../quotas/alter-client-quotas.ts'
@@ -25,9 +24,7 @@ export function decideCopiedAccess(context: DecisionContext, link: LinkRecord, c
   // An invalid entry must not hold back the others.
   for (const { errorCode = ErrorCode.NONE, errorMessage = null } of outcomes)
     if (errorCode !== ErrorCode.NONE) return { ...rejected(errorCode, errorMessage), records }
-  const unlisted = isRemoved
-    ? entries.map((entry) => ledgerRecord(formatLevel(context.image), linkId, entry, true))
-    : []
+  const unlisted = isRemoved ? entries.map((entry) => ledgerRecord(linkId, entry, true)) : []
   return updated([...records, ...unlisted])
 }
 

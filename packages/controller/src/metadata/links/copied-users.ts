@@ -5,7 +5,6 @@
 import { ErrorCode } from '@kavka/protocol'
 import type { LinkRecord } from '@kavka/protocol'
 import { checkAllNodesCanRead } from '../features/readable-parts.ts'
-import { formatLevel } from '../features/format-level.ts'
 import type { MetadataImage } from '../image.ts'
 import { ledgerOf } from '../link-ledger.ts'
 import { ledgerRecord } from '../links-part.ts'
@@ -34,11 +33,11 @@ function copyRecords(image: MetadataImage, { linkId }: LinkRecord, user: Exporte
   if (exists && !ledgerOf(image.links, linkId).has(entryOf(before))) return []
   const removed = before.credentials.filter(({ mechanism }) => !credentials.some((one) => one.mechanism === mechanism))
   return [
-    ...(exists ? [ledgerRecord(formatLevel(image), linkId, entryOf(before), true)] : []),
+    ...(exists ? [ledgerRecord(linkId, entryOf(before), true)] : []),
     ...credentials.map((credential) => ({ ...credential, kind: 'user-scram-credential', name }) as const),
     ...removed.map(({ mechanism }) => ({ kind: 'remove-user-scram-credential', name, mechanism }) as const),
     ...(credentials.length > 0
-      ? [ledgerRecord(formatLevel(image), linkId, entryOf(user), false)]
+      ? [ledgerRecord(linkId, entryOf(user), false)]
       : tokenRevocations(image.delegationTokens, `User:${name}`)),
   ]
 }

@@ -5,7 +5,6 @@
 import type { LinkRecord, Uuid } from '@kavka/protocol'
 import { decideDeleteAcls } from '../acls/delete-acls.ts'
 import type { DecisionContext } from '../decision.ts'
-import { formatLevel } from '../features/format-level.ts'
 import { ledgerKey, ledgerOf } from '../link-ledger.ts'
 import type { LedgerEntry } from '../link-ledger.ts'
 import { ledgerRecord, topicsCutFrom } from '../links-part.ts'
@@ -51,6 +50,6 @@ export function foreignAclRemovals(
   if (current.length === 0) return []
   return [
     ...decideDeleteAcls(context, foreignAcls.request).records,
-    ...current.map(({ linkId, entry }) => ledgerRecord(formatLevel(context.image), linkId, entry, true)),
+    ...current.map(({ linkId, entry }) => ledgerRecord(linkId, entry, true)),
   ]
 }

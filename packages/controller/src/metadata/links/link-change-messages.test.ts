@@ -54,20 +54,11 @@ function received(apiVersion: number, body: object): UpdateLinkRequest {
   return updateLinkRequestCodec.decode(new Reader(writer.toBuffer()), apiVersion)
 }
 
-test.each([
-  [4, 0],
-  [5, 1],
-])('at format level %d, version %d carries every change', (level, version) => {
+test('the request carries every change', () => {
   for (const change of CHANGES) {
-    const { apiVersion, body } = updateLinkRequest(level, SENDER, change)
-    expect(apiVersion).toBe(version)
+    const { apiVersion, body } = updateLinkRequest(SENDER, change)
     expect(changeIn(received(apiVersion, body))).toMatchObject(change)
   }
-})
-
-test('version 0 has the JSON of release 0.4.0', () => {
-  const { body } = updateLinkRequest(4, SENDER, { kind: 'entries', entries, isRemoved: true })
-  expect(body.legacyJson.toString()).toBe('{"kind":"entries","entries":["hidden-name \\"hr.*\\""],"isRemoved":true}')
 })
 
 test('a change of a later release is not taken for a known one', () => {

@@ -1,5 +1,4 @@
 /** Converts a `LinkChange` to the body of UpdateLink, and back. */
-import { assert } from '@kavka/kernel'
 import { ZERO_UUID } from '@kavka/protocol'
 import type {
   Encodable,
@@ -10,26 +9,15 @@ import type {
   UpdateLinkRequestLinkChange as ChangeMessage,
   UpdateLinkRequestTransition as TransitionMessage,
 } from '@kavka/protocol'
-import { FormatLevel } from '../features/format-level.ts'
 import { entryIn, entryMessage } from '../link-ledger.ts'
 import type { LedgerEntry } from '../link-ledger.ts'
-import { legacyChange, legacyChangeIn } from './legacy-link-changes.ts'
 import type { AccessRequest, LinkChange, PartitionUpdate } from './link-change.ts'
 import type { LeaderTransition } from './partition-transitions.ts'
 
 type Sender = Pick<UpdateLinkRequest, 'brokerId' | 'linkId' | 'term'>
 
-/** Any controller can be rolled back to release 0.4.0 until the upgrade is finalized. */
-export function updateLinkRequest(formatLevel: number, sender: Sender, change: LinkChange) {
-  const hasLegacyFields = change.kind === 'partitions' && change.updates.some((update) => 'fields' in update)
-  return formatLevel < FormatLevel.V0_5 || hasLegacyFields
-    ? { apiVersion: 0, body: { ...sender, legacyJson: legacyChange(change) } }
-    : { apiVersion: 1, body: { ...sender, legacyJson: Buffer.alloc(0), change: changeMessage(change) } }
-}
-
-/** Returns null for a change of a later release. */
-export function changeIn({ legacyJson, change }: UpdateLinkRequest): LinkChange | null {
-  return legacyJson.length > 0 ? legacyChangeIn(legacyJson) : changeInMessage(change)
+export function updateLinkRequest(sender: Sender, change: LinkChange) {
+  return { apiVersion: 1, body: { ...sender, change: changeMessage(change) } }
 }
 
 function changeMessage(change: LinkChange): Encodable<ChangeMessage> {
@@ -72,7 +60,8 @@ function changeMessage(change: LinkChange): Encodable<ChangeMessage> {
   }
 }
 
-function changeInMessage(message: ChangeMessage): LinkChange | null {
+/** Returns null for a change of a later release. */
+export function changeIn({ change: message }: UpdateLinkRequest): LinkChange | null {
   const { put, term, entries, access, topic, discard, sourceIds, reverse, resolve, release } = message
   if (message.barrier) return { kind: 'barrier' }
   if (put) return { kind: 'put', link: put }
@@ -123,9 +112,7 @@ function entriesIn(messages: readonly UpdateLinkRequestLedgerEntry[]): LedgerEnt
   return messages.flatMap((message) => entryIn(message) ?? [])
 }
 
-function transitionMessage(update: PartitionUpdate): Encodable<TransitionMessage> {
-  assert('transition' in update, 'only version 0 has the fields of a record')
-  const { transition } = update
+function transitionMessage({ transition }: PartitionUpdate): Encodable<TransitionMessage> {
   if (transition.kind === 'rewound') return { rewound: true }
   if (transition.kind === 'stop') return { stop: { ...transition.stop, offset: transition.stop.offset ?? -1 } }
   return { [transition.kind]: transition }

@@ -9,7 +9,6 @@ import type {
 } from '@kavka/protocol'
 import type { ExportedUser } from '../scram/exported-users.ts'
 import type { LedgerEntry } from '../link-ledger.ts'
-import type { RecordFields } from './partition-codec.ts'
 import type { LeaderTransition, PlannedReversal } from './partition-transitions.ts'
 
 export type LinkChange =
@@ -123,10 +122,11 @@ export interface PartitionDifference {
   readonly isRemoved: boolean
 }
 
-/** A leader's change to its partition. It has `fields` only while the controller can be of release 0.4.0. */
-export type PartitionUpdate = {
+/** A leader's change to its partition. */
+export interface PartitionUpdate {
   readonly topicId: Uuid
   readonly partition: number
   readonly version: number
   readonly leaderEpoch: number
-} & ({ readonly transition: LeaderTransition } | { readonly fields: RecordFields })
+  readonly transition: LeaderTransition
+}

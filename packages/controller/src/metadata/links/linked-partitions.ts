@@ -14,7 +14,6 @@ import { trashRecords } from '../trash/trashed-topics.ts'
 import type { PartitionDifference, PartitionUpdate, ResolvedStops } from './link-change.ts'
 import type { LinkedPartition } from './linked-partition.ts'
 import { encodePartition } from './partition-codec.ts'
-import type { RecordFields } from './partition-codec.ts'
 import { afterLeaderTransition, choicesFor, resolved } from './partition-transitions.ts'
 import { lowestRetentionMs } from './tombstone-retention.ts'
 
@@ -31,8 +30,6 @@ export function partitionUpdates(
     if (registration?.leader !== brokerId || registration.leaderEpoch !== leaderEpoch || before?.version !== version)
       return []
     const newEpoch = epochRecord(image, before, leaderEpoch + 1)
-    if ('fields' in update)
-      return [nextVersion(before, update.fields), ...(update.fields.startOffset === undefined ? [] : [newEpoch])]
     const after = afterLeaderTransition(before, update.transition)
     return after === null ? [] : [nextVersion(after), ...(update.transition.kind === 'restart' ? [newEpoch] : [])]
   })
@@ -101,8 +98,8 @@ function nextEpochOf(image: MetadataImage, { topicId, partition }: LinkedPartiti
   return image.topics.byId.get(topicId)!.partitions[partition]!.leaderEpoch + 1
 }
 
-function nextVersion(linked: LinkedPartition, fields: RecordFields = {}): MetadataRecord {
-  return { ...encodePartition(linked), ...fields, kind: 'linked-partition', version: linked.version + 1 }
+function nextVersion(linked: LinkedPartition): MetadataRecord {
+  return { ...encodePartition(linked), kind: 'linked-partition', version: linked.version + 1 }
 }
 
 /** Also gives the partition a higher leader epoch, in which the replicas apply the change. */

@@ -3,8 +3,8 @@ import type { LinkedPartitionRecord } from '@kavka/protocol'
 import { linkedTopicRecord, linksPart } from '../links-part.ts'
 import { EMPTY_END_EPOCH } from './linked-partition.ts'
 import type { LinkedPartition } from './linked-partition.ts'
-import { changedFields, encodePartition } from './partition-codec.ts'
-import { afterLeaderTransition, choicesFor } from './partition-transitions.ts'
+import { encodePartition } from './partition-codec.ts'
+import { choicesFor } from './partition-transitions.ts'
 
 /** A partition that has caught up, as release 0.4.0 stores it. */
 const STORED: LinkedPartitionRecord = {
@@ -135,14 +135,4 @@ test.each<[string, Fields, string[]]>([
 test('release 0.4.0 gets no stop reason that it does not know', () => {
   const difference = { difference: 'Other key', differenceEnd: 20 }
   expect(encodePartition(replayed(difference))).toEqual({ ...STORED, ...difference, hasChosenStart: true })
-})
-
-test('a controller of release 0.4.0 reaches the same state with the changed fields', () => {
-  const firstCopy = { tombstonesBrokerId: 3, unverifiedVersion: 4 }
-  const before = replayed(firstCopy)
-  const after = afterLeaderTransition(before, { kind: 'checkpoint', tombstones: null, hasCaughtUp: true })!
-  const fields = changedFields(before, after)
-  // That release begins a new leader epoch for each update with a start offset.
-  expect(fields).not.toHaveProperty('startOffset')
-  expect(replayed({ ...firstCopy, ...fields })).toEqual(after)
 })

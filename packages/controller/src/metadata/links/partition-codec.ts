@@ -7,8 +7,6 @@ import { cutOf, EMPTY_END_EPOCH, storedStop } from './linked-partition.ts'
 import type { CopyProof, LinkedPartition, LogHistory, PartitionStop } from './linked-partition.ts'
 
 /** The form in which a leader sends its change to a controller of release 0.4.0. */
-export type RecordFields = Partial<Omit<LinkedPartitionRecord, 'topicId' | 'partition' | 'version'>>
-
 const STORED_REASONS: readonly LinkStopReason[] = [
   'truncated',
   'recreated',
@@ -164,13 +162,9 @@ function encodeStop(stop: PartitionStop | null) {
     : { ...none, stopReason: stop.reason, stopMessage: stop.message, stopOffset: stop.offset ?? -1 }
 }
 
-export function changedFields(before: LinkedPartition, after: LinkedPartition): RecordFields {
-  const stored = new Map(Object.entries(encodePartition({ ...before, version: after.version })))
-  return Object.fromEntries(
-    Object.entries(encodePartition(after)).filter(
-      ([name, value]) => JSON.stringify(value) !== JSON.stringify(stored.get(name)),
-    ),
-  )
+/** Whether both are stored with the same fields, apart from their versions. */
+export function isStoredAlike(one: LinkedPartition, other: LinkedPartition): boolean {
+  return JSON.stringify(encodePartition({ ...one, version: other.version })) === JSON.stringify(encodePartition(other))
 }
 
 function orNull(value: number): number | null {

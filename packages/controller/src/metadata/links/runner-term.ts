@@ -5,7 +5,6 @@
  */
 import { ErrorCode } from '@kavka/protocol'
 import type { LinkRecord, Uuid } from '@kavka/protocol'
-import { formatLevel } from '../features/format-level.ts'
 import type { MetadataImage } from '../image.ts'
 import { ledgerOf } from '../link-ledger.ts'
 import { ledgerRecord } from '../links-part.ts'
@@ -31,9 +30,8 @@ export function decideTerm(image: MetadataImage, link: LinkRecord, { term, versi
   const last = lastTermOf(image.links, linkId)
   if (version !== link.version || previous?.value.term !== last?.value.term)
     return rejected(ErrorCode.INVALID_UPDATE_VERSION, TERM_ENDED)
-  const level = formatLevel(image)
-  const ended = last === null ? [] : [ledgerRecord(level, linkId, last, true)]
-  return updated([...ended, ledgerRecord(level, linkId, { kind: 'term', value: { version, term } }, false)])
+  const ended = last === null ? [] : [ledgerRecord(linkId, last, true)]
+  return updated([...ended, ledgerRecord(linkId, { kind: 'term', value: { version, term } }, false)])
 }
 
 function lastTermOf(links: Links, linkId: Uuid): NewTerm['previous'] {

@@ -41,7 +41,7 @@ function quotaChange(isRemoved: boolean): LinkChange {
 function linkedCluster() {
   const cluster = new TestCluster().start(1)
   const update = (change: LinkChange, term = ZERO_UUID): number => {
-    const { apiVersion, body } = updateLinkRequest(5, { brokerId: 1, linkId: LINK.linkId, term }, change)
+    const { apiVersion, body } = updateLinkRequest({ brokerId: 1, linkId: LINK.linkId, term }, change)
     return cluster.request<UpdateLinkResponse>(ApiKey.UpdateLink, apiVersion, body).errorCode
   }
   update({ kind: 'put', link: LINK })

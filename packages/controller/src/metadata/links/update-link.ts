@@ -5,7 +5,6 @@ import { apiError } from '../decision.ts'
 import type { ApiError, DecisionContext } from '../decision.ts'
 import { deleteRetentionMsOf } from './linked-settings.ts'
 import { topicOverrides } from '../effective-configs.ts'
-import { formatLevel } from '../features/format-level.ts'
 import { checkAllNodesCanRead } from '../features/readable-parts.ts'
 import type { MetadataImage } from '../image.ts'
 import { ledgerOf } from '../link-ledger.ts'
@@ -58,7 +57,7 @@ function decideChange(context: DecisionContext, request: UpdateLinkRequest): Upd
   if (change.kind === 'release') return decideRelease(context, link, change)
   if (change.kind === 'differences') return updated(differenceRecords(image, change.partitions))
   if (change.kind === 'entries')
-    return updated(change.entries.map((entry) => ledgerRecord(formatLevel(image), linkId, entry, change.isRemoved)))
+    return updated(change.entries.map((entry) => ledgerRecord(linkId, entry, change.isRemoved)))
   if (link.state === 'ended') return rejected(ErrorCode.INVALID_REQUEST, `Link ${link.name} has ended`)
   switch (change.kind) {
     case 'term':
@@ -115,9 +114,7 @@ function disowned(image: MetadataImage, deleted: LinkRecord): MetadataRecord[] {
   return [...links.byId.values()]
     .filter((other) => !succeedsLink(other, deleted))
     .flatMap(({ linkId }) =>
-      own
-        .filter((entry) => ledgerOf(links, linkId).has(entry))
-        .map((entry) => ledgerRecord(formatLevel(image), linkId, entry, true)),
+      own.filter((entry) => ledgerOf(links, linkId).has(entry)).map((entry) => ledgerRecord(linkId, entry, true)),
     )
 }
 

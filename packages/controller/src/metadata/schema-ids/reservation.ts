@@ -10,7 +10,7 @@ import {
 import type { ReserveSchemaIdsRequest, SchemaIdReservationRecord as Reservation } from '@kavka/protocol'
 import { apiError, decided } from '../decision.ts'
 import type { ApiError, Decision, DecisionContext } from '../decision.ts'
-import { legacyReservation, storedForm } from '../features/legacy-records.ts'
+import { legacyReservation } from '../features/legacy-records.ts'
 import type { MetadataImage } from '../image.ts'
 import type { MetadataRecord } from '../records.ts'
 
@@ -24,8 +24,8 @@ export function reservedSchemaIds(image: MetadataImage, configured = ''): Reserv
   return legacyReservation(image) ?? parseReservation(configured) ?? NO_RESERVATION
 }
 
-export function reservationRecord(image: MetadataImage, reservation: Reservation): MetadataRecord {
-  return storedForm(image, { kind: 'schema-id-reservation', ...reservation })
+export function reservationRecord(reservation: Reservation): MetadataRecord {
+  return { kind: 'schema-id-reservation', ...reservation }
 }
 
 export function decideReserveSchemaIds(
@@ -34,7 +34,7 @@ export function decideReserveSchemaIds(
 ): Decision<ApiError> {
   const next = { ...NO_RESERVATION, owner, floor, ceiling }
   const error = checkKeepsGap(reservedSchemaIds(image), next)
-  return error === null ? decided([reservationRecord(image, next)], apiError(ErrorCode.NONE)) : decided([], error)
+  return error === null ? decided([reservationRecord(next)], apiError(ErrorCode.NONE)) : decided([], error)
 }
 
 /** Adds the reservation to the cluster's settings, for the requests and restore points that treat it as a setting. */

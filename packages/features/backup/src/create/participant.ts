@@ -96,7 +96,6 @@ class Session implements UploadSession {
   readonly attempt: Attempt
   readonly #context: BackupContext
   readonly #transactionLogs: readonly TopicPartition[]
-  readonly #allowsStale: boolean
   readonly #excludedIds: ReadonlySet<Uuid>
   readonly #unavailable: Unavailable[]
   readonly #finished = new Signal()
@@ -115,12 +114,11 @@ class Session implements UploadSession {
     this.#context = context
     this.stored = stored
     this.attempt = attemptOf(request)
-    this.#allowsStale = request.allowsStale
     this.#excludedIds = new Set(request.excludedTopicIds)
     const led = topicsInScope(context.image(), this.#excludedIds).flatMap(({ name: topic, partitions }) =>
       partitions.filter(({ leader }) => leader === context.nodeId).map(({ partition }) => ({ topic, partition })),
     )
-    const skipped = new Set(request.allowsStale ? led.filter((one) => this.#staysUnready(one)) : [])
+    const skipped = new Set(led.filter((one) => this.#staysUnready(one)))
     this.#unavailable = Array.from(skipped, (one) => ({ ...one, cause: 'not-ready' }))
     const ready = led.filter((one) => !skipped.has(one))
     this.#transactionLogs = ready.filter(({ topic }) => topic === TRANSACTION_STATE_TOPIC)
@@ -193,8 +191,7 @@ class Session implements UploadSession {
 
   async drain(timeoutMs: number): Work {
     const { commits, nodeId } = this.#context
-    const isSkipped = (one: TopicPartition): boolean =>
-      this.#isExcluded(one) || (this.#allowsStale && commitsNothing(this.#context, one))
+    const isSkipped = (one: TopicPartition): boolean => this.#isExcluded(one) || commitsNothing(this.#context, one)
     if (await commits.drained(timeoutMs, isSkipped)) return DONE
     return problem(
       `The transaction coordinator on broker ${nodeId} did not write its commit markers within ${timeoutMs} ms. Run \`kavka cluster health\``,

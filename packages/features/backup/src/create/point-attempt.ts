@@ -2,9 +2,9 @@
  * One attempt of the runner to create the next point. Nothing that it writes counts before the controller commits it.
  */
 import { success } from '@kavka/kernel'
-import { clusterSettingsOf, FormatLevel, formatLevel } from '@kavka/controller'
+import { clusterSettingsOf } from '@kavka/controller'
 import type { BackupPoint, MetadataImage } from '@kavka/controller'
-import { ErrorCode, errorName, topicPartitionName, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
+import { ErrorCode, errorName, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
 import type { BackupStepResponse, NodeId, Uuid } from '@kavka/protocol'
 import { LAYOUT_VERSION, newAttempt } from '@kavka/tiering'
 import { allDone, DONE, problem, updateBackup } from '../backup-context.ts'
@@ -34,8 +34,6 @@ export class PointAttempt {
   readonly #image: MetadataImage
   readonly #attempt: string
   readonly #excludedIds: ReadonlySet<Uuid>
-  /** Release 0.4.0 would restore such a point without a warning. */
-  readonly #allowsStale: boolean
 
   constructor(context: BackupContext, options: AttemptOptions) {
     this.#context = context
@@ -44,7 +42,6 @@ export class PointAttempt {
     this.#attempt = newAttempt(options.sequence, context.random).manifestAttempt
     const excluded = [...this.#image.topics.byId.values()].filter(({ name }) => isExcluded(context.config(), name))
     this.#excludedIds = new Set(excluded.map(({ id }) => id))
-    this.#allowsStale = formatLevel(this.#image) >= FormatLevel.V0_5
   }
 
   /** Can succeed with an incomplete point, and can fail after it has committed one. */
@@ -53,10 +50,6 @@ export class PointAttempt {
       all.map(({ partition, leader }) => ({ topic, partition, leader })),
     )
     const offline = partitions.flatMap(({ leader, ...one }) => (leader === null ? [{ ...one, cause: 'offline' }] : []))
-    if (offline.length > 0 && !this.#allowsStale)
-      return problem(
-        `Partition ${topicPartitionName(offline[0]!)} is offline. Run \`kavka cluster health\`, or finalize the upgrade to back up the other partitions`,
-      )
     const leaders = [...new Set(partitions.flatMap(({ leader }) => leader ?? []))]
     const created = await this.#create(leaders, offline)
     for (const brokerId of leaders) void this.#send(brokerId, { step: 'cancel' })
@@ -67,7 +60,7 @@ export class PointAttempt {
     const context = this.#context
     const { stored, sequence, holdMs, predecessor } = this.#options
     const excludedIds = this.#excludedIds
-    const prepare = { step: 'prepare', allowsStale: this.#allowsStale, excludedTopicIds: [...excludedIds] }
+    const prepare = { step: 'prepare', allowsStale: true, excludedTopicIds: [...excludedIds] }
     const prepared = await allDone(leaders.map((brokerId) => this.#send(brokerId, prepare)))
     if (!prepared.ok) return prepared
     const timeMs = Math.floor(context.calendar.wallMs())
@@ -83,7 +76,6 @@ export class PointAttempt {
     const stale = await carryForward(image, unavailable, predecessor, { sequence, timeMs })
     if (!stale.ok) return stale
     const { logs: carried, stalePartitions } = stale.value
-    // A broker of release 0.4.0 uploads excluded topics too.
     const logs = [...uploads.flatMap((upload) => upload.logs), ...carried].filter(
       ({ topicId }) => !excludedIds.has(topicId),
     )

@@ -2,8 +2,6 @@
 import { brokerConfigKeys, parseBucketUrl, success } from '@kavka/kernel'
 import {
   clusterOverrides,
-  formatLevel,
-  FormatLevel,
   grownReplicas,
   pointsOf,
   reservedSchemaIds,
@@ -35,9 +33,6 @@ type Restore = Omit<RestoreRecord, 'state'>
 export type BegunRestore = Omit<RestoreBackupResponse, 'throttleTimeMs' | 'errorCode' | 'errorMessage'>
 
 export async function beginRestore(context: BackupContext, request: RestoreBackupRequest): Work<BegunRestore> {
-  const hasLevel5 = formatLevel(context.image()) >= FormatLevel.V0_5
-  if (request.allowDataLoss && !hasLevel5)
-    return problem('--allow-data-loss needs format level 5. Finalize the upgrade first', ErrorCode.UNSUPPORTED_VERSION)
   const chosen = await chooseRestore(context, request)
   if (!chosen.ok) return chosen
   const stored = new StoredBackup(context.bucketAt(chosen.value.url), chosen.value.backupId)
@@ -58,7 +53,7 @@ export async function beginRestore(context: BackupContext, request: RestoreBacku
     )
   const replicasMax = Math.max(1, grownReplicas(context.image(), [], context.image().brokers.size, {}).length)
   const gaps = gapsAfter(context.calendar.wallMs() - restore.timeMs)
-  const topics = planTopics(point, request, { url: restore.url, replicasMax, gaps, keepsEarlierGaps: hasLevel5 })
+  const topics = planTopics(point, request, { url: restore.url, replicasMax, gaps })
   if (!topics.ok) return topics
   const config = context.config()
   const { ceiling } = reservedSchemaIds(context.image(), config.kavkaSchemaRegistryReservedIds)
@@ -79,7 +74,7 @@ export async function beginRestore(context: BackupContext, request: RestoreBacku
   )
   const created = valid.ok && !request.validateOnly ? await create(context, stored, restore, requests) : valid
   if (!created.ok) return created
-  const retentionGraceMs = hasLevel5 ? config.kavkaRestoreRetentionGraceMs : 0
+  const retentionGraceMs = config.kavkaRestoreRetentionGraceMs
   const downloadBytesPerSecond = downloadLimitOf(context, settings)
   return success({
     ...restore,

@@ -29,8 +29,6 @@ interface Target {
   /** The highest replication factor that the cluster can provide. */
   readonly replicasMax: number
   readonly gaps: Gaps
-  /** Whether the metadata can store the offset gaps that the topics already have. */
-  readonly keepsEarlierGaps: boolean
 }
 
 export function planTopics(
@@ -122,9 +120,9 @@ function planTopic(
     logs,
   }: { readonly topic: BackedUpTopic; readonly name: string; readonly logs: readonly BackedUpLog[] },
   request: RestoreBackupRequest,
-  { url, replicasMax, gaps, keepsEarlierGaps }: Target,
+  { url, replicasMax, gaps }: Target,
 ): StartRestoreRequestTopic {
-  const earlierGaps = keepsEarlierGaps ? (topic.gaps ?? []) : []
+  const earlierGaps = topic.gaps ?? []
   const partitions = logs.map(
     ({ partition, startOffset, endOffset, sizeBytes, manifestVersion, manifestAttempt, tier }) => ({
       startOffset,

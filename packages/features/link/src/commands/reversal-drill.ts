@@ -3,7 +3,6 @@
  * standby sets its records since the failover aside. Its link then checks the shared ones as after any interruption.
  */
 import { offsetsAt, OffsetTime } from '@kavka/client'
-import { FormatLevel, formatLevel } from '@kavka/controller'
 import type { LinkedTopic, MetadataImage, TopicImage } from '@kavka/controller'
 import { counted, listed } from '@kavka/operations'
 import type { LinkOrigin, LinkRecord } from '@kavka/protocol'
@@ -49,17 +48,9 @@ export function historyBeforeDrill(copy: LinkedTopic, topic: TopicImage): Shared
 }
 
 /** Returns the warning for the operator's confirmation. After a real failover, these are the only new records. */
-export async function confirmDrill(
-  { ports, request }: Command,
-  source: Source,
-  plans: readonly Plan[],
-): Promise<string[]> {
+export async function confirmDrill({ request }: Command, source: Source, plans: readonly Plan[]): Promise<string[]> {
   const drilled = plans.filter(({ isDrill }) => isDrill)
   if (drilled.length === 0) return []
-  if (formatLevel(ports.image()) < FormatLevel.V0_5)
-    throw invalid(
-      "A standby can follow again only when this cluster's upgrade is finalized. See `kavka cluster upgrade`",
-    )
   const rewinds = drilled.flatMap(({ partitions }) => partitions)
   const records = rewinds.reduce((sum, one) => sum + one.records, 0)
   const written = drilled.flatMap(({ name, partitions }) => (partitions.some((one) => one.records > 0) ? name : []))

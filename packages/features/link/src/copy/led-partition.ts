@@ -1,5 +1,5 @@
 /** A linked partition during one leader epoch of this broker: its metadata, its route to the source, and its errors. */
-import { afterLeaderTransition, changedFields } from '@kavka/controller'
+import { afterLeaderTransition, isStoredAlike } from '@kavka/controller'
 import type { CopyProof, LeaderTransition, LinkedPartition, LinkedTopic } from '@kavka/controller'
 import { assert, exponentialBackoffMs } from '@kavka/kernel'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
@@ -179,7 +179,7 @@ export class LedPartition {
     await this.#updates.send(before, transition, this.leaderEpoch)
     if (!this.isLeading) return false
     const { record } = this
-    if (Object.keys(changedFields(record, after)).length === 0) return true
+    if (isStoredAlike(record, after)) return true
     if (record.state === before.state)
       this.fail('The active controller has not confirmed the progress of the partition')
     return false

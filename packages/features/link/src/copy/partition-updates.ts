@@ -1,5 +1,4 @@
 /** Sends the updates of many partitions to the controller in one request. */
-import { afterLeaderTransition, changedFields, FormatLevel, formatLevel } from '@kavka/controller'
 import type { LeaderTransition, LinkedPartition, PartitionUpdate } from '@kavka/controller'
 import type { Uuid } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
@@ -22,11 +21,7 @@ export class PartitionUpdates {
   /** Resolves after one attempt. Only the metadata shows whether the update has taken effect. */
   send(before: LinkedPartition, transition: LeaderTransition, leaderEpoch: number): Promise<void> {
     const { topicId, partition, version } = before
-    const change =
-      formatLevel(this.#ports.image()) >= FormatLevel.V0_5
-        ? { transition }
-        : { fields: changedFields(before, afterLeaderTransition(before, transition)!) }
-    const update = { topicId, partition, version, leaderEpoch, ...change }
+    const update = { topicId, partition, version, leaderEpoch, transition }
     if (!this.#isSending) this.#ports.scheduler.soon(() => void this.#drain())
     this.#isSending = true
     return new Promise((done) => this.#queue.push({ update, done }))

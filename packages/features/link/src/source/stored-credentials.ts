@@ -1,16 +1,15 @@
 /**
  * Encrypts the credentials of a link's source in the metadata log. The link stores them once for each cluster secret,
- * so that every node can read them during a rotation. Release 0.4.0 reads only plain text.
+ * so that every node can read them during a rotation.
  */
 import { createCipheriv, createDecipheriv, hkdfSync } from 'node:crypto'
 import { clientKeys } from '@kavka/client'
-import { FormatLevel, formatLevel } from '@kavka/controller'
 import { rowsOf } from '@kavka/kernel'
 import type { LinkRecord } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 
 type Properties = Record<string, string>
-type Ports = Pick<LinkPorts, 'config' | 'image' | 'random'>
+type Ports = Pick<LinkPorts, 'config' | 'random'>
 
 /** The value is the Base64 of a salt, an AES-256-GCM tag, and the encrypted JSON of the secret properties. */
 const ENCRYPTED = 'kavka.encrypted.credentials'
@@ -43,7 +42,7 @@ export function decryptedProperties(ports: Ports, link: LinkRecord): Properties 
 /** Returns `link` itself unless this node can encrypt its credentials with other secrets than the stored ones. */
 export function withEncryptedCredentials(ports: Ports, link: LinkRecord): LinkRecord {
   const secrets = secretsOf(ports)
-  if (secrets.length === 0 || formatLevel(ports.image()) < FormatLevel.V0_5) return link
+  if (secrets.length === 0) return link
   if (ciphertextsOf(link).length === secrets.length && secrets.every((one) => decrypt(link, one) !== null)) return link
   const all = Object.entries(decryptedProperties(ports, link) ?? {})
   const credentials = Object.fromEntries(all.filter(([name]) => SECRET_NAMES.has(name)))

@@ -1,7 +1,7 @@
 /**
  * Copies the SCRAM users of a Kavka source, as a part of the ACLs. It names the users that it cannot copy.
  */
-import { exportedUser, fingerprintOf, FormatLevel, formatLevel } from '@kavka/controller'
+import { exportedUser, fingerprintOf } from '@kavka/controller'
 import type { ExportedUser } from '@kavka/controller'
 import { failure } from '@kavka/kernel'
 import { linkFinding } from '@kavka/protocol'
@@ -38,7 +38,6 @@ export class UserSync {
   /** The error says why the link cannot copy the users. */
   async readSource(source: Source): ReturnType<ExportedUsers['read']> {
     if (!this.#link.copiesAcls) return failure('the link has --no-acls')
-    if (formatLevel(this.#ports.image()) < FormatLevel.V0_5) return failure("this cluster's upgrade is not finalized")
     return this.#exported.read(source)
   }
 

@@ -58,9 +58,9 @@ const describeLinks = (load: LoadLinks): ExtensionHandler<'DescribeLinks'> => ({
 
 const linkProgress = (load: LoadLinks): ExtensionHandler<'LinkProgress'> => ({
   apiKey: ApiKey.LinkProgress,
-  versions: [0, 1],
-  async handle({ linkId }, { apiVersion }) {
-    return { kind: 'response', body: progressResponse((await load()).progress(linkId), apiVersion) }
+  versions: [1, 1],
+  async handle({ linkId }) {
+    return { kind: 'response', body: progressResponse((await load()).progress(linkId)) }
   },
 })
 

@@ -65,7 +65,7 @@ const SYNC: Required<LinkSync> = {
   verification: [{ topic: 'orders', verifiedOffsets: 3, pendingOffsets: null, problem: null }],
 }
 
-test.each([0, 1])('version %d carries the whole progress', (version) => {
+test('the response carries the whole progress', () => {
   const progress: Required<LinkProgress> = {
     partitions: [UNFETCHED, FETCHED],
     bytesPerSecond: 0.5,
@@ -74,6 +74,6 @@ test.each([0, 1])('version %d carries the whole progress', (version) => {
     sync: SYNC,
   }
   const writer = new Writer()
-  linkProgressResponseCodec.encode(writer, progressResponse(progress, version), version)
-  expect(progressIn(linkProgressResponseCodec.decode(new Reader(writer.toBuffer()), version))).toEqual(progress)
+  linkProgressResponseCodec.encode(writer, progressResponse(progress), 1)
+  expect(progressIn(linkProgressResponseCodec.decode(new Reader(writer.toBuffer()), 1))).toEqual(progress)
 })

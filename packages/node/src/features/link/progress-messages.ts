@@ -12,17 +12,14 @@ import type {
 
 const UNKNOWN = -1
 
-/** Release 0.4.0 knows only version 0. */
-export function progressResponse(progress: LinkProgress, version: number): Encodable<LinkProgressResponse> {
-  if (version === 0) return { legacyJson: Buffer.from(JSON.stringify(progress)) }
+export function progressResponse(progress: LinkProgress): Encodable<LinkProgressResponse> {
   const { partitions, sync } = progress
   return { ...progress, partitions: partitions.map(partitionMessage), sync: sync && syncMessage(sync) }
 }
 
 export function progressIn(response: LinkProgressResponse): LinkProgress | null {
   if (response.errorCode !== ErrorCode.NONE) return null
-  const { legacyJson, partitions, bytesPerSecond, copiedBytes, compactionGaps, sync } = response
-  if (legacyJson !== null) return JSON.parse(legacyJson.toString()) as LinkProgress
+  const { partitions, bytesPerSecond, copiedBytes, compactionGaps, sync } = response
   return {
     partitions: partitions.map(partitionIn),
     bytesPerSecond,

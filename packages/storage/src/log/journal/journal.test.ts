@@ -86,11 +86,8 @@ describe('syncs', () => {
     expect(fixture.values(fixture.logOf(0))).toEqual([...START, 'kept'])
   })
 
-  test.each([
-    ['before the upgrade is finalized', { journal: { isEnabled: () => false } }],
-    ['on a nearly full disk', { capacityBytes: 100_000 }],
-  ])('there is no journal %s', async (_, options) => {
-    const fixture = await JournalFixture.start(options)
+  test('there is no journal on a nearly full disk', async () => {
+    const fixture = await JournalFixture.start({ capacityBytes: 100_000 })
     await fixture.writeAll('direct')
     expect(fixture.fs.list(LOG_DIR).filter((name) => /journal|replay/.test(name))).toEqual([])
   })

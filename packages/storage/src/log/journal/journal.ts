@@ -29,8 +29,6 @@ export interface SlowDiskLimits {
 }
 
 export interface JournalOptions extends JournalSize {
-  /** False while the cluster can still be rolled back to a release that would not replay the journal. */
-  readonly isEnabled: () => boolean
   /** A larger write costs less with a sync of its own than with a second copy. */
   readonly writeBytesMax: number
   readonly slowDisk: SlowDiskLimits
@@ -246,7 +244,6 @@ export class Journal implements WriterJournal, SyncedLog {
 
   /** Makes the checks that hold for all entries of a frame. Returns false if the journal cannot take one. */
   #prepareFrame(): boolean {
-    if (!this.#options.isEnabled()) return false
     this.#space.growIfShort()
     return this.#space.files.count > 0
   }
