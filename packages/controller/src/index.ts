@@ -94,6 +94,7 @@ export { admitted, onCluster, sorted, topicOf } from './metadata/access/api-acce
 export type { Admission } from './metadata/access/api-access.ts'
 export { isKnownFilter } from './metadata/acls/acl-filter.ts'
 export { hasEntry } from './metadata/acls/same-entry.ts'
+export { hasOpenSslKeyword, isOpenSslSubject, isPartOfOpenSslSubject } from './metadata/acls/openssl-spelling.ts'
 export { describeAcls } from './metadata/acls/describe-acls.ts'
 export {
   aclOperations,

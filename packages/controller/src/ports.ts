@@ -13,8 +13,6 @@ export interface ControllerRequest {
   readonly body: unknown
   /** The original client's principal. Authorization uses it, not the principal of the forwarding broker. */
   readonly principal: string
-  /** See `Requester`. */
-  readonly legacyPrincipal?: string
   readonly clientId: string
   readonly clientHost: string
   readonly listener: string

@@ -7,7 +7,7 @@ import type { Scheduler } from '@kavka/kernel'
 import type { ControllerChannel, ControllerRequest } from '@kavka/controller'
 import { ErrorCode } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
-import { principalNamesOf } from '@kavka/network'
+import { principalText } from '@kavka/network'
 import type { RequestContext } from '@kavka/network'
 import type { ControllerGateway, GatewayResult, GatewayRequest } from './controller-gateway.ts'
 
@@ -78,7 +78,7 @@ export function controllerRequest(request: GatewayRequest, context: RequestConte
     apiKey: request.apiKey,
     apiVersion: request.apiVersion,
     body: request.body,
-    ...principalNamesOf(context.principal),
+    principal: principalText(context.principal),
     clientId: context.clientId,
     clientHost: context.clientHost,
     listener: context.listener,

@@ -15,14 +15,14 @@ export interface Delegation {
 const PROTOCOLS: readonly SecurityProtocol[] = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL']
 
 export function delegationRequest({ principal, ...origin }: Delegation): DelegateConnectionRequest {
-  return { ...origin, userName: principal.name, legacyUserName: principal.legacyName ?? '' }
+  return { ...origin, userName: principal.name, legacyUserName: '' }
 }
 
 /** Returns null if the request is malformed. The principal is always a user, never a node. */
 export function delegationIn(request: DelegateConnectionRequest): Delegation | null {
-  const { userName: name, legacyUserName: legacyName, host, listener } = request
+  const { userName: name, host, listener } = request
   const securityProtocol = PROTOCOLS.find((known) => known === request.securityProtocol)
   if (securityProtocol === undefined) return null
-  const principal: Principal = { type: 'User', name, ...(legacyName === '' ? {} : { legacyName }) }
+  const principal: Principal = { type: 'User', name }
   return { principal, host, listener, securityProtocol }
 }

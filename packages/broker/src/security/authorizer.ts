@@ -8,7 +8,7 @@ import type {
   Permissions,
   StandardAuthorizer,
 } from '@kavka/controller'
-import { principalNamesOf } from '@kavka/network'
+import { principalText } from '@kavka/network'
 import type { RequestContext } from '@kavka/network'
 
 export type { AclOperation, AclResource, AclResourceType } from '@kavka/controller'
@@ -58,16 +58,12 @@ export function aclAuthorizer(
   }
 
   function permissionsFor(context: RequestContext, acls: MetadataImage['acls']): Permissions {
-    const asker = { ...principalNamesOf(context.principal), host: context.clientHost }
+    const asker = { principal: principalText(context.principal), host: context.clientHost }
     return permissionsOf(authorizer, acls, asker, (operation, resource) => audit.denied(context, operation, resource))
   }
 }
 
 export function auditedRequest(context: RequestContext): Parameters<AuditTrail['changed']>[0] {
   const { apiKey, clientId, clientHost } = context
-  return { apiKey, clientId, clientHost, principal: principalText(context) }
-}
-
-function principalText({ principal: { type, name } }: RequestContext): string {
-  return `${type}:${name}`
+  return { apiKey, clientId, clientHost, principal: principalText(context.principal) }
 }

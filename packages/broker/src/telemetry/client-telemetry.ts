@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto'
 import type { MetadataChanges, MetadataImage, MetadataPublisher } from '@kavka/controller'
 import type { BrokerConfig, Clock, Logger, Random } from '@kavka/kernel'
-import { principalNamesOf } from '@kavka/network'
+import { principalText } from '@kavka/network'
 import type { RequestContext } from '@kavka/network'
 import { decompress, ErrorCode, uuidFromBytes, ZERO_UUID } from '@kavka/protocol'
 import type { Encodable, GetTelemetrySubscriptionsResponse, PushTelemetryRequest, Uuid } from '@kavka/protocol'
@@ -94,7 +94,7 @@ export class ClientTelemetry implements MetadataPublisher {
     const { clientInstanceId, subscriptionId, terminating } = request
     if (clientInstanceId === ZERO_UUID) return ErrorCode.INVALID_REQUEST
     this.#expire()
-    const { principal } = principalNamesOf(context.principal)
+    const principal = principalText(context.principal)
     const key = `${clientInstanceId} ${principal}`
     const known = this.#clients.get(key)
     const wanted = this.#wantedOf(clientInstanceId, context)

@@ -238,7 +238,7 @@ function decideDeleteTopicsNow(
 /** For delegation token requests. Every user may create its own tokens. */
 function ofTokens(decide: (context: TokenContext, body: never) => Decision<unknown>): ControllerApi {
   return (context, request, services) => {
-    const { body, apiVersion, principal, legacyPrincipal } = request
+    const { body, apiVersion, principal } = request
     const { authorizer, scheduler, tokenKeys: keys } = services
     const mayCreateFor = (owner: string): boolean => {
       // Without an authorizer, creating tokens for other users is denied, because it would allow impersonation.
@@ -251,7 +251,6 @@ function ofTokens(decide: (context: TokenContext, body: never) => Decision<unkno
       {
         ...context,
         principal,
-        legacyPrincipal,
         apiVersion,
         nowMs: scheduler.wallMs(),
         expiryTimeMs: expiryTimeMs(scheduler),
@@ -285,8 +284,8 @@ function auditedPermissions(
   request: IncomingRequest,
   { audit }: RequestServices,
 ): Permissions {
-  const { principal, legacyPrincipal, clientHost: host } = request
-  return permissionsOf(authorizer, image.acls, { principal, legacyPrincipal, host }, (operation, resource) =>
+  const { principal, clientHost: host } = request
+  return permissionsOf(authorizer, image.acls, { principal, host }, (operation, resource) =>
     audit.denied(request, operation, resource),
   )
 }

@@ -45,7 +45,7 @@ export interface SubjectVersion {
 }
 
 export interface RegistryCaller {
-  readonly principal: { readonly name: string; readonly legacyName?: string }
+  readonly principal: { readonly name: string }
   /** The client's IP address. */
   readonly host: string
 }

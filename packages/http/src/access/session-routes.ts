@@ -1,6 +1,6 @@
 /** The routes of the login page, which need no authentication. */
 import type { Scheduler } from '@kavka/kernel'
-import { principalNamesOf } from '@kavka/network'
+import { principalText } from '@kavka/network'
 import type { HttpAnswer, HttpRequest } from '@kavka/network'
 import * as z from 'zod'
 import { HttpError } from '../http-error.ts'
@@ -38,7 +38,7 @@ export function sessionRoutes(readOnly: boolean, scheduler: Scheduler): readonly
   const shared = { kind: 'json', path: '/session', isPublic: true, writes: false, response: sessionInfoSchema } as const
   const describe = ({ methods }: Authentication, caller: Caller | null, cookie?: string): HttpAnswer => {
     const info: SessionInfo = {
-      principal: caller === null ? null : principalNamesOf(caller.principal).principal,
+      principal: caller === null ? null : principalText(caller.principal),
       method: caller?.method ?? null,
       methods,
       csrfToken: caller?.csrfToken ?? null,

@@ -105,7 +105,7 @@ export class PrincipalClients {
 
   #share(client: HttpClient, signal: AbortSignal): KafkaClient {
     signal.throwIfAborted()
-    const key = JSON.stringify([client.principal.name, client.principal.legacyName, client.host])
+    const key = JSON.stringify([client.principal.name, client.host])
     if (!this.#shared.has(key) && this.#shared.size >= IDLE_CLIENTS_MAX) this.#expire(0)
     const shared = this.#shared.get(key) ?? {
       client: new KafkaClient(this.#properties({}), this.#clientDeps(client, 'shared')),

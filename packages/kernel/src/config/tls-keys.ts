@@ -87,7 +87,7 @@ export const tlsListenerKeys = {
   kavkaSslLegacyPrincipalNames: boolean('kavka.ssl.legacy.principal.names', {
     default: true,
     importance: 'LOW',
-    doc: "Whether ACLs, super.users and mapping rules also match the legacy (OpenSSL) spelling of a certificate's subject, besides Java's.",
+    doc: "Whether a node refuses to start if super.users, mapping rules or, at its first start, ACLs spell a certificate's subject as OpenSSL does. Only Java's spelling matches.",
   }),
   sslEngineFactoryClass: className('ssl.engine.factory.class', { scope: 'per-broker', importance: 'LOW', doc: STOCK }),
   principalBuilderClass: className('principal.builder.class', {

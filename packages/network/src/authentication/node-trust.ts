@@ -20,7 +20,7 @@ import {
 } from '@kavka/security'
 import type { NodeId } from '@kavka/protocol'
 import type { NodeAddress, NodeSecurity } from '@kavka/transport'
-import { principalNamesOf } from '../identity/principal.ts'
+import { principalText } from '../identity/principal.ts'
 import type { Principal } from '../identity/principal.ts'
 import type { Session } from './session.ts'
 import { clusterSecretsOf, saltKeyOf } from './cluster-secret.ts'
@@ -147,8 +147,8 @@ export class NodeTrust {
     if (proof === 'nothing') return null
     if (proof !== 'certificate')
       return 'a node connected without authenticating: set the same kavka.cluster.secret on all nodes'
-    const { principal, legacyPrincipal } = principalNamesOf(session.principal)
-    const isSuperUser = this.#options.superUsers.some((user) => user === principal || user === legacyPrincipal)
+    const principal = principalText(session.principal)
+    const isSuperUser = this.#options.superUsers.includes(principal)
     if (isSuperUser || this.#acceptsAnyCertificate(listener.name)) return null
     if (this.#deps.hasClusterAction?.(session.principal, address) === true) return null
     return `${principal} is not authorized to act as a node: add it to super.users, or set the same kavka.cluster.secret on all nodes`

@@ -2,12 +2,11 @@
 import type { X509Certificate } from 'node:crypto'
 import { failure, listenerKeyName, success } from '@kavka/kernel'
 import type { BrokerConfig, FileSystem, ListenerLayout, Logger, Result, Scheduler } from '@kavka/kernel'
-import { contextOptionsOf, expiryMsOf, loadTlsMaterial, nodeIdOf } from '@kavka/security'
+import { contextOptionsOf, expiryMsOf, loadTlsMaterial, nodeIdOf, subjectOf } from '@kavka/security'
 import { ANONYMOUS } from '../identity/principal.ts'
 import type { Principal } from '../identity/principal.ts'
 import { Session } from './session.ts'
 import type { Net, TlsOptions, TlsTermination } from '../sockets/net.ts'
-import { CertificatePrincipals } from './certificate-principals.ts'
 import type { EndpointSecurity } from './endpoint-security.ts'
 import { AuthThrottle } from './brute-force/auth-throttle.ts'
 import type { FailedAttempts } from './brute-force/failed-attempts-core.ts'
@@ -47,7 +46,6 @@ interface Credentials {
   /** Null without TLS. */
   readonly tls: (TlsOptions & { readonly expiresMs: number; readonly requiresCertificate: boolean }) | null
   readonly rules: PrincipalRules
-  readonly hasLegacyNames: boolean
   /** Null without SASL. */
   readonly mechanisms: ReadonlyMap<string, Mechanism> | null
 }
@@ -56,13 +54,11 @@ export class SecuredEndpoint implements EndpointSecurity {
   readonly layout: EndpointLayout
   readonly tls: TlsTermination | null
   readonly #deps: SecuredEndpointDeps
-  readonly #principals: CertificatePrincipals
   #credentials: Credentials
 
   private constructor(layout: EndpointLayout, credentials: Credentials, deps: SecuredEndpointDeps) {
     this.layout = layout
     this.#deps = deps
-    this.#principals = new CertificatePrincipals(deps.logger)
     this.#credentials = credentials
     this.tls = credentials.tls === null ? null : deps.net.terminateTls!(credentials.tls)
   }
@@ -100,15 +96,20 @@ export class SecuredEndpoint implements EndpointSecurity {
   }
 
   userOf(certificate: X509Certificate): Principal | null {
-    const { rules, hasLegacyNames } = this.#credentials
-    return nodeIdOf(certificate) === null ? this.#principals.of(certificate, { rules, hasLegacyNames }) : null
+    return nodeIdOf(certificate) === null ? this.#mapped(certificate) : null
+  }
+
+  /** Null if no mapping rule matches. */
+  #mapped(certificate: X509Certificate): Principal | null {
+    const name = this.#credentials.rules(subjectOf(certificate))
+    return name === null ? null : { type: 'User', name }
   }
 
   admit(certificate: X509Certificate | null, address: string, events: LoginEvents): Session | null {
-    const { mechanisms, rules, hasLegacyNames } = this.#credentials
+    const { mechanisms } = this.#credentials
     const nodeId = certificate === null ? null : nodeIdOf(certificate)
     if (nodeId !== null) return new Session({ type: 'Node', name: String(nodeId) }, null, nodeId)
-    const named = certificate === null ? ANONYMOUS : this.#principals.of(certificate, { rules, hasLegacyNames })
+    const named = certificate === null ? ANONYMOUS : this.#mapped(certificate)
     // With SASL, the certificate need not map to a principal.
     if (mechanisms !== null) return new Session(named ?? ANONYMOUS, this.#loginFrom(address, events))
     return named === null ? null : new Session(named, null)
@@ -170,7 +171,6 @@ async function readCredentials(
   return success({
     tls: tls.value,
     rules: rules.value,
-    hasLegacyNames: config.kavkaSslLegacyPrincipalNames,
     mechanisms: mechanisms.value,
   })
 }

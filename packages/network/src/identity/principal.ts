@@ -6,20 +6,11 @@ export interface Principal {
    */
   readonly type: 'User' | 'Node'
   readonly name: string
-  /**
-   * The name that results from the legacy format of a certificate's subject. It is set only if it differs from the
-   * regular name. ACLs and `super.users` apply to both names.
-   */
-  readonly legacyName?: string
 }
 
 /** Formats the principal for the authorizer and the controller, as in `User:alice`. */
-export function principalNamesOf({ type, name, legacyName }: Principal): {
-  readonly principal: string
-  readonly legacyPrincipal?: string
-} {
-  const principal = `${type}:${name}`
-  return legacyName === undefined ? { principal } : { principal, legacyPrincipal: `${type}:${legacyName}` }
+export function principalText({ type, name }: Principal): string {
+  return `${type}:${name}`
 }
 
 export const NODE_ITSELF: Principal = { type: 'Node', name: 'kavka' }

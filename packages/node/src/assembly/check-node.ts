@@ -11,6 +11,7 @@ import { unmountedMetadataError } from './node-disks.ts'
 import type { DiskWorld } from './node-disks.ts'
 import type { NodeSettings } from './node-settings.ts'
 import type { NodeDependencies } from './node-parts.ts'
+import { spellingErrors } from './principal-spelling.ts'
 import { secureNode } from './secure-node.ts'
 import { readQuorumFile, unreachableControllerError, votersOf } from './voters.ts'
 
@@ -28,6 +29,7 @@ export function settingsErrors(
       kafkaDataError(new Set([...layout.dataDirectories, layout.metadataDirectory]), fs) ??
       misplacedMetadataError(layout, fs) ??
       secondLogError(layout, fs),
+    ...spellingErrors(settings),
     ...httpApiErrors(settings, dynamicConfig),
   ].filter((error) => error !== null)
 }

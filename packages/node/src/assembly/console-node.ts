@@ -4,7 +4,7 @@ import { CLUSTER } from '@kavka/broker'
 import type { ConsoleNode, Supervisor } from '@kavka/console'
 import { authorizerOf, minInsyncReplicas, permissionsOf } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
-import { principalNamesOf } from '@kavka/network'
+import { principalText } from '@kavka/network'
 import { isInternalTopic } from '@kavka/protocol'
 import type { BrokerSide } from './broker-side.ts'
 import type { MetadataSide } from './metadata-side.ts'
@@ -44,7 +44,7 @@ export function consoleNodeOf({ config, clusterId }: NodeSettings, deps: Console
     minIsr: (topic) => minInsyncReplicas(image(), { config: deps.dynamicConfig.current }, topic),
     accessOf: ({ principal, clientHost: host }) => {
       const permissions =
-        authorizer && permissionsOf(authorizer, image().acls, { ...principalNamesOf(principal), host })
+        authorizer && permissionsOf(authorizer, image().acls, { principal: principalText(principal), host })
       const topics = new Map<string, boolean>()
       return {
         mayDescribeTopic: (name) =>

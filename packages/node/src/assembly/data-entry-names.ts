@@ -7,7 +7,7 @@ const NAMES = [
   /([a-z-]+-offsets?|topic-id|replay|scrub|stray)-checkpoint/,
   /\.?(space|metadata)-reserve(\.\d+)?/,
   /meta\.properties(\.backup)?|dynamic-quorum\.properties|first-users\.json|known-log-dirs|skip-unreadable-journal/,
-  /advertised-host\.properties/,
+  /advertised-host\.properties|acl-principals-checked/,
   /jwks-[0-9a-f]{64}\.json/,
   /\.(lock|process-lock|kafka_cleanshutdown|recovering-after-reboot|pending-rename-\d+)/,
 ]

@@ -43,6 +43,7 @@ import { readFirstUsers } from './first-users.ts'
 import { metadataCounter } from './metadata-counter.ts'
 import { holdsMetadata, METADATA_FOLDER, missingMetadataError, noteSecondLog } from './metadata-directory.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
+import { aclSpellingCheck } from './principal-spelling.ts'
 import { voterAddressesOf } from './voter-addresses.ts'
 import { VoterContacts } from './voter-contacts.ts'
 import { initialRecordOf, noteJoined, ownEndpointsOf } from './voters.ts'
@@ -106,6 +107,7 @@ export async function createMetadataSide(
   deps.heapBudget.track('metadata', metadataCounter(loader, idOf(settings)))
   const imageChanges = new Signal()
   loader.addPublisher({ publish: () => imageChanges.notify() })
+  loader.addPublisher({ publish: aclSpellingCheck(settings, deps) })
   const roleChanges = new Signal()
   const stateMachine = withRoleListener(loader, ({ leaderId, epoch }) => {
     remote.setLeader(leaderId, epoch)

@@ -15,7 +15,7 @@ export interface NodeSettings {
   readonly clusterId: string
   /** Options without a configuration key, for simulations. */
   readonly quorum?: Pick<Partial<RaftOptions>, 'logRetainedBytes'>
-  readonly journal?: Partial<Omit<LogManagerOptions['journal'], 'isEnabled'>>
+  readonly journal?: Partial<LogManagerOptions['journal']>
   readonly overwritesReleasedMemory?: LogManagerOptions['overwritesReleasedMemory']
 }
 

@@ -17,7 +17,7 @@ import {
 } from '@kavka/controller'
 import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
-import { principalNamesOf } from '@kavka/network'
+import { principalText } from '@kavka/network'
 import { ApiKey, ErrorCode, errorName, GROUP_METADATA_TOPIC } from '@kavka/protocol'
 import type { ReserveSchemaIdsResponse, Uuid } from '@kavka/protocol'
 import type { CommittedRecords, LeaderReplica, RegistryNode, SchemasTopic } from '@kavka/schema-registry'
@@ -69,7 +69,7 @@ export function registryNodeOf({ config, layout }: NodeSettings, deps: ServiceDe
       ),
     ],
     permissionsOf: ({ principal, host }) => {
-      const requester = { ...principalNamesOf({ ...principal, type: 'User' }), host }
+      const requester = { principal: principalText({ ...principal, type: 'User' }), host }
       return {
         may: (operation, topics) => {
           const resources = topics.map((topic) => ({ type: 'Topic', name: topic }) as const)

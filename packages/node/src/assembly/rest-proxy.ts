@@ -3,7 +3,7 @@ import { contextOfNode } from '@kavka/broker'
 import { authorizerOf, permissionsOf, placeableHostCount, resourceKey } from '@kavka/controller'
 import { schemaRulesOf } from '@kavka/kernel'
 import type { BrokerConfig } from '@kavka/kernel'
-import { principalNamesOf } from '@kavka/network'
+import { principalText } from '@kavka/network'
 import { ApiKey, ConfigResourceType, ErrorCode, errorName } from '@kavka/protocol'
 import type { CreateTopicsResponse } from '@kavka/protocol'
 import type { ProxyNode } from '@kavka/rest-proxy'
@@ -74,11 +74,11 @@ function permissionCheck({ config }: NodeSettings, { metadata, audit }: ServiceD
   const authorizer = authorizerOf(config)
   return ({ principal, host }, operation, type, name) => {
     if (authorizer === null) return true
-    const names = principalNamesOf(principal)
-    const permissions = permissionsOf(authorizer, metadata.loader.publishedImage.acls, { ...names, host })
+    const text = principalText(principal)
+    const permissions = permissionsOf(authorizer, metadata.loader.publishedImage.acls, { principal: text, host })
     if (permissions.may(operation, { type, name })) return true
     const apiKey = operation === 'Write' ? ApiKey.Produce : ApiKey.Fetch
-    const request = { apiKey, clientId: 'kavka-rest-proxy', clientHost: host, principal: names.principal }
+    const request = { apiKey, clientId: 'kavka-rest-proxy', clientHost: host, principal: text }
     audit.denied(request, operation, { type, name })
     audit.answered(request, () => request, [ErrorCode.TOPIC_AUTHORIZATION_FAILED])
     return false

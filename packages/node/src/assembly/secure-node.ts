@@ -5,7 +5,7 @@ import { authorizerOf, CLUSTER_RESOURCE, SCRAM_SHA_256, SCRAM_SHA_512, tokenKeys
 import type { VoterDirectory } from '@kavka/controller'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
 import type { NodeAddress } from '@kavka/transport'
-import { HTTP_ENDPOINT, NodeSecurity, NodeTrust, FailedAttempts, principalNamesOf, StoredKeys } from '@kavka/network'
+import { HTTP_ENDPOINT, NodeSecurity, NodeTrust, FailedAttempts, principalText, StoredKeys } from '@kavka/network'
 import type { NodeTrustDeps, StaticCredentialsDeps, TokenLogins } from '@kavka/network'
 import type { DynamicConfig } from '@kavka/broker'
 import type { World } from '../world/world.ts'
@@ -63,7 +63,7 @@ function clusterActionCheckOf(
   return (principal, host) =>
     authorizer.allows(
       dynamicConfig.image.acls,
-      { ...principalNamesOf(principal), host },
+      { principal: principalText(principal), host },
       'ClusterAction',
       CLUSTER_RESOURCE,
     )

@@ -58,7 +58,9 @@ export class TestNodes {
     await Promise.all((only ?? Array.from({ length: count }, (_, index) => index + 1)).map((id) => this.start(id)))
   }
 
-  async start(nodeId: number): Promise<TestNode> {
+  /** All nodes that start from now on have the `overrides` too. */
+  async start(nodeId: number, overrides: Readonly<Record<string, string>> = {}): Promise<TestNode> {
+    for (const [key, value] of Object.entries(overrides)) this.#overrides.set(key, value)
     const dependencies = { ...nodeDependencies(this.logger), extraRoutes: this.extraRoutes }
     const started = await startNode(this.settings(nodeId), dependencies)
     if (!started.ok) throw new Error(started.error)
@@ -78,8 +80,7 @@ export class TestNodes {
   /** Restarts a node. All nodes that start from now on have these settings too. */
   async restartWith(nodeId: number, overrides: Readonly<Record<string, string>>): Promise<void> {
     await this.stop(nodeId)
-    for (const [key, value] of Object.entries(overrides)) this.#overrides.set(key, value)
-    await this.start(nodeId)
+    await this.start(nodeId, overrides)
   }
 
   metricsText(nodeId: number): Promise<string> {

@@ -56,25 +56,3 @@ function escaped(text: string): string {
   const [first, last] = [characters.findIndex(isVisible), characters.findLastIndex(isVisible)]
   return characters.map((character, at) => (at < first || at > last ? `\\${character}` : character)).join('')
 }
-
-const LEGACY_NUMBERED: Readonly<Record<string, { readonly oid: string; readonly tag: number }>> = {
-  emailAddress: { oid: '1.2.840.113549.1.9.1', tag: StringTag.ia5 },
-  serialNumber: { oid: '2.5.4.5', tag: StringTag.printable },
-}
-
-/**
- * The legacy format of the subject, derived from OpenSSL's format. Stored ACLs and existing settings may use this
- * format, so it must not change.
- */
-export function legacySubjectOf(certificate: Pick<X509Certificate, 'subject'>): string {
-  const parts = (certificate.subject ?? '').split('\n').filter((part) => part !== '')
-  return parts.toReversed().map(legacyPart).join(',')
-}
-
-function legacyPart(part: string): string {
-  const at = part.indexOf('=')
-  const numbered = LEGACY_NUMBERED[part.slice(0, at)]
-  const value = Buffer.from(part.slice(at + 1))
-  if (numbered === undefined || value.length > 127) return part
-  return `${numbered.oid}=#${Buffer.concat([Buffer.from([numbered.tag, value.length]), value]).toString('hex')}`
-}

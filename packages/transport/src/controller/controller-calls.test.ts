@@ -69,12 +69,8 @@ test('a reply without a result and a payload with trailing bytes are rejected', 
   expect(() => decodeControllerRequest(long)).toThrow('1 bytes left over')
 })
 
-test('a controller that knows only one principal receives the legacy name', () => {
-  const named = { ...request, legacyPrincipal: 'User:legacy' }
-  const bytes = encodeControllerRequest(named)
-  expect(requestType.toObject(requestType.decode(bytes))).toMatchObject({
-    principal: 'User:legacy',
-    canonicalPrincipal: 'User:a',
-  })
-  expect(decodeControllerRequest(bytes)).toEqual(named)
+test("of the two principals that release 0.7.0 sends, the one in Java's spelling applies", () => {
+  const wire = requestType.toObject(requestType.decode(encodeControllerRequest(request)))
+  const both = requestType.fromObject({ ...wire, principal: 'User:legacy', canonicalPrincipal: 'User:a' })
+  expect(decodeControllerRequest(requestType.encode(both).finish())).toEqual(request)
 })

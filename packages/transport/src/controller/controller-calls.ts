@@ -35,7 +35,6 @@ export function encodeControllerRequest(request: ControllerRequest): Buffer {
     apiVersion,
     body,
     principal,
-    legacyPrincipal,
     clientId,
     clientHost,
     listener,
@@ -44,15 +43,12 @@ export function encodeControllerRequest(request: ControllerRequest): Buffer {
   } = request
   const payload = encodeRequestBody(apiKey, apiVersion, body)
   const meaning = { topicIds: topicIds.map(uuidToBytes), leaderEpoch }
-  const names = {
-    principal: legacyPrincipal ?? principal,
-    canonicalPrincipal: legacyPrincipal === undefined ? '' : principal,
-  }
   return encodeProto(encodeWireRequest, {
     apiKey,
     apiVersion,
     payload,
-    ...names,
+    principal,
+    canonicalPrincipal: '',
     clientId,
     clientHost,
     listener,
@@ -83,7 +79,7 @@ export function decodeControllerRequest(bytes: Uint8Array): ControllerRequest {
     clientId,
     clientHost,
     listener,
-    ...(canonicalPrincipal === '' ? { principal } : { principal: canonicalPrincipal, legacyPrincipal: principal }),
+    principal: canonicalPrincipal === '' ? principal : canonicalPrincipal,
     ...(topicIds.length === 0 ? {} : { topicIds: topicIds.map(uuid) }),
     ...(leaderEpoch === null ? {} : { leaderEpoch: leaderEpoch as LeaderEpoch }),
   }

@@ -44,8 +44,8 @@ export function topicRulesOf(
   return first.done ? NOBODY : [[first.value], rules].values().flatMap((part) => part)
 }
 
-export function rulesAllow(rules: readonly TopicRule[], { principal, legacyPrincipal, host }: Requester): boolean {
-  const own = rules.filter((rule) => [principal, legacyPrincipal, WILDCARD_PRINCIPAL].includes(rule.principal))
+export function rulesAllow(rules: readonly TopicRule[], { principal, host }: Requester): boolean {
+  const own = rules.filter((rule) => [principal, WILDCARD_PRINCIPAL].includes(rule.principal))
   const prefixLengths = own.flatMap((rule) =>
     isAddressRange(rule.host) ? (networkOf(rule.host)?.prefixLength ?? []) : [],
   )

@@ -161,21 +161,6 @@ function randomEntry(random: Random, id: number): AccessControlEntry {
   )
 }
 
-test.each([
-  [['allow User:legacy@* Write Topic orders'], true, false],
-  [['allow User:alice@* Write Topic orders', 'deny User:legacy@* Write Topic orders'], false, true],
-  [['allow User:legacy@* Write Topic orders', 'deny User:alice@* Write Topic orders'], false, false],
-])('ACLs for the legacy name of a principal also apply: %j', (lines, withLegacyName, without) => {
-  const acls = written(...lines)
-  for (const [requester, expected] of [
-    [{ ...alice, legacyPrincipal: 'User:legacy' }, withLegacyName],
-    [alice, without],
-  ] as const) {
-    expect(closed.allows(acls, requester, 'Write', { type: 'Topic', name: 'orders' })).toBe(expected)
-    expect(closed.allowsAny(acls, requester, 'Write', 'Topic')).toBe(expected)
-  }
-})
-
 test.each<[string, (index: number) => string, string]>([
   ['IPv4 addresses', (index) => `10.1.${index >> 8}.${index & 255}`, '10.1.0.7'],
   ['IPv6 addresses', (index) => `2001:db8:0:0:0:0:0:${index.toString(16)}`, '2001:db8::7'],

@@ -26,8 +26,6 @@ export interface StandardAuthorizerOptions {
 /** The client to authorize. */
 export interface Requester {
   readonly principal: string
-  /** An alternative principal, from the legacy format of the certificate subject. ACLs for either principal apply. */
-  readonly legacyPrincipal?: string | undefined
   readonly host: string
 }
 
@@ -54,11 +52,11 @@ export class StandardAuthorizer {
   }
 
   allows(acls: Acls, requester: Requester, operation: AclOperation, resource: AclResource): boolean {
-    const { principal, legacyPrincipal = '', host } = requester
-    if (this.#options.superUsers.has(principal) || this.#options.superUsers.has(legacyPrincipal)) return true
+    const { principal, host } = requester
+    if (this.#options.superUsers.has(principal)) return true
     if (this.#cachedFor !== acls || this.#answers.size >= CACHED_RESULTS_MAX) this.#answers.clear()
     this.#cachedFor = acls
-    const question = `${operation} ${resource.type} ${host} ${principal.length} ${legacyPrincipal.length} ${principal}${legacyPrincipal}${resource.name}`
+    const question = `${operation} ${resource.type} ${host} ${principal.length} ${principal}${resource.name}`
     const known = this.#answers.get(question)
     if (known !== undefined) return known
     const answer = this.#decide(this.#keysOf(acls, requester), operation, patternsFor(acls, resource))
@@ -73,8 +71,7 @@ export class StandardAuthorizer {
     operation: AclOperation,
     resources: readonly AclResource[],
   ): boolean {
-    const { principal, legacyPrincipal = '' } = requester
-    if (this.#options.superUsers.has(principal) || this.#options.superUsers.has(legacyPrincipal)) return true
+    if (this.#options.superUsers.has(requester.principal)) return true
     return this.#decide(
       this.#keysOf(acls, requester),
       operation,
@@ -83,11 +80,11 @@ export class StandardAuthorizer {
   }
 
   #keysOf(acls: Acls, requester: Requester): readonly string[] {
-    const { principal, legacyPrincipal, host } = requester
+    const { principal, host } = requester
     const last = this.#lastClient
     const isSame = last?.acls === acls && last.requester.host === host && last.requester.principal === principal
-    if (isSame && last.requester.legacyPrincipal === legacyPrincipal) return last.keys
-    this.#lastClient = { acls, requester: { principal, legacyPrincipal, host }, keys: clientKeysOf(acls, requester) }
+    if (isSame) return last.keys
+    this.#lastClient = { acls, requester: { principal, host }, keys: clientKeysOf(acls, requester) }
     return this.#lastClient.keys
   }
 
@@ -124,10 +121,6 @@ export class StandardAuthorizer {
   }
 }
 
-export function hasDenyFor({ byId }: Acls, principal: string): boolean {
-  return [...byId.values()].some((entry) => entry.principal === principal && entry.permissionType === PERMISSION_DENY)
-}
-
 export function* patternsFor({ byPattern, prefixLengths }: Acls, { type, name }: AclResource): Generator<PatternAcls> {
   const typeCode = aclResourceTypes[type]
   const own = byPattern.get(patternKey(typeCode, PATTERN_LITERAL, name))
@@ -159,11 +152,10 @@ export function ruleOf(entries: readonly AccessControlEntry[] | undefined, opera
 }
 
 /** The keys of the ACLs that apply to the client. */
-function clientKeysOf({ rangeLengths }: Acls, { principal, legacyPrincipal, host }: Requester): string[] {
+function clientKeysOf({ rangeLengths }: Acls, { principal, host }: Requester): string[] {
   const keys: string[] = []
   for (const hostKey of hostKeysOfClient(host, [...rangeLengths.keys()])) {
     keys.push(clientKey(principal, hostKey), clientKey(WILDCARD_PRINCIPAL, hostKey))
-    if (legacyPrincipal !== undefined) keys.push(clientKey(legacyPrincipal, hostKey))
   }
   return keys
 }

@@ -1,7 +1,7 @@
 /** Authorization and lifetime limits for creating, renewing and expiring delegation tokens. */
 import { ErrorCode, errorName } from '@kavka/protocol'
 import { tokenKeysOf } from '../../quorum-controller/token-keys.ts'
-import { TestCluster, testUuid } from '../../testing/test-cluster.ts'
+import { TestCluster } from '../../testing/test-cluster.ts'
 import type { Decision } from '../decision.ts'
 import {
   decideCreateDelegationToken,
@@ -99,20 +99,4 @@ test('no token is removed while the clock is unconfirmed', () => {
   create()
   create({ nowMs: 2 * HOUR_MS, expiryTimeMs: -Infinity })
   expect([...cluster.image.delegationTokens.values()]).toHaveLength(2)
-})
-
-test('a token cannot be used to escape a DENY for the legacy name of its owner', () => {
-  const as = { legacyPrincipal: 'User:legacy' }
-  expect(errorOf(create(as))).toBe('NONE')
-  const deny = {
-    resourceType: 2,
-    resourceName: 'orders',
-    patternType: 3,
-    principal: 'User:legacy',
-    host: '*',
-    operation: 2,
-    permissionType: 2,
-  }
-  cluster.commit([{ kind: 'access-control-entry', id: testUuid(1), ...deny }])
-  expect([errorOf(create(as)), errorOf(create())]).toEqual(['DELEGATION_TOKEN_AUTHORIZATION_FAILED', 'NONE'])
 })

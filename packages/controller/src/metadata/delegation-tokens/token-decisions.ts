@@ -12,7 +12,6 @@ import type {
   RenewDelegationTokenRequest,
   RenewDelegationTokenResponse,
 } from '@kavka/protocol'
-import { hasDenyFor } from '../acls/standard-authorizer.ts'
 import type { Decision, DecisionContext } from '../decision.ts'
 import { decided } from '../decision.ts'
 import { checkAllNodesCanRead } from '../features/readable-parts.ts'
@@ -22,7 +21,6 @@ import type { DelegationTokens } from './delegation-tokens-part.ts'
 export interface TokenContext extends DecisionContext {
   /** The requesting principal, such as `User:alice`. */
   readonly principal: string
-  readonly legacyPrincipal?: string | undefined
   readonly apiVersion: number
   readonly nowMs: number
   /** The time by which expired tokens are removed. Defaults to `nowMs`. */
@@ -75,10 +73,6 @@ export function decideCreateDelegationToken(
   if (!owner.startsWith(`${USER}:`)) return refused(ErrorCode.INVALID_PRINCIPAL_TYPE)
   if (owner !== requester && !context.mayCreateFor(owner))
     return refused(ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED)
-  // A token carries only one principal name, so it would bypass a DENY ACL for the legacy name.
-  if (owner === requester && context.legacyPrincipal !== undefined && hasDenyFor(image.acls, context.legacyPrincipal)) {
-    return refused(ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED)
-  }
   if (request.renewers.some(({ principalType }) => principalType !== USER))
     return refused(ErrorCode.INVALID_PRINCIPAL_TYPE)
   if (keys === null) return refused(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED)

@@ -1,5 +1,6 @@
 /** Finds the ACLs that can have another effect here than in the source. */
 import type { Acl } from '@kavka/client'
+import { isOpenSslSubject } from '@kavka/controller'
 import { isAddressRange, problemOfAddressRange } from '@kavka/kernel'
 import { linkFinding } from '@kavka/protocol'
 import type { LinkFinding } from '@kavka/protocol'
@@ -7,23 +8,14 @@ import type { LinkFinding } from '@kavka/protocol'
 /** Eight groups in lower case, without leading zeros. */
 const JAVA_IPV6 = /^(?:(?:0|[1-9a-f][\da-f]{0,3}):){7}(?:0|[1-9a-f][\da-f]{0,3})(?:%.+)?$/
 
-const SUBJECT = /^User:[\w.]+=/
-/** One attribute of a subject as Java writes it, without its escaped characters. */
-const JAVA_ATTRIBUTE = /^(?:(?:CN|L|ST|O|OU|C|STREET|DC|UID)=[^=#]*|[\w.]+=#[\da-f]+)$/
-
-export function aclFindings(acls: readonly Acl[], hasLegacyNames: boolean): LinkFinding[] {
-  return [...rangeFindings(acls), ...hostFindings(acls), ...(hasLegacyNames ? principalFindings(acls) : [])]
+export function aclFindings(acls: readonly Acl[]): LinkFinding[] {
+  return [...rangeFindings(acls), ...hostFindings(acls), ...principalFindings(acls)]
 }
 
 function principalFindings(acls: readonly Acl[]): LinkFinding[] {
-  const others = [...new Set(acls.map(({ principal }) => principal))].filter(isSubjectInOtherSpelling)
-  const message = `These principals of ACLs are certificate subjects in another spelling than Java's, which Kafka does not match: ${others.join(', ')}. Kavka also matches OpenSSL's spelling. For the same access as in Kafka, set kavka.ssl.legacy.principal.names=false`
+  const others = [...new Set(acls.map(({ principal }) => principal))].filter(isOpenSslSubject)
+  const message = `These principals of ACLs are certificate subjects in OpenSSL's spelling, which match no client here: ${others.join(', ')}. Create these ACLs in Java's spelling`
   return others.length === 0 ? [] : [linkFinding('acls-differ', 'acls', message)]
-}
-
-function isSubjectInOtherSpelling(principal: string): boolean {
-  const attributes = principal.slice('User:'.length).replaceAll(/\\./g, '').split(/[,+]/)
-  return SUBJECT.test(principal) && !attributes.every((one) => JAVA_ATTRIBUTE.test(one))
 }
 
 function rangeFindings(acls: readonly Acl[]): LinkFinding[] {

@@ -223,7 +223,7 @@ async function checkAccess(ports: LinkPorts, link: LinkRecord, source: Source) {
   }
   const findings = [
     ...(copiesAcls ? errorOf('acls', 'the ACLs', 'Describe on the cluster', acls) : []),
-    ...(copiesAcls && acls.ok ? aclFindings(acls.value ?? [], ports.config().kavkaSslLegacyPrincipalNames) : []),
+    ...(copiesAcls && acls.ok ? aclFindings(acls.value ?? []) : []),
     ...(acls.ok ? writeLockFindings(acls.value ?? []) : []),
     ...(copiesQuotas ? errorOf('quotas', 'the quotas', 'DescribeConfigs on the cluster', quotas) : []),
     ...(quotas.ok ? quotaFindings(quotas.value ?? [], client) : []),

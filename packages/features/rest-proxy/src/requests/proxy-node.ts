@@ -64,5 +64,5 @@ export function authorize(node: Pick<ProxyNode, 'may'>, ...check: Parameters<Pro
 
 /** Clients with the same key have the same permissions. */
 export function clientKeyOf({ principal, host }: HttpClient): string {
-  return JSON.stringify([principal.name, principal.legacyName, host])
+  return JSON.stringify([principal.name, host])
 }

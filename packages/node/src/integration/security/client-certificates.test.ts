@@ -1,13 +1,12 @@
 /** Which client certificates a listener trusts, and which principals they get. */
-import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from 'node:tls'
 import { KafkaClient } from '@kavka/client'
 import { silentLogger } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
-import { CertificatePrincipals, parsePrincipalRules } from '@kavka/network'
 import type { RunningNode } from '../../assembly/node-settings.ts'
+import { spellingErrors } from '../../assembly/principal-spelling.ts'
 import { startNode } from '../../start-node.ts'
 import { nodeDependencies, TestNodes } from '../../testing/test-nodes.ts'
 
@@ -37,7 +36,7 @@ describe('a listener whose trust store has no root CA', () => {
       .join(''),
     'ssl.client.auth': 'required',
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-    'super.users': `User:${LEGACY_NAME}`,
+    'super.users': `User:${JAVA_NAME}`,
   })
   let node: RunningNode
 
@@ -95,7 +94,7 @@ describe('a listener whose trust store has no root CA', () => {
     expect(node.servingLine).toMatch(/ serving PLAINTEXT:\S+ SSL:\S+ MTLS:\S+ \(SSL\) CONTROLLER:/)
   })
 
-  test('applies super.users in the legacy spelling on the broker and on the controller', async () => {
+  test('applies super.users on the broker and on the controller', async () => {
     const created = (name: Name): Promise<unknown> =>
       as(name, async (client) => {
         const topics = [{ name: 'orders', numPartitions: 1, replicationFactor: 1 }]
@@ -105,21 +104,67 @@ describe('a listener whose trust store has no root CA', () => {
   })
 })
 
-test.each([
-  ['DEFAULT', true, { name: JAVA_NAME, legacyName: LEGACY_NAME }, 1],
-  ['DEFAULT', false, { name: JAVA_NAME }, 0],
-  ['RULE:^CN=([^,]+),.*$/$1/', true, { name: 'ada' }, 0],
-  ['RULE:^CN=([^,]+),street=.*$/$1/,DEFAULT', true, { name: JAVA_NAME, legacyName: 'ada' }, 1],
-  ['RULE:^CN=([^,]+),street=.*$/$1/', true, { name: 'ada' }, 1],
-  ['RULE:^CN=([^,]+),street=.*$/$1/', false, null, 0],
-])('the rules %s with legacy names %s yield %j and %i warnings', (text, hasLegacyNames, names, warnings) => {
-  const rules = parsePrincipalRules(text)
-  if (!rules.ok) throw new Error(rules.error)
-  const warn = jest.fn()
-  const principals = new CertificatePrincipals({ ...silentLogger, warn })
-  const map = (): unknown =>
-    principals.of(new X509Certificate(entries.ada.certificate), { rules: rules.value, hasLegacyNames })
-  const expected = names === null ? null : { type: 'User', ...names }
-  expect([map(), map()]).toEqual([expected, expected])
-  expect(warn).toHaveBeenCalledTimes(warnings)
+describe("a principal in OpenSSL's spelling", () => {
+  const ACCESS = {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:ANONYMOUS',
+  }
+  const RULES = 'ssl.principal.mapping.rules'
+  const CHECK = 'kavka.ssl.legacy.principal.names'
+  const errorsOf = async (overrides: Record<string, string>): Promise<string[]> => {
+    const nodes = new TestNodes({
+      'offsets.topic.replication.factor': '1',
+      'controller.quorum.voters': '1@127.0.0.1:0',
+      listeners: 'PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
+      ...overrides,
+    })
+    const errors = spellingErrors(nodes.settings(1))
+    await nodes.clear()
+    return errors
+  }
+
+  test.each<[Record<string, string>, number]>([
+    [{ 'super.users': `User:${LEGACY_NAME};User:CN=app#1;User:OU=dev + OU=ops;User:CN=a,GN=Ada` }, 4],
+    [{ 'super.users': `User:${LEGACY_NAME}`, [CHECK]: 'false' }, 0],
+    [{ 'super.users': `User:${JAVA_NAME};User:app#1;User:CN=a, OU=b;User:cn=a,ou=b;User:CN=a,EMAILADDRESS=b` }, 0],
+    [{ 'super.users': 'User:app#1', [RULES]: 'RULE:^CN=([^,]+),OU=.*$/user=$1/' }, 1],
+    [{ [`listener.name.ssl.${RULES}`]: 'RULE:^CN=([^,]+),street=.*$/$1/,DEFAULT' }, 1],
+  ])('in the settings %j gives %i errors', async (overrides, count) => {
+    expect(await errorsOf(overrides)).toHaveLength(count)
+  })
+
+  test('in an ACL stops the first start that checks it, until the ACL is deleted', async () => {
+    const nodes = new TestNodes({ ...ACCESS, [CHECK]: 'false' })
+    const acl = { resourceType: 2, resourceName: 'orders', principal: `User:${LEGACY_NAME}`, host: '*', operation: 3 }
+    const creations = [{ ...acl, resourcePatternType: 3, permissionType: 2 }]
+    const filters = [
+      {
+        resourceTypeFilter: 1,
+        patternTypeFilter: 1,
+        operation: 1,
+        permissionType: 1,
+        resourceNameFilter: null,
+        principalFilter: null,
+        hostFilter: null,
+      },
+    ]
+    const send = async (act: (client: KafkaClient) => Promise<unknown>): Promise<void> => {
+      const client = new KafkaClient({ 'bootstrap.servers': `127.0.0.1:${nodes.nodes.get(1)!.port}` })
+      await act(client).finally(() => client.close())
+    }
+    try {
+      await nodes.startAll(1)
+      await send((client) => client.toAnyBroker('CreateAcls', { creations }))
+      await expect(nodes.restartWith(1, { [CHECK]: 'true' })).rejects.toThrow(
+        `kavka acl delete 'User:${LEGACY_NAME}' --deny --operation Read --topic 'orders' --host '*'`,
+      )
+      await nodes.start(1, { [CHECK]: 'false' })
+      await send((client) => client.toAnyBroker('DeleteAcls', { filters }))
+      await nodes.restartWith(1, { [CHECK]: 'true' })
+      await send((client) => client.toAnyBroker('CreateAcls', { creations }))
+      await nodes.restartWith(1, {})
+    } finally {
+      await nodes.clear()
+    }
+  }, 30_000)
 })

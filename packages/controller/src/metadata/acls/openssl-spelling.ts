@@ -1,0 +1,31 @@
+/** Recognizes certificate subjects in OpenSSL's spelling. Release 0.7.0 matches them, besides Java's spelling. */
+
+/** The last two are keywords of Java's other formats, which no release has matched. */
+const JAVA_KEYWORD = /^(?:CN|L|ST|O|OU|C|STREET|DC|UID|EMAILADDRESS|SERIALNUMBER)$/i
+const SUBJECT = /^User:[\w.]+=[^,]*(?:,[\w.]+=[^,]*)*$/
+/** Java writes the value of any other attribute in hexadecimal, and escapes `=` and `#` in a text. */
+const JAVA_ATTRIBUTE = /^(?:[a-z]+=[^=#]*|[\w.]+=#[\da-f]+)$/i
+
+export function isOpenSslSubject(principal: string): boolean {
+  const text = withoutEscapes(principal)
+  if (!SUBJECT.test(text)) return false
+  const attributes = text.slice('User:'.length).split(/[,+]/)
+  return hasOpenSslKeyword(text) || !attributes.every((one) => JAVA_ATTRIBUTE.test(one))
+}
+
+/** Whether a mapping rule can take this name from a subject only in OpenSSL's spelling. */
+export function isPartOfOpenSslSubject(principal: string): boolean {
+  const text = withoutEscapes(principal)
+  return !/^User:[\w.]+=/.test(text) && /[#=]| \+ /.test(text)
+}
+
+/** `text` is a subject, or the pattern of a mapping rule. */
+export function hasOpenSslKeyword(text: string): boolean {
+  return text
+    .matchAll(/(?<![\w\\])[a-z]\w*(?==)/gi)
+    .some(([keyword]) => keyword === 'street' || !JAVA_KEYWORD.test(keyword))
+}
+
+function withoutEscapes(text: string): string {
+  return text.replaceAll(/\\./g, '')
+}
