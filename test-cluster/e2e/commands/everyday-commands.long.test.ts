@@ -63,7 +63,7 @@ test('creates, uses and deletes a topic and a group', async () => {
     await run('group seek shop --to -1')
     expect(await run('consume orders --group shop --end')).toBe('alice\t1 plum\n')
     expect(await run('config list topic orders')).toMatch(/^retention.ms +3600000 +topic$/m)
-    expect(await run('cluster status')).toMatch(/^HEALTHY +yes/)
+    expect(await run('cluster health')).toMatch(/^HEALTHY +yes/)
     await run('topic create files --partitions 2 --replicas 1')
     await run('produce files -p 0 -K :', '\uFEFFkey:value\r\n')
     await run('produce files -p 0 --raw', 'two\r\nlines\n')

@@ -18,18 +18,9 @@ test.each([
   ['--compose a.yaml -b a --faults pause', ['pause']],
   [DEPLOYED, ['restart']],
   [`${DEPLOYED} --kill-command {host}`, ['kill', 'restart']],
-  [`${DEPLOYED} --nemesis kill`, ['kill']],
+  [`${DEPLOYED} --faults kill`, ['kill']],
 ])('%j selects %j', (line, names) => {
   expect(chosenNemeses(parse(line))).toMatchObject(names.map((name) => ({ name })))
-})
-
-test('accepts the flags of npm run chaos', () => {
-  expect(parse('--bootstrap a --minutes 0.15 --output out --gap-max-ms 5')).toMatchObject({
-    brokers: 'a',
-    duration: 9000,
-    report: 'out',
-    maxPause: 5,
-  })
 })
 
 test.each([

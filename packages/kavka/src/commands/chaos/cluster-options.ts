@@ -34,15 +34,6 @@ export const DURATION_MS_MAX = 3_600_000
 export const PARTITIONS_MAX = 256
 export const NODE_ACTIONS = ['stop', 'kill', 'start', 'pause', 'resume'] as const
 
-/** The spellings of `npm run chaos`, with the unit that each implies. */
-const ALIASES = [
-  ['bootstrap', 'brokers', ''],
-  ['nemesis', 'faults', ''],
-  ['output', 'report', ''],
-  ['minutes', 'duration', 'm'],
-  ['gap-max-ms', 'max-pause', 'ms'],
-] as const
-
 export function addClusterTestOptions(command: Command): Command {
   const ranged = rangedOptionOf(command)
   const time = [1, DURATION_MS_MAX, '1ms and 1h'] as const
@@ -97,7 +88,7 @@ export function addClusterTestOptions(command: Command): Command {
     .option('--report <directory>', 'directory for report.html and history.jsonl', 'kavka-chaos-report')
     .option('--dry-run', 'print the plan and inject no fault')
     .option('-y, --yes', 'do not ask for confirmation')
-  return addAliases(command)
+  return command
 }
 
 function addWorkloadOptions(command: Command): Command {
@@ -155,18 +146,6 @@ function rangedOptionOf(command: Command) {
       return command.error(`kavka: ${flag} must be between ${words}, not '${text}'`)
     })
   }
-}
-
-function addAliases(command: Command): Command {
-  for (const [alias, name, unit] of ALIASES) {
-    const option = command.options.find(({ long }) => long === `--${name}`)!
-    command
-      .addOption(new Option(`--${alias} <value>`).hideHelp())
-      .on(`option:${alias}`, (text: string) =>
-        command.setOptionValue(option.attributeName(), option.parseArg?.<unknown>(`${text}${unit}`, undefined) ?? text),
-      )
-  }
-  return command
 }
 
 /** `KAVKA_BROKERS` and the current profile alone never select a cluster for faults. */

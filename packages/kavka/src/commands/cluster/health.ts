@@ -87,7 +87,6 @@ export function addHealthCommand(cluster: Command): void {
     'health',
     'check that all controllers run and no partition is offline or under-replicated; the exit code is 1 otherwise',
   )
-    .alias('status')
     .option('-w, --wait', 'wait until the cluster is reachable and healthy')
     .option(
       '--timeout <duration>',
