@@ -1,7 +1,7 @@
-// Keeps the manual short enough to read. The generated reference and the release notes do not count.
+// Keeps the manual short enough to read. The generated reference does not count.
 
 const WORDS_LIMIT = 62_000
-const COUNTED_PAGE = /^docs\/(?!releases\/|reference\/(commands|configuration|metrics)\.md$).*\.md$/
+const COUNTED_PAGE = /^docs\/(?!reference\/(commands|configuration|metrics)\.md$).*\.md$/
 
 /** Counts words as `wc -w` does. `texts` holds the text files as `{ path, text }`. */
 export function checkManualSize(texts) {

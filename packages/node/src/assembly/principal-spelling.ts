@@ -14,7 +14,7 @@ import type { NodeSettings } from './node-settings.ts'
 const CHECKED_FILE = 'acl-principals-checked'
 const ACLS_SHOWN_MAX = 20
 const REMEDY =
-  "Java's spelling is described under Principals in docs/operate/upgrade.md. If the names are correct, set kavka.ssl.legacy.principal.names=false"
+  "Java's spelling is described in docs/operate/upgrade.md#certificate-principals. If the names are correct, set kavka.ssl.legacy.principal.names=false"
 const RULE_PATTERN = /RULE:((?:\\.|[^\\/])*)/g
 /** The options of `kavka acl`, by the code of the resource type. */
 const RESOURCE_OPTIONS = ['', '', 'topic', 'group', 'cluster', 'transactional-id', 'delegation-token', 'token-owner']
