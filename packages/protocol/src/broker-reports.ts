@@ -34,10 +34,10 @@ export interface LagDiagnosis {
   readonly summary: string
   readonly advice: string
   readonly partitions: TopicPartition[]
-  /** The observations that the verdict rests on. Absent in the reports of version 0.3.0. */
+  /** The observations that the verdict rests on. */
   readonly evidence?: string[]
-  /** The transaction that blocks the group. Absent in the reports of version 0.3.0. */
-  readonly transactionalId?: string | null
+  /** The transaction that blocks the group. */
+  readonly transactionalId: string | null
 }
 
 export interface PartitionLagReport extends TopicPartition {
@@ -103,7 +103,7 @@ export interface ClientReport {
 
 /**
  * `offset` is set to ask about the records from that offset on. `scope` limits the leader's work: a list asks only for
- * the readers with those client IDs, and `brief` asks for no readers and no log read. Version 0.5.0 ignores it.
+ * the readers with those client IDs, and `brief` asks for no readers and no log read.
  */
 export type PositionQuery = readonly [
   topic: string,
@@ -113,11 +113,10 @@ export type PositionQuery = readonly [
   scope?: 'brief' | readonly string[] | null,
 ]
 
-/** The optional fields are absent in the reports of version 0.3.0. */
 export interface LeaderPosition {
   readonly highWatermark: number
   readonly lastStableOffset: number
-  readonly logStartOffset?: number
+  readonly logStartOffset: number
   readonly gaps?: readonly OffsetGap[] | undefined
   /** The time since an open transaction last wrote to the partition. */
   readonly transactionAgeMs: number | null
@@ -126,9 +125,9 @@ export interface LeaderPosition {
   /** Of the next record. Negative if no record is left, and null if it is not known. */
   readonly timestampMs: number | null
   /** The offset of the next record that is neither a marker nor aborted. Null if there is none or it is not known. */
-  readonly nextRecordOffset?: number | null
+  readonly nextRecordOffset: number | null
   /** The records from the offset on. In a long backlog, each offset after the next record counts as one. */
-  readonly records?: number | null
+  readonly records: number | null
   /** The DLQ topic to which the share group cannot write, and the reason. */
   readonly blockedDeadLetters?: string | undefined
   /** The first offset that cannot be read because of corruption. */
@@ -171,10 +170,10 @@ export interface PositionsReport {
   readonly positions: readonly (LeaderPosition | null)[]
   /** Clients that are throttled by a fetch or request quota. */
   readonly throttled: readonly { readonly clientId: string; readonly host: string }[]
-  /** By `topic-partition`, for the partitions with lag. Absent in the reports of version 0.3.0. */
-  readonly readers?: readonly (readonly [partition: string, readers: readonly PartitionReader[]])[]
-  /** The log reads that the report took. Absent in the reports of version 0.5.0. */
-  readonly reads?: number
+  /** By `topic-partition`, for the partitions with lag. */
+  readonly readers: readonly (readonly [partition: string, readers: readonly PartitionReader[]])[]
+  /** The log reads that the report took. */
+  readonly reads: number
 }
 
 /** The weight of a page, unless it is the last. It has the groups in the order of their IDs. 0.7.0 returns all. */

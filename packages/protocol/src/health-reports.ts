@@ -40,23 +40,23 @@ export interface StartupReport {
 export interface BrokerSelfReport {
   /** The active controller that this broker follows. */
   readonly controllerId: number | null
-  /** The version and commit. Absent before 0.5.0, and if the user may not describe the cluster. */
+  /** The version and commit. Absent if the user may not describe the cluster. */
   readonly build?: string | undefined
   readonly uptimeMs: number
   /** Whether all its replicas have been in sync at some time since it started. */
   readonly hasCaughtUp: boolean
   readonly offlineDirectories: readonly string[]
-  /** The log directories that accept no records for lack of space. Absent before 0.6.0. */
-  readonly fullDirectories?: readonly string[] | undefined
-  /** Whether a full directory also rejects offset commits and transaction markers. Absent before 0.7.0. */
-  readonly isExhausted?: boolean | undefined
+  /** The log directories that accept no records for lack of space. */
+  readonly fullDirectories: readonly string[]
+  /** Whether a full directory also rejects offset commits and transaction markers. */
+  readonly isExhausted: boolean
   /** The partitions that this broker leads with a corrupt log, and the first unreadable offset. */
   readonly corruptLogs: readonly (TopicPartition & { readonly offset: number })[]
   /** The reasons why this broker cannot replicate from others. */
   readonly replicationProblems: readonly string[]
   /** Set on the broker that runs a stalled placement operation. */
   readonly placementStall: string | null
-  /** This field and the next three are absent before 0.6.0. */
+  /** This field and the later ones come from optional parts of the node. */
   readonly overload?: OverloadReport | undefined
   /** For this broker and for the voters. */
   readonly expiryPauses?: readonly ExpiryPause[]
@@ -65,13 +65,13 @@ export interface BrokerSelfReport {
   /** The followers for which partitions that this broker leads keep expired tombstones. */
   readonly tombstoneBlockers?: readonly { readonly broker: number; readonly partitions: number }[]
   /**
-   * The stray logs, set-aside logs and corrupt files, and the paths of some. Absent if there are none, before 0.7.0,
+   * The stray logs, set-aside logs and corrupt files, and the paths of some. Absent if there are none,
    * and if the user may not describe the cluster.
    */
   readonly strays?: { readonly count: number; readonly paths: readonly string[] } | undefined
   /** The node IDs that two running processes use, according to the active controller. Absent before 0.8.0. */
   readonly duplicateIds?: readonly number[]
-  /** Some replicas with lost offsets, newest loss first. An unknown count is 0. Absent before 0.7.0. */
+  /** Some replicas with lost offsets, newest loss first. An unknown count is 0. */
   readonly losses?: readonly (TopicPartition & { readonly offsetCount: number; readonly ageMs: number })[] | undefined
   /** Absent if the cluster has no tier, or if the user may not describe the cluster. */
   readonly tiering?: TieringReport | undefined
@@ -97,14 +97,14 @@ export interface BackupReport {
   readonly unprotectedMs: number | null
   /** The failing work of this broker. `task` is `backup`, `check`, `expiry` or `restore`, or `objects` for a loss. */
   readonly problems: readonly { readonly task: string; readonly message: string; readonly durationMs: number }[]
-  /** Of the newest restore point. Only the runner counts them, and not before 0.5.0. */
-  readonly missingObjects?: number
-  /** The partitions that were unavailable at the newest restore point, and the names of a few. Not before 0.5.0. */
-  readonly partial?: { readonly count: number; readonly names: readonly string[] } | null
+  /** Of the newest restore point. Only the runner counts them. */
+  readonly missingObjects: number
+  /** The partitions that were unavailable at the newest restore point, and the names of a few. */
+  readonly partial: { readonly count: number; readonly names: readonly string[] } | null
   readonly loadingTopics: number
   readonly isCreatingTopics: boolean
-  /** kavka.restore.required rejects clients, and no restore has begun. Not before 0.5.0. */
-  readonly isRestoreRequired?: boolean
+  /** kavka.restore.required rejects clients, and no restore has begun. */
+  readonly isRestoreRequired: boolean
 }
 
 export interface TieringReport {
@@ -149,7 +149,7 @@ export interface BrokerEvidence {
   readonly degradation?: Degradation | undefined
   /** Whether the broker responds to the observer. Null if that is not known. */
   readonly responds: boolean | null
-  /** Null if the broker did not respond or runs an earlier version. */
+  /** Null if the broker did not respond. */
   readonly self: BrokerSelfReport | null
 }
 
@@ -195,7 +195,7 @@ export interface ClusterEvidence extends TopicsEvidence {
   /** The broker that gathered the evidence. Null if a client gathered it with Kafka's APIs. */
   readonly observer: number | null
   readonly controller: ControllerEvidence
-  /** Absent before 0.5.0, and without Describe on the cluster. */
+  /** Absent without Describe on the cluster. */
   readonly lostQuorum?: LostQuorum | null
   /** The registered brokers. */
   readonly brokers: readonly BrokerEvidence[]
@@ -204,7 +204,7 @@ export interface ClusterEvidence extends TopicsEvidence {
   /** Absent without cluster links, and without Describe on the cluster. */
   readonly linkStops?: readonly LinkStopEvidence[]
   readonly linkLateWrites?: readonly (LinkLateWrite & { readonly link: string })[]
-  /** Absent before 0.5.0, and without Describe on the cluster. */
+  /** Absent without Describe on the cluster. */
   readonly upgrade?: UpgradeEvidence
 }
 

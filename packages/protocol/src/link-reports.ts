@@ -114,8 +114,8 @@ export interface LinkGroupStatus {
   readonly unsetPartitions: readonly TopicPartition[]
   /** The linked topics in which it has offsets here, but which the source has deleted, recreated or hidden. */
   readonly omittedTopics: readonly string[]
-  /** The linked topics in which it keeps copied offsets although the source has none. Absent in release 0.4.0. */
-  readonly keptTopics?: readonly string[]
+  /** The linked topics in which it keeps copied offsets although the source has none. */
+  readonly keptTopics: readonly string[]
 }
 
 export interface LinkProblem {
@@ -145,16 +145,16 @@ export interface LinkSync {
   /** The source's SCRAM users that this cluster lacks. */
   readonly missingUsers: readonly string[] | null
   readonly problems: readonly LinkProblem[]
-  /** Findings that name no topic or group. This field and the next ones are absent in release 0.4.0. */
-  readonly findings?: readonly LinkFinding[]
+  /** Findings that name no topic or group. */
+  readonly findings: readonly LinkFinding[]
   /** The groups that read linked topics in the source, but do not match `--groups`. */
-  readonly unselectedGroups?: readonly { readonly groupId: string; readonly topics: readonly string[] }[]
+  readonly unselectedGroups: readonly { readonly groupId: string; readonly topics: readonly string[] }[]
   /** The topics on which the source denies Write to all principals. */
-  readonly lockedTopics?: readonly string[]
+  readonly lockedTopics: readonly string[]
   /** The records that the source has received in promoted partitions, from `offset` on. */
-  readonly lateWrites?: readonly LinkLateWrite[]
+  readonly lateWrites: readonly LinkLateWrite[]
   /** The background verification of each linked topic. */
-  readonly verification?: readonly LinkTopicVerification[]
+  readonly verification: readonly LinkTopicVerification[]
 }
 
 export interface LinkLateWrite extends TopicPartition {
@@ -266,8 +266,7 @@ export interface LinkCheck {
 }
 
 export interface LinkCutover {
-  /** Absent in release 0.4.0. */
-  readonly findings?: readonly LinkFinding[]
+  readonly findings: readonly LinkFinding[]
   /** The messages of the findings that have prevented a promotion. Nothing has changed if there is one. */
   readonly obstacles: readonly string[]
   /** The messages of the other findings, except notes, and those of the command's earlier attempts. */

@@ -279,7 +279,7 @@ function visibleTo({ isVisible, mayDescribeCluster }: Viewer, self: BrokerSelfRe
   const corruptLogs = self.corruptLogs.filter(({ topic }) => isVisible(topic))
   if (mayDescribeCluster) return { ...self, corruptLogs }
   const offlineDirectories = self.offlineDirectories.map(() => 'a log directory')
-  const fullDirectories = self.fullDirectories?.map(() => 'a log directory')
+  const fullDirectories = self.fullDirectories.map(() => 'a log directory')
   const hidden = { replicationProblems: [], placementStall: null, build: undefined }
   return { ...self, corruptLogs, offlineDirectories, fullDirectories, ...hidden }
 }

@@ -4,7 +4,15 @@ import type { LeaderPosition } from '@kavka/protocol'
 import { groupReport } from './group-report.ts'
 
 function partitionOf(topic: string, partition: number, position: Partial<LeaderPosition> | null): PartitionMeasurement {
-  const usual = { highWatermark: 5, lastStableOffset: 5, transactionAgeMs: null, timestampMs: 0, inFlight: null }
+  const ends = { highWatermark: 5, lastStableOffset: 5, logStartOffset: 0 }
+  const usual = {
+    ...ends,
+    nextRecordOffset: null,
+    records: null,
+    transactionAgeMs: null,
+    timestampMs: 0,
+    inFlight: null,
+  }
   return {
     topic,
     partition,

@@ -49,7 +49,7 @@ export function groupReport(group: MeasuredGroup, { isVisible, mayDescribeTransa
   for (const one of partitions) {
     const { topic, isCommitted, position } = one
     const { lag, uncommittedPartitions = 0 } = topics.get(topic) ?? {}
-    const isUncommitted = !isCommitted && (position === null || position.highWatermark > (position.logStartOffset ?? 0))
+    const isUncommitted = !isCommitted && (position === null || position.highWatermark > position.logStartOffset)
     topics.set(topic, {
       topic,
       lag: add(lag, lagOf(one)),

@@ -53,7 +53,7 @@ export class LeaderPositions {
         )
         if (report === null) break
         const readersOf = new Map(report.readers)
-        cost += (report.reads ?? 0) * COST.read
+        cost += report.reads * COST.read
         for (const readers of readersOf.values()) cost += readers.length * COST.reader
         report.positions.forEach((position, at) => {
           const { 0: topic, 1: partition } = queries[indexes[at]!]!

@@ -45,7 +45,7 @@ function summaryOf({
     lagSeconds: lag === null ? null : lagSeconds,
     uncommittedPartitions,
     trend,
-    diagnosis: diagnosis && { evidence: [], transactionalId: null, ...diagnosis },
+    diagnosis: diagnosis && { evidence: [], ...diagnosis },
   }
 }
 

@@ -168,11 +168,7 @@ async function readCredentials(
     ? await mechanismsOf(settings, { ...deps, clock: deps.scheduler, previousKeys })
     : success(null)
   if (!mechanisms.ok) return mechanisms
-  return success({
-    tls: tls.value,
-    rules: rules.value,
-    mechanisms: mechanisms.value,
-  })
+  return success({ tls: tls.value, rules: rules.value, mechanisms: mechanisms.value })
 }
 
 async function readTls(

@@ -6,7 +6,7 @@ import { groupsOf, hasMembers, offsetsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import { memberTopics } from '../source/member-topics.ts'
 
-export type UnselectedGroups = Required<LinkSync>['unselectedGroups']
+export type UnselectedGroups = LinkSync['unselectedGroups']
 
 /** `unread` are the groups whose topics are unknown. */
 export async function unselectedGroups(

@@ -137,7 +137,7 @@ async function withLateWrites(
   const earlier = late.filter(({ topic }) => cutover.obstacles.length === 0 && !reported.has(topic))
   return {
     ...cutover,
-    findings: [...findings, ...(cutover.findings ?? [])],
+    findings: [...findings, ...cutover.findings],
     warnings: [...warningsOf(findings), ...cutover.warnings],
     partitions: [
       ...cutover.partitions.map((one) =>

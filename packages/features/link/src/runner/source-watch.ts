@@ -17,7 +17,7 @@ import { coversTopic } from '../sync/promoted-access.ts'
 import { Verifier } from '../verify/verifier.ts'
 import { endsAfterCutover, lateWritesAmong, storedLateWrites } from './late-writes.ts'
 
-type Report = Required<Pick<LinkSync, 'findings' | 'unselectedGroups' | 'lockedTopics' | 'lateWrites' | 'verification'>>
+type Report = Pick<LinkSync, 'findings' | 'unselectedGroups' | 'lockedTopics' | 'lateWrites' | 'verification'>
 
 const INTERVAL_MS = 10_000
 

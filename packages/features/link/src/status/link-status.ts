@@ -116,7 +116,7 @@ function visiblePartOf(sync: LinkSync, visible: LinkScope): LinkSync {
         unlinkedTopics: shown(group.unlinkedTopics),
         withheldTopics: shown(group.withheldTopics),
         omittedTopics: shown(group.omittedTopics),
-        keptTopics: shown(group.keptTopics ?? []),
+        keptTopics: shown(group.keptTopics),
         skippedTopics: shown(group.skippedTopics),
         aheadTopics: shown(group.aheadTopics),
         unsetPartitions: group.unsetPartitions.filter(({ topic }) => visible.topic(topic)),
@@ -127,11 +127,11 @@ function visiblePartOf(sync: LinkSync, visible: LinkScope): LinkSync {
       .map(({ groupId, topics }) => ({ groupId, topics: topics && shown(topics) }))
       .filter(({ groupId, topics }) => visible.group(groupId) && topics?.length !== 0),
     hiddenTopicNames: [...new Set(sync.hiddenTopicNames.map((name) => (visible.topic(name) ? name : '*')))],
-    unselectedGroups: (sync.unselectedGroups ?? [])
+    unselectedGroups: sync.unselectedGroups
       .map(({ groupId, topics }) => ({ groupId, topics: shown(topics) }))
       .filter(({ groupId, topics }) => visible.group(groupId) && topics.length > 0),
-    lockedTopics: shown(sync.lockedTopics ?? []),
-    lateWrites: (sync.lateWrites ?? []).filter(({ topic }) => visible.topic(topic)),
+    lockedTopics: shown(sync.lockedTopics),
+    lateWrites: sync.lateWrites.filter(({ topic }) => visible.topic(topic)),
     ...(sync.verification && { verification: sync.verification.filter(({ topic }) => visible.topic(topic)) }),
     differentSettings: sync.differentSettings.filter(({ groupId }) => visible.group(groupId)),
     problems: sync.problems.filter(

@@ -5,7 +5,7 @@ import { cutoverText } from './cutover.ts'
 const PROMOTED = { partition: 0, isWritable: true, cutOffset: 5, missingRecords: 0, lagMs: 0, abortedTransactions: 0 }
 
 const textOf = (partitions: LinkCutover['partitions']): string =>
-  cutoverText('promote', 'old', { obstacles: [], warnings: [], partitions }, { wait: '30s' })
+  cutoverText('promote', 'old', { findings: [], obstacles: [], warnings: [], partitions }, { wait: '30s' })
 
 test('a complete promotion ends with its scope', () => {
   expect(textOf([{ ...PROMOTED, topic: 'audit' }])).toMatch(/1 topic with 1 partition\. All of them are writable\.\n$/)
@@ -21,7 +21,7 @@ test('a promotion ends with the late records of an earlier one, and does not cou
 })
 
 test('a promotion says at its end that it could not check for late records', () => {
-  const cutover = { obstacles: [], warnings: [], partitions: [], hasUncheckedPartitions: true } as const
+  const cutover = { findings: [], obstacles: [], warnings: [], partitions: [], hasUncheckedPartitions: true } as const
   expect(cutoverText('promote', 'old', cutover, { wait: '30s' })).toMatch(/may have records that were not copied.*\n$/)
 })
 

@@ -112,7 +112,7 @@ export function cutoverText(action: Action, name: string, cutover: LinkCutover, 
   const [verb, past] = action === 'promote' ? ['promote', 'Promoted'] : ['fail over', 'Failed over']
   if (cutover.obstacles.length > 0) {
     const obstacles = new Set(cutover.obstacles)
-    const blocking = cutover.findings?.filter(({ message }) => obstacles.has(message)) ?? []
+    const blocking = cutover.findings.filter(({ message }) => obstacles.has(message))
     const stopHint = blocking.some(({ code }) => code === 'partition-stopped' || code === 'copy-differs')
       ? `List the choices for the stopped partitions with: ${forSameCluster(`kavka link status ${name}`, options)}\n`
       : ''
@@ -181,8 +181,8 @@ function details(action: Action, cutover: LinkCutover): string {
   )
 }
 
-/** The findings that prevent nothing. The warnings of earlier attempts and of release 0.4.0 have no code. */
-function remarks({ findings = [], obstacles, warnings }: LinkCutover): string {
+/** The findings that prevent nothing. The warnings of earlier attempts have no code. */
+function remarks({ findings, obstacles, warnings }: LinkCutover): string {
   const coded = new Set(findings.map(({ message }) => message))
   const blocking = new Set(obstacles)
   return (

@@ -36,6 +36,7 @@ const GROUP: LinkGroupStatus = {
   expiredPartitions: [],
   unsetPartitions: [],
   omittedTopics: [],
+  keptTopics: [],
   skippedTopics: [],
 }
 const SYNC: LinkSync = {
@@ -47,6 +48,11 @@ const SYNC: LinkSync = {
   differentSettings: [],
   missingUsers: [],
   problems: [],
+  findings: [],
+  unselectedGroups: [],
+  lockedTopics: [],
+  lateWrites: [],
+  verification: [],
 }
 const VERIFICATION = { topic: 'orders', verifiedOffsets: 1, pendingOffsets: 3, problem: null }
 const LINK: LinkStatus = {

@@ -29,10 +29,7 @@ export function warningList(warnings: readonly string[]): string {
 export function findingList(findings: readonly LinkFinding[], perCodeMax = Infinity): string {
   const sorted = findings.toSorted((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level))
   const shown = [...Map.groupBy(sorted, ({ code }) => code).values()].flatMap((same) => same.slice(0, perCodeMax))
-  // Release 0.4.0 sends no codes.
-  const lines = shown.map(
-    ({ level, code, message }) => `- ${[level, code].join(' ').trim()}: ${visibleLine(message)}\n`,
-  )
+  const lines = shown.map(({ level, code, message }) => `- ${level} ${code}: ${visibleLine(message)}\n`)
   return lines.join('') + omitted(findings.length - shown.length)
 }
 

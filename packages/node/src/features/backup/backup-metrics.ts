@@ -35,7 +35,7 @@ export function registerBackupMetrics(
   gauge(
     'kavka_backup_missing_objects',
     'Objects of the newest restore point that the bucket lacks. Only the broker that creates the points counts them.',
-    (one) => one.missingObjects ?? 0,
+    (one) => one.missingObjects,
   )
   gauge(
     'kavka_backup_partial_partitions',

@@ -27,8 +27,8 @@ function measure({ image, progress }: LinkMetricsSources) {
         own &&
         own.partitions.filter(({ problem, difference }) => problem !== null || difference !== undefined).length +
           (own.sync?.problems.length ?? 0) +
-          (own.sync?.lateWrites?.length ?? 0),
-      lateRecords: own?.sync?.lateWrites?.reduce((sum, { records }) => sum + records, 0),
+          (own.sync?.lateWrites.length ?? 0),
+      lateRecords: own?.sync?.lateWrites.reduce((sum, { records }) => sum + records, 0),
       copiedBytes: own?.copiedBytes,
     }
   })

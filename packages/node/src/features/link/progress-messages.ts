@@ -65,8 +65,8 @@ function syncMessage(sync: LinkSync): Encodable<SyncMessage> {
     ...sync,
     groupsAgeMs: sync.groupsAgeMs ?? UNKNOWN,
     problems: sync.problems.map((one) => ({ ...one, message: Buffer.from(one.message) })),
-    findings: sync.findings?.map((one) => ({ ...one, message: Buffer.from(one.message) })),
-    verification: sync.verification?.map((one) => ({ ...one, pendingOffsets: one.pendingOffsets ?? UNKNOWN })),
+    findings: sync.findings.map((one) => ({ ...one, message: Buffer.from(one.message) })),
+    verification: sync.verification.map((one) => ({ ...one, pendingOffsets: one.pendingOffsets ?? UNKNOWN })),
   }
 }
 

@@ -103,7 +103,7 @@ function staleness({ unprotectedMs, intervalMs, newest }: BackupReport): Verdict
 }
 
 /** Only a notice: after the partitions have returned, a rolling restart must not wait for the next point. */
-function partialNotices({ partial = null }: BackupReport): Verdict[] {
+function partialNotices({ partial }: BackupReport): Verdict[] {
   if (partial === null) return []
   const { count, names } = partial
   return [
@@ -120,7 +120,7 @@ function partialNotices({ partial = null }: BackupReport): Verdict[] {
 }
 
 /** Only a notice, because a script waits for a healthy cluster before it starts the restore. */
-function requiredRestoreNotices({ isRestoreRequired = false }: BackupReport): Verdict[] {
+function requiredRestoreNotices({ isRestoreRequired }: BackupReport): Verdict[] {
   if (!isRestoreRequired) return []
   return [
     verdict({

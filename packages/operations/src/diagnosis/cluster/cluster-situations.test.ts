@@ -12,6 +12,8 @@ import { diagnoseCluster } from './diagnose-cluster.ts'
 import { surveyTopics } from './topic-survey.ts'
 
 const SELF: BrokerSelfReport = {
+  fullDirectories: [],
+  isExhausted: false,
   controllerId: 1,
   uptimeMs: 60_000,
   hasCaughtUp: true,
@@ -58,6 +60,9 @@ const tiering = (
   return reporting({ tiering: { bucket: 's3://a', quotaBytesPerSecond: null, disks: [DISK], troubles, ...more } })
 }
 const BACKUP: BackupReport = {
+  missingObjects: 0,
+  partial: null,
+  isRestoreRequired: false,
   isEnabled: true,
   intervalMs: 300_000,
   retentionMs: 86_400_000,

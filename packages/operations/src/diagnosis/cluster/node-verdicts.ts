@@ -160,7 +160,7 @@ function offlineDirectories({ brokers: all, irregular }: ClusterEvidence, broker
 }
 
 function fullDirectories({ brokers: all }: ClusterEvidence, brokers: Brokers): Verdict[] {
-  const nodes = all.filter(({ self }) => self?.fullDirectories?.length).map(({ id }) => id)
+  const nodes = all.filter(({ self }) => self?.fullDirectories.length).map(({ id }) => id)
   if (nodes.length === 0) return []
   const { fix, evidence } = explain('disk-full', nodes, brokers)
   const exhausted = all.filter(({ self }) => self?.isExhausted).map(({ id }) => id)

@@ -30,7 +30,7 @@ export function reasonOfReplica(brokers: Brokers, partition: PartitionEvidence, 
   if (partition.lost.includes(id)) return self?.offlineDirectories.length ? 'log-directory' : 'corruption'
   if (broker.degradation?.isDemoted === true) return 'broker-degraded'
   if (responds === false) return 'broker-unreachable'
-  if (self?.fullDirectories?.length) return 'disk-full'
+  if (self?.fullDirectories.length) return 'disk-full'
   if (self?.replicationProblems.length) return 'replication-blocked'
   if (partition.adding.includes(id) || partition.rebuilt.includes(id)) return 'reassignment'
   return self?.hasCaughtUp === false && self.uptimeMs < RESTART_MS ? 'broker-restarted' : 'unknown'

@@ -107,7 +107,7 @@ function isOutOfRhythm(partition: AssessedPartition, leastMs: number, nowMs: num
   const { rhythm, runningSinceMs, waitingSinceMs, grewMs } = partition.progress
   if (rhythm.samples < RHYTHM_SAMPLES_MIN || runningSinceMs === null || waitingSinceMs === null) return false
   if (readerAtEnd(partition) === undefined) return false
-  const { nextRecordOffset = null, lastStableOffset, highWatermark } = partition.position!
+  const { nextRecordOffset, lastStableOffset, highWatermark } = partition.position!
   if (nextRecordOffset === null || lastStableOffset < highWatermark || nowMs - grewMs > STALL.recentMs) return false
   return nowMs - waitingSinceMs >= Math.max(leastMs, STALL.rhythms * rhythm.mostMs)
 }

@@ -47,11 +47,7 @@ export function offsetLagOf({ offset, completed, position }: PartitionMeasuremen
   if (position === null) return null
   // A negative timestamp means that no record is left.
   if ((position.timestampMs ?? 0) < 0) return 0
-  return offsetsBetween(
-    Math.max(offset + completed, position.logStartOffset ?? 0),
-    position.highWatermark,
-    position.gaps,
-  )
+  return offsetsBetween(Math.max(offset + completed, position.logStartOffset), position.highWatermark, position.gaps)
 }
 
 /** The records that the group has yet to consume, as far as the leader has counted them. */
@@ -71,7 +67,7 @@ export function lagMsOf(partition: PartitionMeasurement, nowMs: number): number 
 /** The group has consumed everything before an open transaction, and may be using read_committed. */
 export function isBlockedByTransaction({ offset, position, readers }: PartitionMeasurement): boolean {
   if (position === null || position.lastStableOffset >= position.highWatermark) return false
-  const { lastStableOffset, nextRecordOffset = null, inFlight } = position
+  const { lastStableOffset, nextRecordOffset, inFlight } = position
   if (offset > lastStableOffset || nextRecordOffset === null || nextRecordOffset < lastStableOffset) return false
   return !inFlight && (readers.length === 0 || readers.some(({ isReadCommitted }) => isReadCommitted))
 }

@@ -38,7 +38,7 @@ const STEPS = {
   },
   verified: {
     goal: 'The copy is verified',
-    doubt: ({ sync }) => sync?.verification === undefined && 'the link has not reported its verification',
+    doubt: ({ sync }) => sync === null && 'the link has not reported its verification',
   },
   access: {
     goal: 'ACLs and quotas are copied',

@@ -62,7 +62,7 @@ const RULES: readonly Rule[] = [
   },
   {
     code: 'group-review',
-    places: (group) => group.keptTopics ?? [],
+    places: (group) => group.keptTopics,
     fact: 'These groups keep their offsets here, although the source has none',
     advice: 'Delete them here too if they should read their topics again',
   },
@@ -88,7 +88,7 @@ export function* groupFindings({ topics, sync }: LinkStatus, list: typeof listed
     ),
     'Stop their consumers there. Commits after the cutover are not copied, so a group would repeat records here, or apply auto.offset.reset',
   )
-  const unselected = (sync.unselectedGroups ?? []).flatMap((group) => describe(group.groupId, group.topics))
+  const unselected = sync.unselectedGroups.flatMap((group) => describe(group.groupId, group.topics))
   yield* unselectedGroupFindings(unselected, list)
   for (const { code, places, fact, advice } of RULES)
     yield* finding(

@@ -26,11 +26,7 @@ export function linkProblemsOf(link: LinkStatus): string[] {
   )
 }
 
-export function lateWriteFindings(
-  link: string,
-  writes: Required<LinkSync>['lateWrites'],
-  list = listed,
-): LinkFinding[] {
+export function lateWriteFindings(link: string, writes: LinkSync['lateWrites'], list = listed): LinkFinding[] {
   if (writes.length === 0) return []
   const count = counted(
     writes.reduce((sum, { records }) => sum + records, 0),
