@@ -59,7 +59,7 @@ export class RegistrationGate implements MetadataPublisher {
     this.#loggedNodes = nodes
     this.#deps.logger.warn(
       { event: 'format-migration-waits' },
-      `The broker stays fenced until the metadata is migrated to format level 5, which waits for nodes ${nodes} to start with this release. Remove a broker that no longer exists with \`kafka-cluster unregister --bootstrap-controller HOST:PORT --id ID\``,
+      `The broker stays fenced until the metadata is migrated to format level 5, which waits for nodes ${nodes} to start with this release. For a rolling upgrade, return to 0.7.0 and run \`kavka cluster upgrade --finalize\` first. Remove a broker that no longer exists with \`kafka-cluster unregister --bootstrap-controller HOST:PORT --id ID\``,
     )
   }
 
