@@ -71,7 +71,7 @@ export function explain(reason: VerdictReason, ids: readonly number[], brokers: 
     'disk-full': [
       ` because a log directory of ${named} is full`,
       "Check the disk's bytes and inodes with `df` and `df -i`. Remove other programs' files from the disk, delete a topic or its records, lower its retention, or enlarge the disk.",
-      reports.flatMap(({ id, fullDirectories = [] }) =>
+      reports.flatMap(({ id, fullDirectories }) =>
         fullDirectories.map((path) => `Broker ${id} reports ${path} as full.`),
       ),
     ],
