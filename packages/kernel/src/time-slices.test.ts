@@ -1,5 +1,5 @@
 import type { Scheduler } from './time.ts'
-import { forEachInSlices, inNextSlice, runInline } from './time-slices.ts'
+import { forEachInSlices, inNextSlice, runInline, SlicedJob } from './time-slices.ts'
 
 /** An event loop whose clock advances only by the work that a test declares. */
 class Loop implements Scheduler {
@@ -111,4 +111,50 @@ test('paused jobs and work that starts at once do not starve each other', async 
   loop.soon(fill)
   await loop.run(200)
   expect(inlineMs).toEqual([10, 10, 10])
+})
+
+/** Logs `name` for each step. */
+function* stepsOf(loop: Loop, log: string[], name: string, count: number, stepMs = 1): Generator<void> {
+  for (let step = 0; step < count; step++) {
+    loop.nowMs += stepMs
+    log.push(name)
+    yield
+  }
+}
+
+test.each([1, 5, 50])('an urgent job and %d background jobs get every other slice', async (count) => {
+  const loop = new Loop()
+  const log: string[] = []
+  for (let job = 0; job < count; job++)
+    new SlicedJob(loop, { priority: 'background', stepsMax: 9 }).startLater(stepsOf(loop, log, 'b', 4))
+  new SlicedJob(loop, { priority: 'urgent', stepsMax: 9 }).startLater(stepsOf(loop, log, 'u', 4))
+  await loop.run()
+  expect(log.slice(0, 8).join('')).toBe('ub'.repeat(4))
+})
+
+test.each([
+  ['its step limit if steps take no time', 0, 4],
+  ['its time if steps are slow', 1, 2],
+  ['one step that is longer than a slice', 50, 1],
+])('a slice ends with %s', async (_, stepMs, firstSteps) => {
+  const loop = new Loop()
+  const log: string[] = []
+  const job = new SlicedJob(loop, { priority: 'background', stepsMax: 4 })
+  job.start(stepsOf(loop, log, 'a', 10, stepMs))
+  expect([log.length, job.isPending]).toEqual([firstSteps, true])
+  await loop.run()
+  expect([log.length, job.isPending]).toEqual([10, false])
+})
+
+test('a replaced or canceled computation takes no further step', async () => {
+  const loop = new Loop()
+  const log: string[] = []
+  const job = new SlicedJob(loop, { priority: 'urgent', stepsMax: 1 })
+  job.start(stepsOf(loop, log, 'a', 3))
+  job.start(stepsOf(loop, log, 'b', 3))
+  await loop.run()
+  job.start(stepsOf(loop, log, 'c', 3))
+  job.cancel()
+  await loop.run()
+  expect(log.join('')).toBe('abbbc')
 })

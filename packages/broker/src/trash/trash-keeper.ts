@@ -4,7 +4,7 @@
  */
 import { currentTopicId, formerTopicIds, isWrittenAfterDeletion, lostTopicIds } from '@kavka/controller'
 import type { MetadataChanges, MetadataImage, TopicImage } from '@kavka/controller'
-import { formatDuration } from '@kavka/kernel'
+import { formatDuration, SlicedJob } from '@kavka/kernel'
 import type { BrokerConfig, TimerHandle } from '@kavka/kernel'
 import type { NodeId, Uuid } from '@kavka/protocol'
 import type { LogManager, TrashEviction } from '@kavka/storage'
@@ -12,9 +12,7 @@ import { TrashReports } from './trash-reports.ts'
 import type { TrashReportsDependencies } from './trash-reports.ts'
 
 const CHECK_INTERVAL_MS = 1_000
-/** Each erasure syncs a directory on the event loop. */
-const ERASURES_PER_TICK_MAX = 4
-/** Each log needs a rename, so a large topic is erased over several ticks. */
+/** Each log needs a rename, so a large topic is erased in several steps. */
 const LOGS_PER_ERASURE_MAX = 128
 /** The default retention of the trash. Metadata that lacks a topic may also lack the retention that applied to it. */
 const UNKNOWN_RETENTION_MS_MIN = 86_400_000
@@ -36,8 +34,8 @@ export class TrashKeeper {
   /** The monotonic time since which the metadata has not known a topic in the trash. */
   readonly #unknownSinceMs = new Map<Uuid, number>()
   #image: MetadataImage | null = null
-  /** Set if the last review has left obsolete logs for the next tick. */
-  #erasingIn: MetadataImage | null = null
+  /** Each step is one erasure, which syncs a directory on the event loop. */
+  readonly #reviewing: SlicedJob
   #timer: TimerHandle | null = null
   #isStopped = false
   evictedBytesTotal = 0
@@ -45,6 +43,7 @@ export class TrashKeeper {
   constructor(nodeId: NodeId, deps: TrashKeeperDependencies) {
     this.#nodeId = nodeId
     this.#deps = deps
+    this.#reviewing = new SlicedJob(deps.scheduler, { priority: 'background', stepsMax: 4 })
     this.#reports = new TrashReports(nodeId, deps, (since) => {
       if (since?.trash !== this.#image!.trash) this.#review()
     })
@@ -66,6 +65,7 @@ export class TrashKeeper {
 
   stop(): void {
     this.#isStopped = true
+    this.#reviewing.cancel()
     this.#timer?.cancel()
   }
 
@@ -82,34 +82,35 @@ export class TrashKeeper {
   }
 
   #review(): void {
-    if (this.#isStopped) return
-    const image = this.#image!
+    if (!this.#isStopped) this.#reviewing.start(this.#reviewSteps())
+  }
+
+  *#reviewSteps(): Generator<void> {
     const { trash } = this.#deps.logs
-    // The order visits the whole trash, and a large erasure takes many ticks.
-    if (image !== this.#erasingIn) trash.evictor.allowEviction(this.#evictionOrder(image))
-    this.#erasingIn = null
-    let erasures = 0
-    for (const topicId of trash.topicIds) {
-      const logCount = this.#clearObsolete(image, topicId)
-      if (logCount === 0 || (++erasures < ERASURES_PER_TICK_MAX && logCount < LOGS_PER_ERASURE_MAX)) continue
-      // Eviction and reports wait until no obsolete log is left.
-      this.#timer?.cancel()
-      this.#timer = null
-      this.#erasingIn = image
-      return this.#reviewAfter(0)
+    trash.evictor.allowEviction(this.#evictionOrder(this.#image!))
+    // Eviction and reports wait until no obsolete log is left. More can arrive during a pause.
+    for (let hasCleared = true; hasCleared;) {
+      hasCleared = false
+      for (const topicId of trash.topicIds) {
+        while (this.#clearObsolete(this.#image!, topicId) > 0) {
+          hasCleared = true
+          yield
+        }
+      }
     }
+    const image = this.#image!
     const held = trash.topicIds
     for (const id of this.#purged) if (!held.has(id) && !this.#deps.isRemovingLogsOf(id)) this.#purged.delete(id)
     // The controller learns where a log ended before it is evicted.
     this.#reports.sendDue(image)
     trash.evictor.evict(this.#deps.config().kavkaTopicTrashMinFreeDiskPercent)
-    if (image.trash.size + held.size + this.#purged.size > 0) this.#reviewAfter(CHECK_INTERVAL_MS)
+    if (image.trash.size + held.size + this.#purged.size > 0) this.#reviewLater()
   }
 
-  #reviewAfter(delayMs: number): void {
-    this.#timer ??= this.#deps.scheduler.after(delayMs, () => {
+  #reviewLater(): void {
+    this.#timer ??= this.#deps.scheduler.after(CHECK_INTERVAL_MS, () => {
       this.#timer = null
-      this.#review()
+      if (!this.#reviewing.isPending) this.#review()
     })
   }
 
@@ -172,8 +173,10 @@ export class TrashKeeper {
     const retentionMs = Math.max(this.#deps.config().kavkaTopicTrashRetentionMs ?? 0, UNKNOWN_RETENTION_MS_MIN)
     const sinceMs = this.#unknownSinceMs.get(topicId)
     if (sinceMs !== undefined) return nowMs - sinceMs >= retentionMs
+    const topic = this.#deps.logs.trash.replicasOf(topicId)[0]?.topic
+    // The logs were evicted while the review paused.
+    if (topic === undefined) return false
     this.#unknownSinceMs.set(topicId, nowMs)
-    const { topic } = this.#deps.logs.trash.replicasOf(topicId)[0]!
     this.#deps.logger.warn(
       { event: 'trash-unknown', topic, topicId },
       `The trash has logs of topic ${topic} (ID ${topicId}), which the metadata does not know. They become stray logs in ${formatDuration(retentionMs)}, unless the disk space is needed first; see docs/operate/backup.md to read or remove them`,

@@ -3,19 +3,21 @@
  * loading a snapshot of a million partitions needs seconds. Both run in time slices, so that the node keeps fetching
  * and sending heartbeats.
  */
+import { SlicedJob } from '@kavka/kernel'
 import type { Logger, Scheduler } from '@kavka/kernel'
 import type { Entry } from '../raft/messages.ts'
 import type { RaftCore } from '../raft/raft-core.ts'
 import type { Snapshot } from '../raft/ready.ts'
 import type { QuorumStateMachine } from './driver-contract.ts'
 import type { Proposals } from './proposals.ts'
-import { SlicedTask } from './sliced-task.ts'
 import { SnapshotSchedule } from './snapshot-schedule.ts'
 import type { SnapshotScheduleOptions } from './snapshot-schedule.ts'
 
 /** Replaying this many bytes of entries takes a few milliseconds. */
 export const BACKLOG_BYTES_PER_SLICE = 64 * 1024
 const JOINED_BYTES_PER_SLICE = 4 * 1024 * 1024
+/** Each step takes a few milliseconds. */
+const SLICES = { stepsMax: 1, pauseMs: 1 }
 
 interface LogApplierDependencies {
   readonly core: RaftCore
@@ -32,18 +34,22 @@ interface LogApplierDependencies {
 export class LogApplier {
   readonly #deps: LogApplierDependencies
   readonly #schedule: SnapshotSchedule
-  readonly #taking: SlicedTask
-  readonly #loading: SlicedTask
+  readonly #taking: SlicedJob
+  readonly #loading: SlicedJob
 
   constructor(options: SnapshotScheduleOptions, dependencies: LogApplierDependencies) {
     const { scheduler, guarded, schedulePump } = dependencies
     this.#deps = dependencies
     this.#schedule = new SnapshotSchedule(options)
     this.#schedule.restart(scheduler.monotonicMs())
-    this.#taking = new SlicedTask(scheduler, guarded)
-    this.#loading = new SlicedTask(scheduler, (slice) => {
-      guarded(slice)
-      if (!this.isLoading) schedulePump()
+    this.#taking = new SlicedJob(scheduler, { ...SLICES, priority: 'background', guarded })
+    this.#loading = new SlicedJob(scheduler, {
+      ...SLICES,
+      priority: 'urgent',
+      guarded: (slice) => {
+        guarded(slice)
+        if (!this.isLoading) schedulePump()
+      },
     })
   }
 

@@ -11,17 +11,17 @@ import type { Partition } from '../partition/partition.ts'
 import type { PartitionDependencies } from '../partition/partition-dependencies.ts'
 import { assignedDirectory } from '../partition/replica-health.ts'
 import type { PartitionKey } from '../ports.ts'
+import { SlicedQueue } from '../sliced-queue.ts'
 import type { HostedPartitions } from './hosted-partitions.ts'
 import type { LogRemovals } from './log-removals.ts'
-import { TickQuota } from './tick-quota.ts'
 
 /**
  * Creating a log takes 0.5 ms, or several ms on a busy disk. A queued replica returns the same retriable error as one
  * that is not yet in the broker's metadata.
  */
-const CREATIONS_PER_TICK_MAX = 8
+const CREATIONS_PER_SLICE_MAX = 8
 /** A rewind waits for dozens of syncs, and the reversal of a link rewinds all its partitions. */
-const REWINDS_PER_TICK_MAX = 1
+const REWINDS_PER_SLICE_MAX = 1
 
 export interface DeferredReplicasDependencies {
   readonly logs: LogStore
@@ -49,8 +49,8 @@ export interface ReplicaHost {
 export class DeferredReplicas {
   readonly #host: ReplicaHost
   readonly #dependencies: DeferredReplicasDependencies
-  readonly #creations: TickQuota
-  readonly #rewinds: TickQuota
+  readonly #creations: SlicedQueue<string, PartitionKey>
+  readonly #rewinds: SlicedQueue<string, PartitionKey>
   /** The topics with replicas whose logs are created when a log directory has space again. */
   readonly #awaitingSpace = new Set<Uuid>()
   #isStopped = false
@@ -58,8 +58,8 @@ export class DeferredReplicas {
   constructor(host: ReplicaHost, dependencies: DeferredReplicasDependencies) {
     this.#host = host
     this.#dependencies = dependencies
-    this.#creations = new TickQuota(CREATIONS_PER_TICK_MAX, (key) => this.#createLate(key), dependencies)
-    this.#rewinds = new TickQuota(REWINDS_PER_TICK_MAX, (key) => this.#rewindLate(key), dependencies)
+    this.#creations = new SlicedQueue(CREATIONS_PER_SLICE_MAX, (key) => this.#createLate(key), dependencies)
+    this.#rewinds = new SlicedQueue(REWINDS_PER_SLICE_MAX, (key) => this.#rewindLate(key), dependencies)
   }
 
   /** Only the creation of new logs is rate-limited. Logs that were loaded at startup are used immediately. */
@@ -67,13 +67,13 @@ export class DeferredReplicas {
     const { partition } = registration
     if (this.#awaitsKeptLog(topic, partition)) return true
     if (this.#dependencies.logs.get({ topic: topic.name, partition }) !== null) return false
-    return this.#awaitsSpace(topic, registration) || !this.#creations.admit({ topicId: topic.id, partition })
+    return this.#awaitsSpace(topic, registration) || !admit(this.#creations, { topicId: topic.id, partition })
   }
 
   defersRewind(partition: Partition, { leaderEpoch, replicas }: PartitionRegistration): boolean {
     if (!partition.hasLog || leaderEpoch <= partition.leaderEpoch) return false
     if (!this.#dependencies.partition.lineageRules.mustRewind(partition, replicas.length)) return false
-    return !this.#rewinds.admit({ topicId: partition.topicId, partition: partition.partition })
+    return !admit(this.#rewinds, { topicId: partition.topicId, partition: partition.partition })
   }
 
   spaceChanged(): void {
@@ -128,4 +128,8 @@ export class DeferredReplicas {
     this.#host.apply(partition, this.#host.image().topics.byId.get(key.topicId)!.partitions[key.partition]!)
     this.#dependencies.onDeferredReplica?.()
   }
+}
+
+function admit(queue: SlicedQueue<string, PartitionKey>, key: PartitionKey): boolean {
+  return queue.admit(`${key.topicId}:${key.partition}`, key)
 }

@@ -15,10 +15,10 @@ function deleted(names: string) {
 
 test('removes the logs of four topics immediately and of four more in each tick', () => {
   const { scheduler, batches, deletions } = deleted('abcdefghij')
-  expect(batches).toEqual(['abcd'])
+  expect(batches).toEqual('abcd'.split(''))
   expect([deletions.has(idOf('d')), deletions.has(idOf('e'))]).toEqual([false, true])
   scheduler.advanceSync(5)
-  expect(batches).toEqual(['abcd', 'efgh', 'ij'])
+  expect(batches).toEqual('abcdefghij'.split(''))
 })
 
 test('removes the logs of a queued topic first when its name or ID is used again', () => {
@@ -26,33 +26,34 @@ test('removes the logs of a queued topic first when its name or ID is used again
   deletions.makeWayFor({ id: idOf('other'), name: 'other' })
   deletions.makeWayFor({ id: idOf('recreated'), name: 'H' })
   deletions.makeWayFor({ id: idOf('g'), name: 'restored' })
-  expect(batches).toEqual(['abcd', 'h', 'g'])
+  expect(batches).toEqual('abcdhg'.split(''))
   scheduler.advanceSync(5)
-  expect(batches.slice(3)).toEqual(['ef'])
+  expect(batches.slice(6)).toEqual('ef'.split(''))
 })
 
 test('removes the logs of topics whose names differ only in case', () => {
   const { scheduler, batches } = deleted('abcdeE')
   scheduler.advanceSync(5)
-  expect(batches).toEqual(['e', 'abcd', 'E'])
+  expect(batches).toEqual('eabcdE'.split(''))
 })
 
 test('removes all queued logs when the broker stops', () => {
   const { batches, deletions } = deleted('abcdefghij')
   deletions.stop()
-  expect(batches).toEqual(['abcd', 'efghij'])
+  expect(batches).toEqual(['a', 'b', 'c', 'd', 'efghij'])
 })
 
 test('spreads the logs of one large topic over ticks, and removes the rest when its name is used again', () => {
   const scheduler = new VirtualScheduler()
   const batches: DeletedTopic[] = []
   const deletions = new TopicDeletions((topics) => batches.push(...topics), { scheduler })
-  const partitions = Array.from({ length: 500 }, (_, partition) => ({ topic: 'large', partition }))
+  const partitions = Array.from({ length: 756 }, (_, partition) => ({ topic: 'large', partition }))
   deletions.add([{ id: idOf('large'), name: 'large', partitions }])
-  scheduler.runNextSync()
   expect(deletions.has(idOf('large'))).toBe(true)
   deletions.makeWayFor({ id: idOf('recreated'), name: 'large' })
   expect(batches.map((batch) => [batch.partitions.length, batch.isPartial ?? false])).toEqual([
+    [128, true],
+    [128, true],
     [128, true],
     [128, true],
     [244, false],

@@ -1,14 +1,14 @@
 /**
- * Limits the logs of deleted topics that are removed per event-loop tick. Each log needs a rename, and each topic that
+ * Removes the logs of deleted topics in time slices. Each log needs a rename, and each topic that
  * goes to the trash needs two syncs. The replicas of a queued topic are already offline. Its logs stay in place, as on
  * a broker that has not yet received the deletion.
  */
+import { SlicedJob } from '@kavka/kernel'
 import type { Scheduler } from '@kavka/kernel'
 import type { TopicPartition, Uuid } from '@kavka/protocol'
-import { OncePerTick } from '../once-per-tick.ts'
 
-const TOPICS_PER_TICK_MAX = 4
-const LOGS_PER_TICK_MAX = 128
+/** A step removes the logs of one topic, or this many of them. */
+const LOGS_PER_STEP_MAX = 128
 
 export interface DeletedTopic {
   readonly id: Uuid
@@ -17,7 +17,7 @@ export interface DeletedTopic {
   readonly partitions: readonly TopicPartition[]
   /** A snapshot lacks the topic, which does not prove that it was deleted. */
   readonly isUnconfirmed?: boolean
-  /** More logs of this topic follow in a later tick. */
+  /** More logs of this topic follow in a later step. */
   readonly isPartial?: boolean
 }
 
@@ -27,24 +27,24 @@ export class TopicDeletions {
   readonly #byId = new Map<Uuid, DeletedTopic>()
   /** By lowercase name, because names that differ in case share a directory on some file systems. */
   readonly #byName = new Map<string, DeletedTopic>()
-  readonly #nextTick: OncePerTick
+  readonly #job: SlicedJob
 
   constructor(removeLogs: (topics: readonly DeletedTopic[]) => void, dependencies: { readonly scheduler: Scheduler }) {
     this.#removeLogs = removeLogs
-    this.#nextTick = new OncePerTick(() => this.#continue(), dependencies)
+    this.#job = new SlicedJob(dependencies.scheduler, { priority: 'background', stepsMax: 4 })
   }
 
   has(topicId: Uuid): boolean {
     return this.#byId.has(topicId)
   }
 
-  /** The logs of the first few topics are removed before this method returns. */
+  /** The first logs are removed before this method returns. */
   add(topics: readonly DeletedTopic[]): void {
     for (const topic of topics) {
       this.makeWayFor(topic)
       this.#enqueue(topic)
     }
-    if (topics.length > 0) this.#continue()
+    if (topics.length > 0) this.#job.start(this.#removeAll())
   }
 
   /** Immediately removes the logs of queued topics that have this ID or name. */
@@ -56,28 +56,23 @@ export class TopicDeletions {
 
   /** Removes all queued logs. The next startup would otherwise keep them as stray logs. */
   stop(): void {
-    this.#nextTick.stop()
+    this.#job.cancel()
     this.#finish([...this.#byId.values()])
   }
 
-  #continue(): void {
-    const topics: DeletedTopic[] = []
-    let room = LOGS_PER_TICK_MAX
-    for (const topic of this.#byId.values()) {
-      if (topic.partitions.length > room) {
-        if (topics.length === 0) this.#removeSome(topic)
-        break
+  *#removeAll(): Generator<void> {
+    for (const id of this.#byId.keys()) {
+      for (let topic = this.#byId.get(id); topic !== undefined; topic = this.#byId.get(id)) {
+        if (topic.partitions.length > LOGS_PER_STEP_MAX) this.#removeSome(topic)
+        else this.#finish([topic])
+        yield
       }
-      room -= topic.partitions.length
-      if (topics.push(topic) === TOPICS_PER_TICK_MAX) break
     }
-    this.#finish(topics)
-    if (this.#byId.size > 0) this.#nextTick.request()
   }
 
   #removeSome(topic: DeletedTopic): void {
-    this.#enqueue({ ...topic, partitions: topic.partitions.slice(LOGS_PER_TICK_MAX) })
-    this.#removeLogs([{ ...topic, partitions: topic.partitions.slice(0, LOGS_PER_TICK_MAX), isPartial: true }])
+    this.#enqueue({ ...topic, partitions: topic.partitions.slice(LOGS_PER_STEP_MAX) })
+    this.#removeLogs([{ ...topic, partitions: topic.partitions.slice(0, LOGS_PER_STEP_MAX), isPartial: true }])
   }
 
   #enqueue(topic: DeletedTopic): void {

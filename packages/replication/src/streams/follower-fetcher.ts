@@ -18,8 +18,8 @@ import type {
   ReplicationTransport,
 } from '../ports.ts'
 import type { ReplicationCounters } from '../replication-counters.ts'
+import { SlicedQueue } from '../sliced-queue.ts'
 import { FrameQueue } from './frame-queue.ts'
-import { TruncationQueue } from './truncation-queue.ts'
 import type { ReplicationThrottles } from './replication-throttle.ts'
 
 export interface FollowerFetcherOptions {
@@ -83,7 +83,11 @@ export class FollowerFetcher {
   #announceTimer: TimerHandle | null = null
   #announcedAgainMs = -Infinity
   readonly #frames: FrameQueue
-  readonly #truncations: TruncationQueue<Followed, LeaderPartitionFrame>
+  /**
+   * The responses that may truncate or restart a log, which takes several blocking syncs. A restarted node can receive
+   * thousands at once. If the stream closes, the leader repeats them on the next one.
+   */
+  readonly #truncations: SlicedQueue<Followed, LeaderPartitionFrame>
   readonly #silence = new LeaderSilence()
   readonly #flush: OncePerTick
   readonly #streamBackoff: RetryBackoff
@@ -97,10 +101,14 @@ export class FollowerFetcher {
       apply: (entry) => this.#receive(entry),
       returnCredit: (entries) => this.#returnCredit(entries),
     })
-    this.#truncations = new TruncationQueue((followed, entry) => {
-      // The partition may have been removed or re-added since the entry arrived.
-      if (this.#partitions.get(entry) === followed) this.#apply(entry, followed)
-    }, dependencies)
+    this.#truncations = new SlicedQueue(
+      ANNOUNCEMENTS_PER_TICK_MAX,
+      (entry, followed) => {
+        // The partition may have been removed or re-added since the entry arrived.
+        if (this.#partitions.get(entry) === followed) this.#apply(entry, followed)
+      },
+      dependencies,
+    )
     this.#flush = new OncePerTick(() => this.#send(), dependencies)
     this.#streamBackoff = new RetryBackoff(options.backoff, dependencies)
     this.#announceBackoff = new RetryBackoff(options.backoff, dependencies)

@@ -59,7 +59,7 @@ async function appendInNextSlice(
   ready: AppendEntry[],
   parts: Results[],
 ): Promise<void> {
-  await new TimeSlicer(produce.services.scheduler).next()
+  await new TimeSlicer(produce.services.scheduler).next('urgent')
   return appendFrom(produce, from, ready, parts)
 }
 

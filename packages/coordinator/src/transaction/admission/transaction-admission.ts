@@ -135,7 +135,7 @@ export class TransactionAdmission {
         const inline = runInline(this.#deps.scheduler, () => ({ answer: finish() }))
         if (inline !== null) return await inline.answer
         const leadership = this.#leadershipOf(write.topicPartition)
-        await new TimeSlicer(this.#deps.scheduler).next()
+        await new TimeSlicer(this.#deps.scheduler).next('urgent')
         if (counter.count === count && this.#leadershipOf(write.topicPartition) === leadership) return await finish()
       }
     } finally {

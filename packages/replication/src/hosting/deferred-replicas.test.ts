@@ -1,79 +1,12 @@
 import { emptyImage } from '@kavka/controller'
 import { ErrorCode } from '@kavka/protocol'
-import type { Uuid } from '@kavka/protocol'
-import type { Scheduler } from '@kavka/kernel'
 import { VirtualScheduler } from '@kavka/testkit'
 import { NO_LINEAGE_RULES } from '../feature-ports.ts'
 import type { LineageRules } from '../feature-ports.ts'
-import { TickQuota } from './tick-quota.ts'
 import { encodeBatch } from '../testing/simulation/model-batch.ts'
 import { TOPIC } from '../testing/simulation/model-controller.ts'
 import { TestCluster } from '../testing/simulation/test-cluster.ts'
 import { fetchOf } from '../testing/test-requests.ts'
-
-function dependenciesOf(scheduler: VirtualScheduler): Scheduler {
-  return {
-    wallMs: () => scheduler.wallMs(),
-    monotonicMs: () => scheduler.monotonicMs(),
-    after: (delayMs, callback) => scheduler.after(delayMs, callback),
-    soon: (callback) => scheduler.soon(callback),
-  }
-}
-
-const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ' as Uuid
-
-test('creates eight replicas per tick, in order, and queues duplicates once', async () => {
-  const scheduler = new VirtualScheduler()
-  const late: number[] = []
-  const creations = new TickQuota(8, ({ partition }) => late.push(partition), { scheduler })
-  const admitted = Array.from({ length: 20 }, (_, partition) => creations.admit({ topicId: TOPIC_ID, partition }))
-  expect(admitted.filter(Boolean)).toHaveLength(8)
-  expect(creations.admit({ topicId: TOPIC_ID, partition: 19 })).toBe(false)
-  expect(creations.waiting).toBe(12)
-  await scheduler.advance(5)
-  expect(late).toEqual([8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19])
-  expect(creations.admit({ topicId: TOPIC_ID, partition: 20 })).toBe(true)
-})
-
-test('creates fewer replicas per tick on a slow disk', async () => {
-  const scheduler = new VirtualScheduler()
-  let nowMs = 0
-  const late: number[] = []
-  const perTurn: number[] = []
-  const slow = { ...dependenciesOf(scheduler), monotonicMs: () => nowMs }
-  const creations = new TickQuota(
-    8,
-    ({ partition }) => {
-      late.push(partition)
-      nowMs += 1.5
-    },
-    {
-      scheduler: {
-        ...slow,
-        soon: (callback) =>
-          scheduler.soon(() => {
-            const before = late.length
-            callback()
-            perTurn.push(late.length - before)
-          }),
-      },
-    },
-  )
-  for (let partition = 0; partition < 13; partition++) creations.admit({ topicId: TOPIC_ID, partition })
-  await scheduler.advance(5)
-  expect(perTurn).toEqual([2, 2, 1])
-})
-
-test('keeps FIFO order and creates nothing after stop', async () => {
-  const scheduler = new VirtualScheduler()
-  const late: number[] = []
-  const creations = new TickQuota(8, ({ partition }) => late.push(partition), { scheduler })
-  for (let partition = 0; partition < 9; partition++) creations.admit({ topicId: TOPIC_ID, partition })
-  expect(creations.admit({ topicId: TOPIC_ID, partition: 9 })).toBe(false)
-  creations.stop()
-  await scheduler.advance(5)
-  expect(late).toEqual([])
-})
 
 describe('a topic of many partitions', () => {
   const last = { topic: TOPIC, partition: 99 }
