@@ -85,9 +85,13 @@ export function runInline<Value>(scheduler: Scheduler, work: (endMs: number) => 
   return value
 }
 
-/** Like `TimeSlicer.next`, for urgent synchronous code. `work` receives the time at which it must pause. */
-export function inNextSlice(scheduler: Scheduler, work: (endMs: number) => void): void {
-  budgetOf(scheduler).add(work, 'urgent')
+/** Like `TimeSlicer.next`, for synchronous code. `work` receives the time at which it must pause. */
+export function inNextSlice(
+  scheduler: Scheduler,
+  work: (endMs: number) => void,
+  priority: JobPriority = 'background',
+): void {
+  budgetOf(scheduler).add(work, priority)
 }
 
 /** Tracks the time slice of one job. The first slice starts at once, so a short job rarely waits. */

@@ -26,7 +26,7 @@ export class ScanQueue {
     if (this.#waiting.length === 0) {
       const result = runInline(scheduler, (endMs) => scan.step(scheduler, endMs))
       if (result !== null) return result
-      inNextSlice(scheduler, this.#continue)
+      inNextSlice(scheduler, this.#continue, 'urgent')
     }
     return new Promise((resolve) => void this.#waiting.push({ scan, resolve }))
   }
@@ -39,6 +39,6 @@ export class ScanQueue {
       if (result === null) this.#waiting.splice(ACTIVE_MAX - 1, 0, next)
       else next.resolve(result)
     } while (this.#waiting.length > 0 && scheduler.monotonicMs() < endMs)
-    if (this.#waiting.length > 0) inNextSlice(scheduler, this.#continue)
+    if (this.#waiting.length > 0) inNextSlice(scheduler, this.#continue, 'urgent')
   }
 }

@@ -93,7 +93,7 @@ export class FrameQueue {
   #resumeLater(): void {
     if (this.#isResuming || this.#topics.size === 0) return
     this.#isResuming = true
-    inNextSlice(this.#dependencies.scheduler, this.#resume)
+    inNextSlice(this.#dependencies.scheduler, this.#resume, 'urgent')
   }
 
   readonly #resume = (endMs: number): void => {
