@@ -12,7 +12,7 @@ export const directoryMutants: readonly Mutant[] = [
   },
   {
     name: 'a new log takes over an existing directory',
-    file: 'packages/storage/src/manager/partition-logs.ts',
+    file: 'packages/storage/src/manager/log-factory.ts',
     find: 'if (this.#fs.list(directory).length === 0) return',
     replace: 'if (this.#fs.list(directory).length >= 0) return',
     test: 'packages/storage/src/manager/existing-files.test.ts',

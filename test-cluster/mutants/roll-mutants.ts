@@ -31,7 +31,7 @@ export const rollMutants: readonly Mutant[] = [
   },
   {
     name: 'startup leaves the deletions of a killed process unsynced',
-    file: `${STORAGE}/log/disk-log.ts`,
+    file: `${STORAGE}/log/sync/log-flusher.ts`,
     find: '    if (writer.hasUnsyncedNames(directory)) await ports.nameSyncs.sync(directory)\n',
     replace: '',
     test,

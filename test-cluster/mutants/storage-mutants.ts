@@ -92,7 +92,7 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'a recreated topic inherits the old high watermark',
-    file: 'packages/storage/src/manager/partition-logs.ts',
+    file: 'packages/storage/src/manager/log-factory.ts',
     find: '    store.forgetDeparted(partition)\n',
     replace: '',
     test: 'packages/storage/src/manager/log-manager.test.ts',
@@ -108,8 +108,8 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'the clean shutdown marker survives startup',
-    file: 'packages/storage/src/manager/log-manager.ts',
-    find: '        removeCleanShutdown(this.#fs, store.directory.path)\n',
+    file: 'packages/storage/src/manager/log-lifecycle.ts',
+    find: '      removeCleanShutdown(fs, store.directory.path)\n',
     replace: '',
     test: 'packages/storage/src/manager/log-manager.test.ts',
     title: 'a clean shutdown reports its broker epoch to the next startup only',
@@ -178,7 +178,7 @@ export const storageMutants: readonly Mutant[] = [
       {
         file: 'packages/storage/src/manager/partition-logs.ts',
         find: "store.shutdown === 'unclean' && log.logEndOffset > 0",
-        replace: "store.shutdown === 'unclean' && log.logEndOffset > 0 && log.recordedPoint === 0",
+        replace: "store.shutdown === 'unclean' && log.logEndOffset > 0 && log.flusher.recordedPoint === 0",
       },
     ],
     test: 'packages/storage/src/manager/log-manager.test.ts',
@@ -202,7 +202,7 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'a time index entry that failed to be written counts as synced',
-    file: 'packages/storage/src/log/segment/segment.ts',
+    file: 'packages/storage/src/log/segment/index-store.ts',
     find: 'if (isThere && !this.#isFoundAfterCrash) this',
     replace: 'if (isThere) this',
     test: 'packages/storage/src/log/segment/seal-entry-refused.test.ts',
@@ -274,7 +274,7 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'the journal replays into a replica that is assigned again',
-    file: 'packages/storage/src/manager/partition-logs.ts',
+    file: 'packages/storage/src/manager/log-factory.ts',
     find: '    store.journal.revoke({ topicId, name: partition })\n',
     replace: '',
     test: 'packages/storage/src/log/journal/stale-entries.test.ts',

@@ -30,7 +30,7 @@ test('a pending sync does not report the records of a log in the trash as durabl
   const log = await fixture.log()
   await fixture.settle()
   log.appendAsLeader(batch(), EPOCH, 'client')
-  const checkpointed = log.checkpoint()
+  const checkpointed = log.flusher.checkpoint()
   fixture.manager.trash.put(new Set([log.topicId]))
   await fixture.settle()
   await checkpointed
@@ -64,7 +64,7 @@ test('an in-flight checkpoint of a deleted log does not write to a new topic wit
   log.assignEpochStart(5 as LeaderEpoch)
   log.appendAsLeader(batch(), 5 as LeaderEpoch, 'client')
   await fixture.settle()
-  const checkpointed = log.checkpoint()
+  const checkpointed = log.flusher.checkpoint()
   fixture.manager.delete(PARTITION, 'purge')
   const successor = fixture.manager.getOrCreate(PARTITION, 'AAAAAAAAAAAAAAAAAAAABQ' as Uuid, fixture.config)
   await fixture.settle()
@@ -86,7 +86,7 @@ test.each([
   for (let count = 0; count < 3; count++) log.appendAsLeader(batch(), EPOCH, 'client')
   await fixture.settle()
   fixture.fs.inject({ operation: 'sync', code, pathIncludes: '.index' })
-  const checkpointed = log.checkpoint()
+  const checkpointed = log.flusher.checkpoint()
   fixture.manager.delete(PARTITION, 'purge')
   await fixture.settle()
   await checkpointed
@@ -128,7 +128,7 @@ test.each(chosenSeeds(30))(
         ),
       () => under.push(readIt()),
       () => under.push(readIt()),
-      () => under.push(log.checkpoint()),
+      () => under.push(log.flusher.checkpoint()),
       () => fixture.scheduler.advance(random.below(4) / 2),
       () => fixture.scheduler.advance(random.below(4) / 2),
       () => {

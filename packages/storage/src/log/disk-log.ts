@@ -27,7 +27,8 @@ import type { LoadedLog } from './recovery/loaded-log.ts'
 import { CleanedLog } from './cleaner/cleaned-log.ts'
 import { LogRepairer } from './repair/log-repairer.ts'
 import { LogAppender } from './append/log-appender.ts'
-import { checkpointLog, closeCleanly, isCheckpointDue } from './sync/log-checkpoint.ts'
+import { closeCleanly } from './sync/log-checkpoint.ts'
+import { LogFlusher } from './sync/log-flusher.ts'
 import { emptyRead, isOutOfRange, readStored } from './read/log-file-reads.ts'
 import { abortedBetween } from './read/aborted-lookup.ts'
 import { findMaxTimestamp, findTimestamp } from './read/timestamp-lookup.ts'
@@ -36,10 +37,8 @@ import { bytesToSplit, SegmentSplit } from './retention/segment-split.ts'
 import { hasBatch } from './producers/stored-batch.ts'
 import { LogState } from './log-state.ts'
 import type { DiskLogOptions, DiskLogPorts } from './log-state.ts'
-import { abortedIn } from './recovery/aborted-rebuild.ts'
 import { LogTruncation } from './recovery/log-truncation.ts'
 import { LogCopier } from './copy/log-copier.ts'
-import { syncSoon } from './append/segment-roll.ts'
 import { readFromTail } from './read/tail-read.ts'
 import type { TruncationReason } from './deletion/deletion-reasons.ts'
 import { scrubLog } from './scrub/scrub-log.ts'
@@ -54,6 +53,7 @@ export class DiskLog implements PartitionLog {
   readonly cleaner: CleanedLog
   readonly repair: LogRepairer
   readonly tiering: TieredLog
+  readonly flusher: LogFlusher
   readonly #appender: LogAppender
   readonly #truncation: LogTruncation
   #unsubscribe: () => void
@@ -67,9 +67,10 @@ export class DiskLog implements PartitionLog {
     this.#appender = new LogAppender(this.#state, this.#truncation)
     this.repair = new LogRepairer(this.#state, this.#appender)
     this.tiering = new TieredLog(this.#state)
+    this.flusher = new LogFlusher(this.#state)
     if (loaded.hasUnsyncedNames) this.#state.coverNames()
     if (loaded.hasUnsyncedCut) this.#state.coverSegment(this.#state.segments.active)
-    if (loaded.isRecovered && !this.awaitsRecovery) this.#syncRecovered(loaded.recoveryPoint)
+    if (loaded.isRecovered && !this.awaitsRecovery) this.flusher.syncRecovered(loaded.recoveryPoint)
     this.#unsubscribe = ports.logDirectory.onFailed((cause) => this.#failedListener(cause))
   }
 
@@ -333,13 +334,6 @@ export class DiskLog implements PartitionLog {
     log.notifyDurable()
   }
 
-  /** Syncs if unsynced data is older than `flush.ms`. */
-  syncWhenOverdue(): void {
-    const { writer, config, logEndOffset } = this.#state
-    if (writer.durableEndOffset >= logEndOffset && !writer.hasDirtyNames) return
-    if (writer.hasUnsynced && writer.unsyncedMs() >= config.flushMs) writer.requestSync()
-  }
-
   /**
    * Deletes a few of the oldest expired segments. Returns the files to remove after `file.delete.delay.ms`, or none if
    * retention is complete.
@@ -367,37 +361,6 @@ export class DiskLog implements PartitionLog {
     this.#state.producers.keep(count)
   }
 
-  /** Whether a checkpoint would move the recovery point, or update the list of segments. */
-  get isCheckpointDue(): boolean {
-    return isCheckpointDue(this.#state)
-  }
-
-  /** The bytes appended since the last checkpoint, which a recovery would have to read. */
-  get unsavedBytes(): number {
-    return this.#state.recovery.unsavedBytes
-  }
-
-  /** The recovery point that is in the checkpoint file or is being written to it. */
-  get recordedPoint(): Offset {
-    return this.#state.recovery.recorded as Offset
-  }
-
-  /**
-   * Asynchronously syncs the state that recovery relies on. `takeRecoveryPoint` then returns the offset that it covers.
-   */
-  checkpoint(): Promise<void> {
-    return checkpointLog(this.#state)
-  }
-
-  /**
-   * Returns the recovery point that the caller will record. The recovery point of a corrupt log does not change,
-   * because it marks the data that must not be discarded.
-   */
-  takeRecoveryPoint(): Offset {
-    if (this.#state.corruption === null) this.#state.recovery.take()
-    return this.recordedPoint
-  }
-
   /** Sets the topic ID of a directory that has lost its `partition.metadata` file. */
   adoptTopicId(topicId: Uuid): void {
     this.#state.adoptTopicId(topicId)
@@ -409,24 +372,6 @@ export class DiskLog implements PartitionLog {
     this.#state.close()
     this.#unsubscribe()
     return closeCleanly(this.#state)
-  }
-
-  /** Writes the pending batches and completes a segment swap, without waiting for a sync. */
-  settleFiles(): void {
-    if (this.#state.unavailable() !== null) return
-    this.#state.access.finishSwap()
-    this.#state.guarded(() => this.#state.writer.write())
-  }
-
-  /** Makes the directory entries durable that a killed process or the recovery has left unsynced. */
-  async syncFoundNames(): Promise<void> {
-    const { writer, ports, directory } = this.#state
-    if (writer.hasUnsyncedNames(directory)) await ports.nameSyncs.sync(directory)
-  }
-
-  /** Durably writes `leader-epoch-checkpoint`, for a log that will be judged without being loaded. */
-  saveEpochs(): void {
-    if (this.#state.unavailable() === null) this.#state.guarded(() => this.#state.epochs.write())
   }
 
   scrub(fromOffset: number, pace: ScrubPace): ReturnType<typeof scrubLog> {
@@ -457,20 +402,5 @@ export class DiskLog implements PartitionLog {
     this.#state.writer.abandon()
     this.#state.epochs.abandon()
     this.#state.forgetFiles()
-  }
-
-  /** A recovered tail may exist only in the page cache, so it must be synced before it counts as durable. */
-  #syncRecovered(recoveryPoint: number): void {
-    const log = this.#state
-    const { segments } = log
-    for (const segment of segments.all.slice(segments.indexFor(Math.max(0, recoveryPoint - 1)))) {
-      // Loading a corrupt transaction index rebuilds it. Replacing its file blocks, so that is not left to a roll.
-      const wasCorrupt = log.guarded(() => segment.aborted === null)
-      log.guarded(() => abortedIn(log, segment))
-      if (segment !== segments.active) segment.seal()
-      else if (wasCorrupt === true && log.corruption === null) log.guarded(() => segment.writeIndexes())
-      log.coverSegment(segment)
-    }
-    syncSoon(log)
   }
 }

@@ -7,8 +7,7 @@ import type { UnsavedBounds } from './log-manager-options.ts'
 const LOGS_PER_STEP = 16
 
 interface CheckpointedLog {
-  readonly isCheckpointDue: boolean
-  readonly unsavedBytes: number
+  readonly flusher: { readonly isCheckpointDue: boolean; readonly unsavedBytes: number }
 }
 
 export interface CheckpointStep<Log> {
@@ -40,9 +39,10 @@ export class CheckpointQueue<Log extends CheckpointedLog> {
   nextStep(): CheckpointStep<Log> | null {
     const { noticedBytes, bytesMax, logBytesMin } = this.#bounds
     let totalBytes = 0
-    for (const { unsavedBytes } of this.#logs) totalBytes += unsavedBytes
+    for (const { flusher } of this.#logs) totalBytes += flusher.unsavedBytes
     if (totalBytes >= bytesMax && this.#queued.size === 0) this.#queueAll()
-    const large = totalBytes < noticedBytes ? [] : [...this.#logs].filter((log) => log.unsavedBytes >= logBytesMin)
+    const large =
+      totalBytes < noticedBytes ? [] : [...this.#logs].filter((log) => log.flusher.unsavedBytes >= logBytesMin)
     const logs = new Set(large)
     for (const log of this.#queued) {
       if (logs.size >= large.length + LOGS_PER_STEP) break
@@ -50,7 +50,7 @@ export class CheckpointQueue<Log extends CheckpointedLog> {
       if (this.#logs.has(log)) logs.add(log)
     }
     if (logs.size === 0 && !this.#isRecordDue) return null
-    for (const { unsavedBytes } of logs) this.#unrecordedBytes += unsavedBytes
+    for (const { flusher } of logs) this.#unrecordedBytes += flusher.unsavedBytes
     const isRecorded = this.#isRecordDue || this.#queued.size === 0 || this.#unrecordedBytes >= noticedBytes
     if (isRecorded) this.#unrecordedBytes = 0
     this.#isRecordDue = false
@@ -58,6 +58,6 @@ export class CheckpointQueue<Log extends CheckpointedLog> {
   }
 
   #queueAll(): void {
-    for (const log of this.#logs) if (log.isCheckpointDue) this.#queued.add(log)
+    for (const log of this.#logs) if (log.flusher.isCheckpointDue) this.#queued.add(log)
   }
 }

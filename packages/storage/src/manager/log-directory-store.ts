@@ -2,7 +2,7 @@
 import { success } from '@kavka/kernel'
 import type { FileSystem, Logger, Random, Result, Scheduler } from '@kavka/kernel'
 import { topicPartitionName, ZERO_UUID } from '@kavka/protocol'
-import type { Offset, TopicPartition, Uuid } from '@kavka/protocol'
+import type { Offset, Uuid } from '@kavka/protocol'
 import { parseOffset, parseTopicId } from '../files/checkpoint-text.ts'
 import type { PartitionValue } from '../files/checkpoint-text.ts'
 import { hasCleanShutdown, readBrokerEpoch, UNCLEAN_BROKER_EPOCH } from '../files/clean-shutdown.ts'
@@ -17,6 +17,8 @@ import { CheckpointQueue } from './checkpoint-queue.ts'
 import { CompactionCheckpoints } from './compaction-checkpoints.ts'
 import { DepartedNames } from './departed-names.ts'
 import { identify } from './directory-identity.ts'
+import { StoreStatus } from './log-directory-status.ts'
+import type { LogDirectoryStatus } from './log-directory-status.ts'
 import type { LogManagerOptions } from './log-manager-options.ts'
 import type { DiskLog } from '../log/disk-log.ts'
 import { Journal } from '../log/journal/journal.ts'
@@ -43,51 +45,8 @@ interface DirectoryLock {
   readonly wasKilled: boolean
 }
 
-/** The state of a log directory as reported to operators and the controller. */
-export interface LogDirectoryStatus {
-  readonly path: string
-  readonly directoryId: Uuid
-  readonly state: 'online' | 'offline'
-  /** True while the directory accepts no records for lack of space. */
-  readonly isFull: boolean
-  /** True while it also rejects offset commits and transaction markers. Implies `isFull`. */
-  readonly isExhausted: boolean
-  /** Compacted logs that cannot be cleaned, and keep growing. */
-  readonly uncleanable: readonly UncleanableLog[]
-}
-
-export interface UncleanableLog {
-  readonly topicPartition: TopicPartition
-  readonly sizeBytes: number
-  /** The reason why the log cannot be compacted. */
-  readonly problem: string
-}
-
 /** Each sync holds a file descriptor. */
 const NAME_SYNCS_AT_ONCE = 64
-
-/** Every heartbeat reads the status, so `uncleanable` is computed lazily. */
-class StoreStatus implements LogDirectoryStatus {
-  readonly path: string
-  readonly directoryId: Uuid
-  readonly state: 'online' | 'offline'
-  readonly isFull: boolean
-  readonly isExhausted: boolean
-  readonly #logs: Iterable<DiskLog>
-
-  constructor({ path, directoryId, state, space }: LogDirectory, logs: Iterable<DiskLog>) {
-    this.path = path
-    this.directoryId = directoryId
-    this.state = state
-    this.isFull = state === 'online' && space.state !== 'available'
-    this.isExhausted = this.isFull && space.state === 'exhausted'
-    this.#logs = logs
-  }
-
-  get uncleanable(): readonly UncleanableLog[] {
-    return uncleanableOf(this.#logs)
-  }
-}
 
 export class LogDirectoryStore {
   readonly directory: LogDirectory
@@ -189,13 +148,13 @@ export class LogDirectoryStore {
    * segment among newer ones. The next startup also needs `isEpochStartCurrent` to notice a lost first segment.
    */
   async prepareForAppends(): Promise<void> {
-    await forEachConcurrently([...this.logs], NAME_SYNCS_AT_ONCE, (log) => log.syncFoundNames())
+    await forEachConcurrently([...this.logs], NAME_SYNCS_AT_ONCE, (log) => log.flusher.syncFoundNames())
     if (!this.#highWatermarkFile.hadChecksum) this.#highWatermarkFile.replace(this.#highWatermarks())
   }
 
   /** Synchronously and durably writes the current recovery points. */
   recordRecoveryPoints(): void {
-    this.#recoveryPointFile.replace(this.#entries((log) => log.recordedPoint))
+    this.#recoveryPointFile.replace(this.#entries((log) => log.flusher.recordedPoint))
   }
 
   /** Advances the recovery points of the logs. A concurrent call joins the running checkpoint. */
@@ -266,7 +225,7 @@ export class LogDirectoryStore {
   writeCheckpoints(): void {
     this.#isClosing = true
     this.#topicIdFile.replace(this.#topicIds())
-    this.#recoveryPointFile.replace(this.#entries((log) => log.takeRecoveryPoint()))
+    this.#recoveryPointFile.replace(this.#entries((log) => log.flusher.takeRecoveryPoint()))
     this.recordBounds()
     this.compaction.writeAll()
   }
@@ -345,13 +304,13 @@ export class LogDirectoryStore {
   }
 
   async #checkpointLogs(logs: readonly DiskLog[], isRecorded: boolean): Promise<void> {
-    const due = logs.filter((log) => log.isCheckpointDue)
-    await forEachConcurrently(due, CHECKPOINTS_AT_ONCE, (log) => log.checkpoint())
+    const due = logs.filter((log) => log.flusher.isCheckpointDue)
+    await forEachConcurrently(due, CHECKPOINTS_AT_ONCE, (log) => log.flusher.checkpoint())
     if (this.directory.state === 'offline' || !isRecorded) return
     await this.#topicIdFile.replaceInBackground(this.#topicIds())
     // Read the recovery points before the write starts. A concurrent truncation then sees that it must lower the
     // recovery point, and the truncation's write takes precedence.
-    await this.#recoveryPointFile.replaceInBackground(this.#entries((log) => log.takeRecoveryPoint()))
+    await this.#recoveryPointFile.replaceInBackground(this.#entries((log) => log.flusher.takeRecoveryPoint()))
   }
 
   /** Returns the entries of a partition as they were read at startup. */
@@ -368,7 +327,7 @@ export class LogDirectoryStore {
   currentCheckpoints(log: DiskLog): LogCheckpoints {
     const { cleanedEndOffset, replacedEndOffset, inheritedEndOffset, cleanedByAllOffset } = log.cleaner
     return {
-      recoveryPoint: log.recordedPoint,
+      recoveryPoint: log.flusher.recordedPoint,
       logStartOffset: log.logStartOffset,
       highWatermark: this.highWatermarkOf(log),
       cleanedEndOffset,
@@ -420,11 +379,4 @@ function lockWithReserve(path: string, ports: StorePorts): ReturnType<typeof loc
   } catch (error) {
     return repeatWrite(error, ports.spaces.remedies(`${path}/`, 0), () => lockDirectory(path, ports))
   }
-}
-
-function uncleanableOf(logs: Iterable<DiskLog>): readonly UncleanableLog[] {
-  return [...logs].flatMap(({ topicPartition, sizeBytes, cleaner }) => {
-    const problem = cleaner.isCompacted ? cleaner.problem : null
-    return problem === null ? [] : [{ topicPartition, sizeBytes, problem }]
-  })
 }

@@ -1,27 +1,29 @@
 /**
- * Manages all logs of a node: locks the log directories, loads the logs, and runs retention, checkpoints and
- * compaction.
+ * Manages all logs of a node. It connects the log directories with retention, checkpoints and compaction, and is the
+ * entry point for other packages.
  */
-import { failure, isNearlyFull, success, TimeSlicer } from '@kavka/kernel'
+import { failure, isNearlyFull, success } from '@kavka/kernel'
 import type { DiskSpace, FileSystem, Logger, Random, Result, Scheduler, TimerHandle } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import type { Offset, TopicPartition, Uuid } from '@kavka/protocol'
 import { DelayedRemovals } from './delayed-removals.ts'
 import { BoundFileSystem } from '../files/bound-file-system.ts'
-import { removeCleanShutdown, UNCLEAN_BROKER_EPOCH, writeCleanShutdown } from '../files/clean-shutdown.ts'
+import { UNCLEAN_BROKER_EPOCH } from '../files/clean-shutdown.ts'
 import { DescriptorRetryFileSystem } from '../files/descriptor-retry.ts'
 import { withoutFileLock } from '../files/directory-lock.ts'
 import type { LockFile, Processes } from '../files/directory-lock.ts'
 import type { MountPointOf } from '../files/known-log-dirs.ts'
 import { OpenFiles } from '../files/open-files.ts'
-import { setRebootMarker } from '../files/reboot-marker.ts'
 import { SpaceRetryFileSystem } from '../files/space-retry.ts'
 import { StepwiseRenameFileSystem } from '../files/stepwise-rename.ts'
 import { systemProcesses } from '../files/system-processes.ts'
 import type { LogConfig } from '../log-config.ts'
-import type { LogDirectoryStatus, LogDirectoryStore } from './log-directory-store.ts'
+import type { LogDirectoryStatus } from './log-directory-status.ts'
+import type { LogDirectoryStore } from './log-directory-store.ts'
 import type { LogManagerOptions } from './log-manager-options.ts'
 import { LogCleaner } from './log-cleaner.ts'
+import { abandonLogs, closeLogs, openLogs } from './log-lifecycle.ts'
+import type { DirectoryContents } from './log-lifecycle.ts'
 import { LogMoves } from './moves/log-moves.ts'
 import { createLogPorts } from './log-ports.ts'
 import { LogSpaces } from './log-spaces.ts'
@@ -38,8 +40,6 @@ import type { DiskLog } from '../log/disk-log.ts'
 import type { SyncQueue } from '../log/sync/sync-queue.ts'
 import { TickEnd } from '../log/sync/tick-end.ts'
 import type { JournalStatistics } from '../log/journal/journal.ts'
-import { replayJournal } from './journal-replay.ts'
-import { forEachConcurrently } from './for-each-concurrently.ts'
 import { openLogDirectories } from './open-log-directories.ts'
 import type { LogStartupError, OpenedLogDirectories } from './open-log-directories.ts'
 import type { PartitionLog } from '../partition-log.ts'
@@ -47,7 +47,7 @@ import { PartitionLogs } from './partition-logs.ts'
 import type { StorageError } from './partition-logs.ts'
 import { RequestedCompactions } from './requested-compactions.ts'
 import { RetentionRounds } from './retention-rounds.ts'
-import { removeUnfinishedCopies, setAsideBytes } from './set-aside-directories.ts'
+import { setAsideBytes } from './set-aside-directories.ts'
 import type { ScrubberDependencies } from './scrub/directory-scrubber.ts'
 import { Scrubber } from './scrub/scrubber.ts'
 import { StrayLogs } from './stray-logs.ts'
@@ -76,9 +76,6 @@ export interface LogManagerDeps {
 }
 
 export type DirectoryFailedListener = (directory: LogDirectoryStatus, cause: Error) => void
-
-/** The number of logs that are closed concurrently. */
-const CLOSING_MAX = 64
 
 export class LogManager {
   readonly #options: LogManagerOptions
@@ -193,9 +190,10 @@ export class LogManager {
     const opened = openLogDirectories(options, { ...shared, fs: room, bound, disk, processes, lockFile, mountPointOf })
     if (!opened.ok) return opened
     const manager = new LogManager(opened.value, options, shared, room)
-    const problem = await manager.#openLogs()
+    manager.moves.recover()
+    const problem = await openLogs(manager.#contents)
     if (problem !== null) {
-      manager.#abandon()
+      abandonLogs(manager.#contents)
       return failure(problem)
     }
     spaces.start()
@@ -343,54 +341,12 @@ export class LogManager {
     this.#stopTimers()
     await this.space.stop()
     await Promise.all([this.moves.stop(), this.#cleaner?.stop(), this.#scrubber?.stop(), this.trash.close()])
-    await Promise.all(this.#stores.map((store) => store.settled()))
-    const unclean = new Set<LogDirectoryStore>()
-    const slicer = new TimeSlicer(this.#deps.scheduler)
-    await forEachConcurrently(this.#logs.all(), CLOSING_MAX, async ({ log, store }) => {
-      if (slicer.isOver) await slicer.next()
-      if (!(await log.close()) || log.needsRecovery) unclean.add(store)
-    })
-    await Promise.all(this.#stores.map((store) => store.closeJournal()))
-    this.readCache.clear()
-    this.#files.closeAll()
-    for (const store of this.#stores) {
-      if (store.directory.state === 'online') this.#closeStore(store, unclean.has(store) ? null : brokerEpoch)
-      store.unlock()
-    }
+    await closeLogs(this.#contents, brokerEpoch)
   }
 
-  #closeStore(store: LogDirectoryStore, brokerEpoch: number | null): void {
-    try {
-      store.writeCheckpoints()
-      if (brokerEpoch !== null) writeCleanShutdown(this.#fs, store.directory.path, brokerEpoch)
-    } catch (error) {
-      store.directory.fail(error)
-    }
-  }
-
-  async #openLogs(): Promise<LogStartupError | null> {
-    this.moves.recover()
-    for (const store of this.#stores) {
-      if (store.directory.state === 'offline') continue
-      try {
-        await replayJournal(store, { ...this.#deps, fs: this.#fs, files: this.#files })
-        const bin = this.#bins.get(store)!
-        bin.open()
-        removeUnfinishedCopies(this.#fs, store.directory.path)
-        const problem = await this.#logs.open(store)
-        if (problem !== null) return { kind: 'corrupt', message: problem }
-        for (const topicId of bin.topicIds) bin.forgetMoved(topicId)
-        removeCleanShutdown(this.#fs, store.directory.path)
-        setRebootMarker(this.#fs, store.directory.path, false)
-      } catch (error) {
-        store.directory.fail(error)
-      }
-    }
-    if (this.#stores.some((store) => store.directory.state === 'online')) return null
-    return {
-      kind: 'failed',
-      message: `No log directory can be used: ${this.#stores.map((store) => store.directory.failure!.message).join('; ')}`,
-    }
+  get #contents(): DirectoryContents {
+    const shared = { fs: this.#fs, files: this.#files, readCache: this.readCache }
+    return { ...this.#deps, ...shared, stores: this.#stores, logs: this.#logs, bins: this.#bins }
   }
 
   #startTimers(bound: BoundFileSystem): void {
@@ -434,12 +390,6 @@ export class LogManager {
     this.#retention.stop()
     for (const strays of this.#strays) strays.stop()
     this.#removals.cancel()
-  }
-
-  #abandon(): void {
-    for (const { log } of this.#logs.all()) log.abandon()
-    this.#files.closeAll()
-    for (const store of this.#stores) store.unlock()
   }
 
   #onStoreFailed(store: LogDirectoryStore, cause: Error): void {

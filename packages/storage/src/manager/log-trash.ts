@@ -222,7 +222,7 @@ export class LogTrash {
     // In the trash, the directory name has the topic ID. The file matters only after the rename.
     replaceFileDurably(fs, `${from}/${PARTITION_METADATA_FILE}`, formatPartitionMetadata(topic.id))
     fs.rename(from, to)
-    return logs.load(bin.store, topic.id, { ...entry, topic: topic.name }, to)
+    return logs.factory.load(bin.store, topic.id, { ...entry, topic: topic.name }, to)
   }
 
   /** Does nothing while the topic is being verified or restored. */
@@ -284,7 +284,7 @@ export class LogTrash {
 
 /** Writes the pending batches and returns the log's state. */
 function closedEntryOf({ log, store }: HeldLog): Omit<TrashedLog, 'segments'> {
-  log.settleFiles()
+  log.flusher.settleFiles()
   const isReplicated = log.isHighWatermarkKnown
   return {
     topic: log.topicPartition.topic,

@@ -54,7 +54,7 @@ export function startUpkeep(
     every(
       scheduler,
       options.flushCheckIntervalMs,
-      onLogs((log) => log.syncWhenOverdue()),
+      onLogs((log) => log.flusher.syncWhenOverdue()),
     ),
     every(scheduler, BOUNDS_CHECK_INTERVAL_MS, () => {
       verifyDirectories()

@@ -7,7 +7,8 @@ import type { MountPointOf } from '../files/known-log-dirs.ts'
 import { META_PROPERTIES_FILE } from '../files/meta-properties.ts'
 import { KnownDisks } from './known-disks.ts'
 import { LogDirectoryStore } from './log-directory-store.ts'
-import type { LogDirectoryStatus, StorePorts } from './log-directory-store.ts'
+import type { LogDirectoryStatus } from './log-directory-status.ts'
+import type { StorePorts } from './log-directory-store.ts'
 import type { LogManagerOptions } from './log-manager-options.ts'
 
 /** Why a node cannot start with its log directories. */

@@ -7,10 +7,8 @@ import type { DiskSpace, FileSystem, Logger, Random, Result } from '@kavka/kerne
 import { ErrorCode, topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import type { Offset, TopicPartition, Uuid } from '@kavka/protocol'
 import type { DelayedRemovals } from './delayed-removals.ts'
-import { leavingDirectoryName } from '../files/log-directory-names.ts'
-import { formatPartitionMetadata, isCorruptTopicId, PARTITION_METADATA_FILE } from '../files/partition-metadata.ts'
+import { isCorruptTopicId } from '../files/partition-metadata.ts'
 import { trashedDirectoryName } from '../files/trash-manifest.ts'
-import { NO_CHECKPOINTS } from '../files/log-checkpoints.ts'
 import type { LogCheckpoints } from '../files/log-checkpoints.ts'
 import { findLogs, isNodeDirectory, readTopicId } from './found-logs.ts'
 import type { FoundLog } from './found-logs.ts'
@@ -18,14 +16,13 @@ import { chooseDirectory } from './directory-choice.ts'
 import { HeldLogs } from './held-logs.ts'
 import type { HeldLog } from './held-logs.ts'
 import type { LogConfig } from '../log-config.ts'
-import type { LogDirectoryStatus, LogDirectoryStore } from './log-directory-store.ts'
+import type { LogDirectoryStatus } from './log-directory-status.ts'
+import type { LogDirectoryStore } from './log-directory-store.ts'
+import { LogFactory } from './log-factory.ts'
 import type { LogManagerOptions } from './log-manager-options.ts'
 import type { LogMoves } from './moves/log-moves.ts'
-import { DiskLog } from '../log/disk-log.ts'
-import type { LoadedLog } from '../log/recovery/loaded-log.ts'
-import type { LoadOptions } from '../log/recovery/load-options.ts'
-import { loadLog, loadLogAtOnce, newLog } from '../log/recovery/log-loader.ts'
-import type { DiskLogOptions, DiskLogPorts } from '../log/log-state.ts'
+import type { DiskLog } from '../log/disk-log.ts'
+import type { DiskLogPorts } from '../log/log-state.ts'
 import { forEachConcurrently } from './for-each-concurrently.ts'
 import type { PartitionLog } from '../partition-log.ts'
 import type { DeletionGate } from '../log/deletion/deletion-gate.ts'
@@ -56,22 +53,21 @@ export interface PartitionLogsDependencies {
 
 type Options = Pick<LogManagerOptions, 'configOf' | 'isCordoned' | 'producerIdExpirationMs' | 'recoveriesAtOnceMax'>
 
-type OwnLogOptions = Pick<DiskLogOptions, 'topicPartition' | 'topicId' | 'config' | 'checkpoints'>
-
 export class PartitionLogs {
   readonly #options: Options
   readonly #dependencies: PartitionLogsDependencies
   readonly #fs: FileSystem
   readonly #ports: ReadonlyMap<LogDirectoryStore, DiskLogPorts>
   readonly #logs = new HeldLogs()
-  /** The options of the logs that await recovery. Such a log does not change, so they stay valid. */
-  readonly #unrecovered = new WeakMap<DiskLog, LoadOptions>()
+  /** Its logs are not among the node's logs until they are passed to `hold`. */
+  readonly factory: LogFactory
 
   constructor(options: Options, dependencies: PartitionLogsDependencies) {
     this.#options = options
     this.#dependencies = dependencies
     this.#fs = dependencies.fs
     this.#ports = dependencies.ports
+    this.factory = new LogFactory(options, dependencies)
   }
 
   get(topicPartition: TopicPartition): HeldLog | undefined {
@@ -148,9 +144,10 @@ export class PartitionLogs {
     const store = named ?? this.#chosen(name, online, isCatchingUp)
     const directory = `${store.directory.path}/${name}`
     try {
-      const conflict = this.#fs.exists(directory) ? this.#conflictAt(directory, store) : null
+      const conflict = this.#fs.exists(directory) ? this.factory.conflictAt(directory, store) : null
       if (conflict !== null) return storageError(`${name} cannot be created: ${conflict}`)
-      return success(this.#create(store, topicPartition, topicId, config))
+      const { log, highWatermark } = this.factory.create(store, topicPartition, topicId, config)
+      return success(this.hold({ log, store }, highWatermark).log)
     } catch (error) {
       store.directory.fail(error)
       return storageError(`${name} cannot be created in ${store.directory.path}: ${(error as Error).message}`)
@@ -202,15 +199,6 @@ export class PartitionLogs {
     return chooseDirectory(candidates, isCatchingUp).store
   }
 
-  /** Returns why an existing directory cannot hold a new log, or null if it can. */
-  #conflictAt(directory: string, store: LogDirectoryStore): string | null {
-    const other = [...store.logs].find((log) => log.directory.toLowerCase() === directory.toLowerCase())
-    if (other !== undefined)
-      return `this file system ignores case, and ${other.directory} holds another topic. Use a different topic name`
-    if (!this.#fs.isDirectory(directory)) return `${directory} is not a directory. Move it away`
-    return isNodeDirectory(directory, this.#fs) ? `${directory} belongs to a node` : null
-  }
-
   remove(held: HeldLog, reason: ReplicaDeletionReason): void {
     const { log, store } = held
     const path = this.#moveAway(held, (directory) => {
@@ -244,7 +232,7 @@ export class PartitionLogs {
     const unclean = store.wasKilled ? 'killed' : 'unclean'
     const shutdown = moved === null && store.shutdown === 'clean' ? 'clean' : unclean
     const isEpochStartCurrent = moved === null && store.isEpochStartCurrent
-    const log = await this.load(store, topicId.value, { ...checkpoints, ...topicPartition }, path, {
+    const log = await this.factory.load(store, topicId.value, { ...checkpoints, ...topicPartition }, path, {
       shutdown,
       isEpochStartCurrent,
       isLogStartLost: moved === null && store.isLogStartLost,
@@ -258,42 +246,15 @@ export class PartitionLogs {
     return null
   }
 
-  /** Loads the log in `directory`. It is not one of the node's logs until it is passed to `hold`. */
-  async load(
-    store: LogDirectoryStore,
-    topicId: Uuid,
-    saved: TopicPartition & LogCheckpoints,
-    directory: string,
-    lastRun: Pick<LoadOptions, 'shutdown' | 'isEpochStartCurrent' | 'isLogStartLost'> = {
-      shutdown: 'unclean',
-      isEpochStartCurrent: false,
-      isLogStartLost: false,
-    },
-  ): Promise<DiskLog> {
-    const { topic, partition } = saved
-    const topicPartition = { topic, partition }
-    const config = this.#options.configOf(topic)
-    const { indexIntervalBytes } = config
-    const name = topicPartitionName(topicPartition)
-    const incompleteEndOffset = store.journal.incompleteEndOffset({ topicId, name })
-    const options = { ...saved, ...lastRun, directory, partition: name, indexIntervalBytes, incompleteEndOffset }
-    const loading = { ...options, topicPartition, topicId }
-    return this.#fromLoaded(store, loading, config, await loadLog(loading, this.#ports.get(store)!))
-  }
-
   /** Loads a log that awaits recovery again, if its blocks have become readable. The new log replaces it. */
   async retryRecovery(topicPartition: TopicPartition): Promise<void> {
     const held = this.get(topicPartition)
     if (held?.log.awaitsRecovery !== true || !(await held.log.repair.isReadableAgain())) return
     const { log, store } = held
-    const first = this.#unrecovered.get(log)!
     if (this.get(topicPartition) !== held || !log.awaitsRecovery || log.isClosed) return
-    // The first attempt has changed derived files, so they cannot be trusted as after a clean shutdown.
-    const shutdown = first.shutdown === 'clean' ? 'killed' : first.shutdown
-    const options = { ...first, directory: log.directory, topicId: log.topicId, shutdown } as const
     log.abandon()
     try {
-      const next = this.#fromLoaded(store, options, log.config, loadLogAtOnce(options, this.#ports.get(store)!))
+      const next = this.factory.reload(held)
       this.#dependencies.moves.forget(held)
       this.#logs.replace(log.name, { log: next, store }, log)
       store.logs.delete(log)
@@ -301,13 +262,6 @@ export class PartitionLogs {
     } catch (error) {
       store.directory.fail(error)
     }
-  }
-
-  #fromLoaded(store: LogDirectoryStore, options: LoadOptions, config: LogConfig, loaded: LoadedLog): DiskLog {
-    const { topicPartition, topicId, directory } = options
-    const log = this.#newDiskLog(store, { topicPartition, topicId, config, checkpoints: options }, loaded, directory)
-    if (log.awaitsRecovery) this.#unrecovered.set(log, options)
-    return log
   }
 
   /** `highWatermark` replaces the checkpointed value. */
@@ -379,55 +333,10 @@ export class PartitionLogs {
     return success(log)
   }
 
-  #create(store: LogDirectoryStore, topicPartition: TopicPartition, topicId: Uuid, config: LogConfig): DiskLog {
-    const partition = topicPartitionName(topicPartition)
-    const directory = `${store.directory.path}/${partition}`
-    store.forgetDeparted(partition)
-    store.journal.revoke({ topicId, name: partition })
-    this.#createDirectory(store, topicPartition)
-    this.#fs.writeFile(`${directory}/${PARTITION_METADATA_FILE}`, formatPartitionMetadata(topicId))
-    const { indexIntervalBytes } = config
-    const made = newLog({ directory, partition, indexIntervalBytes }, this.#ports.get(store)!)
-    const own = { topicPartition, topicId, config, checkpoints: NO_CHECKPOINTS }
-    const missingEndOffset = store.takeVanishedHighWatermark(partition, topicId)
-    if (missingEndOffset === 0) return this.hold({ log: this.#newDiskLog(store, own, made, directory), store }).log
-    const incomplete = { ...made, corruption: { places: [], missingEndOffset } }
-    return this.hold({ log: this.#newDiskLog(store, own, incomplete, directory), store }, missingEndOffset).log
-  }
-
-  /** Only the startup can load a log, so a log that has appeared since then becomes a stray log. */
-  #createDirectory(store: LogDirectoryStore, topicPartition: TopicPartition): void {
-    const partition = topicPartitionName(topicPartition)
-    const directory = `${store.directory.path}/${partition}`
-    if (this.#fs.exists(directory)) {
-      if (this.#fs.list(directory).length === 0) return
-      const path = this.#strayPath(store, topicPartition)
-      this.#fs.rename(directory, path)
-      // Otherwise a power failure could give the old directory its name back.
-      this.#fs.syncDirectory(store.directory.path)
-      this.#dependencies.logger.warn(
-        { event: 'existing-directory-kept', partition, path },
-        `Cannot create partition ${partition} in ${directory}, because that directory appeared while the node was running. Renamed it to ${path} and created an empty log. See "Recover stray partitions" in docs/diagnose/recovery.md`,
-      )
-    }
-    this.#fs.createDirectory(directory)
-  }
-
-  #strayPath(store: LogDirectoryStore, topicPartition: TopicPartition): string {
-    const id = Buffer.from(this.#dependencies.random.bytes(16)).toString('hex')
-    return `${store.directory.path}/${leavingDirectoryName(topicPartition, id, 'stray')}`
-  }
-
-  #newDiskLog(store: LogDirectoryStore, own: OwnLogOptions, loaded: LoadedLog, directory: string): DiskLog {
-    const { producerIdExpirationMs } = this.#options
-    const jitter = this.#dependencies.random.unit()
-    return new DiskLog({ ...own, directory, producerIdExpirationMs, jitter }, loaded, this.#ports.get(store)!)
-  }
-
   #moveToStray(held: HeldLog): void {
-    held.log.saveEpochs()
+    held.log.flusher.saveEpochs()
     this.#moveAway(held, (directory) => {
-      const path = this.#strayPath(held.store, held.log.topicPartition)
+      const path = this.factory.strayPath(held.store, held.log.topicPartition)
       held.store.journal.revoke(held.log)
       this.#fs.rename(directory, path)
       this.#dependencies.removals.leftoversIn(path)

@@ -41,11 +41,11 @@ test('a full directory takes checkpoints only while half of its margin is free',
   const [log, other] = [fixture.logOf(0), fixture.logOf(1)]
   appendWhile(log, 'available', 10_000)
   await fixture.scheduler.advance(70_000)
-  expect([log.space, log.recordedPoint]).toEqual(['full', log.logEndOffset])
+  expect([log.space, log.flusher.recordedPoint]).toEqual(['full', log.logEndOffset])
   fixture.fs.otherProgram.takeAll('bytes')
   await fixture.write(other, 'later')
   await fixture.scheduler.advance(70_000)
-  expect(other.recordedPoint).toBe(other.logEndOffset - 1)
+  expect(other.flusher.recordedPoint).toBe(other.logEndOffset - 1)
 })
 
 describe.each(['bytes', 'inodes'] as const)('when another program takes all %s', (resource) => {

@@ -68,7 +68,7 @@ test.each([0, 1, 2])('a new log ends before segment %i if a power failure loses 
   const fixture = rollingFixture()
   const log = await fixture.log()
   append(log, 4)
-  log.settleFiles()
+  log.flusher.settleFiles()
   fixture.kill()
   for (const name of fixture.fs.list(DIRECTORY))
     if (Number.parseInt(name) === lost) fixture.fs.removeFile(`${DIRECTORY}/${name}`)
@@ -131,7 +131,7 @@ describe('while the leader epochs are written in the background', () => {
     log.advanceLogStartOffset(1 as Offset)
     append(log, 1)
     await fixture.settle()
-    void log.checkpoint()
+    void log.flusher.checkpoint()
     await fixture.scheduler.runUntil(() => fixture.fs.exists(`${DIRECTORY}/leader-epoch-checkpoint.next.tmp`))
     return { fixture, log }
   }

@@ -28,7 +28,7 @@ describe('syncs', () => {
     }
     expect(Math.max(...perSecond)).toBeLessThan(80)
     expect(Math.max(...perSecond.slice(80))).toBe(0)
-    expect(fixture.logOf(199).recordedPoint).toBe(3)
+    expect(fixture.logOf(199).flusher.recordedPoint).toBe(3)
   })
 
   test('a full journal keeps its size, reuses its files and loses nothing', async () => {

@@ -70,7 +70,7 @@ describe('segments that expire together', () => {
     }
     log.updateHighWatermark(segments as Offset)
     await fixture.scheduler.advance(61_000)
-    expect([log.segmentCount, log.recordedPoint]).toEqual([segments, segments])
+    expect([log.segmentCount, log.flusher.recordedPoint]).toEqual([segments, segments])
     return { fixture, log }
   }
 

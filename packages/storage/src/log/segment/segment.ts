@@ -1,29 +1,19 @@
 /**
- * One segment of a partition log: its log file and indexes. The active segment's indexes are kept in memory and written
- * when it is sealed, truncated or checkpointed. Those of older segments are loaded on demand.
+ * One segment of a partition log: its size, its timestamps and the rules by which appends are indexed. `IndexStore`
+ * keeps the indexes and their files in step.
  */
 import type { Clock, FileSystem, Logger } from '@kavka/kernel'
 import type { SegmentSuffix } from '../../files/log-directory-names.ts'
 import type { OpenFiles } from '../../files/open-files.ts'
 import { AbortedTransactions } from '../index/aborted-transactions.ts'
 import type { BatchView } from '../batches/batch-view.ts'
-import { updateFile, readEndIfExists, readIfReadable, UNKNOWN } from '../index/index-files.ts'
 import type { IndexMemory } from '../index/index-memory.ts'
-import { OffsetIndex } from '../index/offset-index.ts'
-import {
-  emptyIndexes,
-  endNamedBy,
-  indexesProblem,
-  largestByEnds,
-  NO_TIMESTAMP,
-  rebuildIndexes,
-  validIndexPrefixes,
-} from './segment-indexes.ts'
+import { NO_TIMESTAMP } from './segment-indexes.ts'
 import type { SegmentIndexes, SegmentTimestamp } from './segment-indexes.ts'
 import { contradicts, firstTimestampIn, lastTimestampIn } from './batch-timestamps.ts'
+import { IndexStore } from './index-store.ts'
 import { SegmentFiles } from './segment-files.ts'
 import type { SegmentFileNames, SegmentState } from './segment-files.ts'
-import { TimeIndex } from '../index/time-index.ts'
 import type { AbortedTransactionEntry } from '../index/transaction-index.ts'
 
 export interface SegmentPorts {
@@ -40,22 +30,14 @@ export interface SegmentOptions extends SegmentFileNames {
   readonly indexIntervalBytes: number
 }
 
-const NO_ENTRIES = Buffer.alloc(0)
-
 export class Segment {
   readonly baseOffset: number
   readonly createdMs: number
   readonly #ports: SegmentPorts
   readonly #files: SegmentFiles
-  readonly #indexIntervalBytes: number
   /** Staged bytes included. */
   #sizeBytes: number
-  #indexes: SegmentIndexes | null = null
-  /** The length of the index file prefixes that match the in-memory indexes. */
-  #heldOffsetBytes = UNKNOWN
-  #heldTimeBytes = UNKNOWN
-  /** True if the index files contain stale entries and must be truncated. */
-  #mustCut = false
+  readonly #store: IndexStore
   readonly #aborted: AbortedTransactions
   #largest: SegmentTimestamp | null = null
   /** The largest timestamp as read from the ends of the index files, until the full indexes are loaded. */
@@ -66,19 +48,6 @@ export class Segment {
   #firstAppendMs: number
   #endsWithoutTimestamp = false
   #bytesSinceIndexEntry = 0
-  /** True if the in-memory time index ends with the extra entry that sealing adds. */
-  #isSealed = true
-  /**
-   * The final time index entry that was added when the segment was sealed. Set if the segment became active again and
-   * the entry is still in the file.
-   */
-  #sealInFile: SegmentTimestamp | null = null
-  /**
-   * After a crash, the page cache can hold data that was never written to disk (`write-again.ts`). The final time index
-   * entry of a sealed segment is therefore rewritten even if it exists.
-   */
-  #isFoundAfterCrash = false
-  #namedEnd = 0
   #corruptEnd = 0
 
   constructor(options: SegmentOptions, ports: SegmentPorts) {
@@ -86,8 +55,8 @@ export class Segment {
     this.createdMs = this.#firstAppendMs = ports.clock.wallMs()
     this.#sizeBytes = options.sizeBytes
     this.#ports = ports
-    this.#indexIntervalBytes = options.indexIntervalBytes
     this.#files = new SegmentFiles(options, ports)
+    this.#store = new IndexStore(this, options.indexIntervalBytes, ports)
     this.#aborted = new AbortedTransactions(options, { fs: ports.fs, files: this.#files })
   }
 
@@ -104,9 +73,7 @@ export class Segment {
   }
 
   get indexes(): SegmentIndexes {
-    const indexes = (this.#indexes ??= this.#loadIndexes())
-    if (this.#isSealed) this.#ports.indexMemory.use(this, indexes.offsets.sizeBytes + indexes.times.sizeBytes)
-    return indexes
+    return this.#store.indexes
   }
 
   /**
@@ -116,7 +83,7 @@ export class Segment {
   get namedEnd(): number {
     // This loads the index files if they point beyond the end of the segment, and otherwise reads only their ends.
     const { offset } = this.largestTimestamp
-    return Math.max(offset + 1, this.#namedEnd, this.#corruptEnd)
+    return Math.max(offset + 1, this.#store.namedEnd, this.#corruptEnd)
   }
 
   /**
@@ -131,8 +98,8 @@ export class Segment {
    * Reads only the ends of the index files if possible, because this is called for thousands of segments after startup.
    */
   get largestTimestamp(): SegmentTimestamp {
-    if (this.#largest !== null || this.#indexes !== null) return this.#largestByIndexes()
-    this.#largestByEnds ??= this.#readLargest()
+    if (this.#largest !== null || this.#store.isLoaded) return this.#largestByIndexes()
+    this.#largestByEnds ??= this.#store.readLargest()
     return this.#largestByEnds ?? this.#largestByIndexes()
   }
 
@@ -142,7 +109,7 @@ export class Segment {
    */
   get lastActivityMs(): number {
     const { timestampMs } = this.largestTimestamp
-    if (timestampMs >= 0 && !this.#endsWithoutTimestamp) return timestampMs
+    if (timestampMs >= 0 && !this.#hasUndatedEnd) return timestampMs
     return Math.max(timestampMs, this.#ports.fs.modifiedMs(this.logPath))
   }
 
@@ -151,7 +118,7 @@ export class Segment {
    * records at the end for the first time. `lastActivityMs` then includes the modification time.
    */
   verifyLastTimestamp(): boolean {
-    if (this.#endsWithoutTimestamp || this.#sizeBytes === 0) return true
+    if (this.#hasUndatedEnd || this.#sizeBytes === 0) return true
     const range = { start: this.indexes.offsets.positionFor(Number.MAX_SAFE_INTEGER), end: this.#sizeBytes }
     this.#endsWithoutTimestamp = (lastTimestampIn(this.#ports.files.file(this.logPath), range) ?? 0) < 0
     return !this.#endsWithoutTimestamp
@@ -182,7 +149,7 @@ export class Segment {
     const file = this.#ports.files.file(this.logPath)
     const range = { start: this.indexes.offsets.positionFor(offset), end: this.#sizeBytes }
     if (!contradicts(file, range, { timestampMs, offset })) return true
-    this.#indexes = this.#rebuildIndexes('its largest timestamp does not match the batch')
+    this.#store.rebuild('its largest timestamp does not match the batch')
     this.#largest = null
     return this.largestTimestamp.timestampMs === timestampMs
   }
@@ -190,9 +157,8 @@ export class Segment {
   /** Creates the files of a new, empty segment and overwrites leftover indexes. Its log file must not exist. */
   create(): void {
     this.#ports.files.create(this.logPath)
-    this.#indexes = emptyIndexes(this.baseOffset)
+    this.#store.create()
     this.#aborted.clear()
-    this.#isSealed = false
     this.writeIndexes()
   }
 
@@ -206,7 +172,7 @@ export class Segment {
   note(batch: BatchView, sizeBytes: number, indexIntervalBytes: number): void {
     const lastOffset = batch.lastOffset
     const maxTimestampMs = batch.recordsMaxTimestampMs
-    if (this.#isSealed) this.#unseal()
+    if (this.#store.isSealed) this.#unseal()
     if (this.#sizeBytes === 0) {
       this.#firstTimestampMs = batch.maxTimestampMs
       this.#firstAppendMs = this.#ports.clock.wallMs()
@@ -225,7 +191,7 @@ export class Segment {
 
   /** Accounts for corrupt bytes up to `endPosition`. If the next batch is indexed, reads can start there. */
   noteCorrupt(endPosition: number, endOffset: number, indexesNext: boolean): void {
-    if (this.#isSealed) this.#unseal()
+    if (this.#store.isSealed) this.#unseal()
     this.#bytesSinceIndexEntry = indexesNext ? Infinity : 0
     this.#sizeBytes = endPosition
     this.#corruptEnd = endOffset
@@ -254,29 +220,13 @@ export class Segment {
    * or close.
    */
   seal(): string[] {
-    const { timestampMs, offset } = this.#largestByIndexes()
-    const { times } = this.indexes
-    const before = times.count
-    times.maybeAppend(timestampMs, offset)
-    this.#isSealed = true
-    const inFile = this.#sealInFile
-    const isThere = times.count > before && inFile?.timestampMs === timestampMs && inFile.offset === offset
-    if (isThere && !this.#isFoundAfterCrash) this.#heldTimeBytes = times.sizeBytes
-    if (!isThere && inFile !== null) this.#mustCut = true
+    this.#store.seal(this.#largestByIndexes())
     return this.writeIndexes()
   }
 
   /** Writes the in-memory indexes. Returns the written paths, which the caller must sync. */
   writeIndexes(): string[] {
-    const written: string[] = []
-    if (this.#indexes !== null) {
-      const { offsets, times } = this.#indexes
-      this.#heldOffsetBytes = this.#updateFiles('.index', offsets.content, this.#heldOffsetBytes, written)
-      if (this.#mustCut || this.#heldTimeBytes !== times.sizeBytes) this.#sealInFile = null
-      this.#heldTimeBytes = this.#updateFiles('.timeindex', times.content, this.#heldTimeBytes, written)
-      this.#mustCut = false
-    }
-    return [...written, ...this.#aborted.write()]
+    return [...this.#store.write(), ...this.#aborted.write()]
   }
 
   /**
@@ -284,7 +234,7 @@ export class Segment {
    * files.
    */
   writeRebuiltIndexes(): void {
-    if (this.#indexes !== null && Math.min(this.#heldOffsetBytes, this.#heldTimeBytes) === UNKNOWN) this.writeIndexes()
+    if (this.#store.isRebuilt) this.writeIndexes()
   }
 
   removeEmptyAborted(): void {
@@ -296,41 +246,15 @@ export class Segment {
     return this.#files.indexPaths()
   }
 
-  /** Frees the in-memory indexes. Returns false if their files are not up to date. */
-  evictIndexes(): boolean {
-    if (this.#indexes === null || !this.#isSealed) return false
-    const { offsets, times } = this.#indexes
-    if (this.#mustCut || this.#heldOffsetBytes !== offsets.sizeBytes || this.#heldTimeBytes !== times.sizeBytes)
-      return false
-    this.#indexes = null
-    return true
-  }
-
-  /** After a crash, loads the ascending prefix of each index. */
+  /** See `IndexStore.loadValidPrefixes`. */
   loadValidIndexPrefixes(): SegmentIndexes {
-    const { fs } = this.#ports
-    this.#isFoundAfterCrash = true
-    const offsetBytes = readIfReadable(fs, this.path('.index'))
-    const timeBytes = readIfReadable(fs, this.path('.timeindex'))
-    // Entries are added to both indexes together, so one file is useless without the other.
-    const isWhole = offsetBytes !== null && timeBytes !== null
-    this.#indexes = isWhole
-      ? validIndexPrefixes(this.baseOffset, offsetBytes, timeBytes)
-      : emptyIndexes(this.baseOffset)
-    const { offsets, times } = this.#indexes
-    this.#heldOffsetBytes = offsetBytes === null ? UNKNOWN : offsets.sizeBytes
-    this.#heldTimeBytes = timeBytes === null ? UNKNOWN : times.sizeBytes
-    this.#mustCut = offsets.sizeBytes !== offsetBytes?.length || times.sizeBytes !== timeBytes?.length
-    return this.#indexes
+    return this.#store.loadValidPrefixes()
   }
 
   /** Resets the segment state. The caller then calls `note` for every batch. */
   clear(): void {
-    if (this.#indexes === null) {
-      this.#indexes = emptyIndexes(this.baseOffset)
-      this.#mustCut = true
-    }
-    this.#keepEntries(0)
+    this.#store.clear()
+    this.#corruptEnd = 0
     this.#sizeBytes = 0
     this.#bytesSinceIndexEntry = 0
     this.#largest = NO_TIMESTAMP
@@ -341,7 +265,8 @@ export class Segment {
   resumeBehindEntry(index: number, batch: BatchView): void {
     const { offsets, times } = this.indexes
     const { position } = offsets.entry(index)
-    this.#keepEntries(index + 1)
+    this.#store.keepEntries(index + 1)
+    this.#corruptEnd = 0
     this.#largest = times.last ?? NO_TIMESTAMP
     if (batch.recordsMaxTimestampMs > this.#largest.timestampMs) {
       this.#largest = { timestampMs: batch.recordsMaxTimestampMs, offset: batch.lastOffset }
@@ -351,14 +276,9 @@ export class Segment {
     this.#bytesSinceIndexEntry = batch.sizeBytes
   }
 
-  /**
-   * Discards the final time index entry, which sealing added to the file, if it is at or above `offset`. Such an entry
-   * refers to a truncated record, possibly restored by a power failure. A later startup must not trust the entry.
-   */
+  /** See `IndexStore.dropSealFrom`. */
   dropSealFrom(offset: number): void {
-    if (this.#sealInFile === null || this.#sealInFile.offset < offset) return
-    this.#sealInFile = null
-    this.#mustCut = true
+    this.#store.dropSealFrom(offset)
   }
 
   /** See `SegmentFiles.relocate`. */
@@ -373,7 +293,12 @@ export class Segment {
 
   /** Call this when the segment is deleted. */
   releaseIndexMemory(): void {
-    this.#ports.indexMemory.forget(this)
+    this.#ports.indexMemory.forget(this.#store)
+  }
+
+  /** Retention must not judge unreadable records, or records without timestamps, by the timestamps before them. */
+  get #hasUndatedEnd(): boolean {
+    return this.#endsWithoutTimestamp || this.#store.hasFoundUnreadable
   }
 
   #largestByIndexes(): SegmentTimestamp {
@@ -381,84 +306,10 @@ export class Segment {
     return this.#largest
   }
 
-  #readLargest(): SegmentTimestamp | null {
-    const { fs } = this.#ports
-    const offsetsEnd = readIfReadable(fs, this.path('.index'), readEndIfExists)
-    const timesEnd = readIfReadable(fs, this.path('.timeindex'), readEndIfExists)
-    return largestByEnds(this.baseOffset, offsetsEnd, timesEnd, this.#sizeBytes)
-  }
-
-  #keepEntries(count: number): void {
-    const { offsets } = this.indexes
-    this.#corruptEnd = 0
-    this.#mustCut ||= offsets.count > count
-    offsets.truncateToCount(count)
-    this.#heldOffsetBytes = Math.min(this.#heldOffsetBytes, offsets.sizeBytes)
-    this.#dropTimesBehindOffsets()
-  }
-
   /** Removes the final time index entry, which sealing added, when the segment becomes active again. */
   #unseal(): void {
     const largest = this.#largestByIndexes()
-    this.#dropTimesBehindOffsets()
+    this.#store.dropTimesBehindOffsets()
     this.#largest = largest
-  }
-
-  /**
-   * Drops time index entries that are beyond the last offset index entry. Unless offset index entries were dropped, the
-   * only such entry is the one that was added when the segment was sealed.
-   */
-  #dropTimesBehindOffsets(): void {
-    const { offsets, times } = this.indexes
-    this.#ports.indexMemory.forget(this)
-    this.#namedEnd = 0
-    const last = times.last
-    const countBefore = times.count
-    times.truncateToOffset((offsets.last?.offset ?? this.baseOffset - 1) + 1)
-    if (this.#sealInFile !== null) this.#mustCut = true
-    const isInFile = this.#heldTimeBytes === countBefore * times.entryBytes && !this.#mustCut
-    this.#sealInFile = isInFile && times.count === countBefore - 1 ? last : null
-    this.#mustCut ||= this.#sealInFile === null && times.count < countBefore
-    this.#heldTimeBytes = Math.min(this.#heldTimeBytes, times.sizeBytes)
-    this.#isSealed = false
-  }
-
-  #loadIndexes(): SegmentIndexes {
-    const { fs } = this.#ports
-    const offsetBytes = readIfReadable(fs, this.path('.index'))
-    const timeBytes = readIfReadable(fs, this.path('.timeindex'))
-    const problem = indexesProblem(offsetBytes, timeBytes, this.#sizeBytes)
-    if (offsetBytes !== null && timeBytes !== null && problem === null) {
-      this.#heldOffsetBytes = offsetBytes.length
-      this.#heldTimeBytes = timeBytes.length
-      const indexes = {
-        offsets: new OffsetIndex(this.baseOffset, offsetBytes),
-        times: new TimeIndex(this.baseOffset, timeBytes),
-      }
-      this.#namedEnd = endNamedBy(indexes)
-      return indexes
-    }
-    this.#namedEnd = endNamedBy(validIndexPrefixes(this.baseOffset, offsetBytes ?? NO_ENTRIES, timeBytes ?? NO_ENTRIES))
-    return this.#rebuildIndexes(problem)
-  }
-
-  #rebuildIndexes(problem: string | null): SegmentIndexes {
-    const { logger } = this.#ports
-    if (this.#sizeBytes > 0) logger.warn({ path: this.path('.index'), problem }, 'Rebuilding the index of a segment')
-    this.#heldOffsetBytes = UNKNOWN
-    this.#heldTimeBytes = UNKNOWN
-    if (this.#sizeBytes === 0) return emptyIndexes(this.baseOffset)
-    const file = this.#ports.files.file(this.logPath)
-    const indexes = rebuildIndexes(file, this, this.#indexIntervalBytes)
-    // Retention must not judge unreadable records by the timestamps before them.
-    this.#endsWithoutTimestamp ||= file.unreadablePosition !== null
-    return indexes
-  }
-
-  #updateFiles(suffix: SegmentSuffix, content: Buffer, heldBytes: number, written: string[]): number {
-    if (heldBytes === content.length && !this.#mustCut) return heldBytes
-    updateFile(this.#ports.fs, this.path(suffix), content, heldBytes)
-    written.push(this.path(suffix))
-    return content.length
   }
 }

@@ -45,7 +45,7 @@ test('an unmodified log closes without touching its files', async () => {
 test('a log that is deleted while it is checkpointed does not take its directory offline', async () => {
   const fixture = new LogFixture()
   const log = (await written(fixture, 3)) as DiskLog
-  const checkpointed = log.checkpoint()
+  const checkpointed = log.flusher.checkpoint()
   fixture.manager.delete(PARTITION, 'purge')
   await checkpointed
   expect(fixture.manager.directories).toMatchObject([{ state: 'online' }])

@@ -148,7 +148,7 @@ export class ProcessEnd {
   /** Deletes the topic during a checkpoint of its log. */
   async #leaveCheckpoint(): Promise<void> {
     await this.#fillSegment()
-    void this.#owned.log.checkpoint()
+    void this.#owned.log.flusher.checkpoint()
     this.#owned.replaceTopic()
   }
 }
