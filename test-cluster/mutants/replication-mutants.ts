@@ -76,7 +76,7 @@ export const replicationMutants: readonly Mutant[] = [
   },
   {
     name: 'a follower acknowledges before sync',
-    file: 'packages/replication/src/streams/follower-fetcher.ts',
+    file: 'packages/replication/src/streams/followed-partition.ts',
     find: 'durableEndOffset: log.durableEndOffset,',
     replace: 'durableEndOffset: log.logEndOffset,',
     test: 'packages/replication/src/durable-commit.test.ts',

@@ -1,66 +1,29 @@
 /** The follower side of one replication stream. It covers all partitions replicated from one leader broker. */
 import { assert } from '@kavka/kernel'
-import type { Logger, Random, Scheduler, TimerHandle } from '@kavka/kernel'
-import { ErrorCode } from '@kavka/protocol'
-import type { NodeId } from '@kavka/protocol'
+import type { TimerHandle } from '@kavka/kernel'
 import { FifoQueue } from '../core/fifo-queue.ts'
 import { LeaderSilence } from '../core/leader-silence.ts'
 import { PartitionTable } from '../core/partition-table.ts'
 import { RetryBackoff } from '../core/retry-backoff.ts'
 import { OncePerTick } from '../once-per-tick.ts'
 import type { Partition } from '../partition/partition.ts'
-import type {
-  FollowerPosition,
-  FollowerStream,
-  LeaderAddress,
-  LeaderPartitionFrame,
-  PartitionKey,
-  ReplicationTransport,
-} from '../ports.ts'
-import type { ReplicationCounters } from '../replication-counters.ts'
+import type { FollowerPosition, LeaderPartitionFrame, PartitionKey } from '../ports.ts'
 import { SlicedQueue } from '../sliced-queue.ts'
+import { mayTruncate, positionOf } from './followed-partition.ts'
+import type { Followed } from './followed-partition.ts'
 import { FrameQueue } from './frame-queue.ts'
+import { LeaderConnection } from './leader-connection.ts'
+import type { LeaderConnectionDependencies, LeaderConnectionOptions } from './leader-connection.ts'
 import type { ReplicationThrottles } from './replication-throttle.ts'
 
-export interface FollowerFetcherOptions {
-  readonly clusterId: string
-  readonly localId: NodeId
-  readonly leaderId: NodeId
+export interface FollowerFetcherOptions extends LeaderConnectionOptions {
   /** The credits that a new stream starts with. */
   readonly framesInFlightMax: number
-  readonly backoff: { readonly delayMsMin: number; readonly delayMsMax: number }
 }
 
-export interface FollowerFetcherDependencies {
-  readonly transport: ReplicationTransport
-  readonly scheduler: Scheduler
-  readonly random: Random
-  readonly logger: Logger
-  readonly counters: ReplicationCounters
+export interface FollowerFetcherDependencies extends LeaderConnectionDependencies {
   readonly throttle: ReplicationThrottles['follower']
-  readonly brokerEpoch: () => number
-  /** Null while the leader is not registered. */
-  readonly addressOf: (id: NodeId) => LeaderAddress | null
 }
-
-interface Followed extends PartitionKey {
-  readonly hosted: Partition
-  /** When the position must be sent to the leader again. */
-  announce: 'now' | 'after-back-off' | 'when-allowed' | 'done'
-  hasAcknowledgment: boolean
-  /** True while its position is to be sent. `#toSend` then holds it, and skips it otherwise. */
-  isQueued: boolean
-  /** True once the leader has requested the cleaned offset for the announced position. */
-  reportsCleaned: boolean
-}
-
-/**
- *   closed ──first partition──▶ open ──broken──▶ waiting ──back-off or new metadata──▶ open
- */
-type Connection =
-  | { readonly kind: 'closed' }
-  | { readonly kind: 'open'; readonly stream: FollowerStream }
-  | { readonly kind: 'waiting'; readonly timer: TimerHandle }
 
 const POSITIONS_PER_FRAME_MAX = 4096
 /** An announcement costs both brokers much more than an acknowledgment, and a new stream has one per partition. */
@@ -75,11 +38,8 @@ export class FollowerFetcher {
   /** Partitions with a pending announcement or acknowledgment. */
   readonly #toSend = new FifoQueue<Followed>()
   #removed: PartitionKey[] = []
-  #connection: Connection = { kind: 'closed' }
-  /** Identifies the current stream, so that events from abandoned streams are ignored. */
-  #streamNumber = 0
+  readonly #connection: LeaderConnection
   #credits = 0
-  #openedMs = 0
   #announceTimer: TimerHandle | null = null
   #announcedAgainMs = -Infinity
   readonly #frames: FrameQueue
@@ -90,7 +50,6 @@ export class FollowerFetcher {
   readonly #truncations: SlicedQueue<Followed, LeaderPartitionFrame>
   readonly #silence = new LeaderSilence()
   readonly #flush: OncePerTick
-  readonly #streamBackoff: RetryBackoff
   readonly #announceBackoff: RetryBackoff
 
   constructor(options: FollowerFetcherOptions, dependencies: FollowerFetcherDependencies) {
@@ -110,7 +69,12 @@ export class FollowerFetcher {
       dependencies,
     )
     this.#flush = new OncePerTick(() => this.#send(), dependencies)
-    this.#streamBackoff = new RetryBackoff(options.backoff, dependencies)
+    this.#connection = new LeaderConnection(options, dependencies, {
+      opened: () => (this.#credits = options.framesInFlightMax),
+      frame: (frame) => this.#frames.add(frame),
+      disconnected: () => this.#disconnected(),
+      retry: () => this.retryNow(),
+    })
     this.#announceBackoff = new RetryBackoff(options.backoff, dependencies)
   }
 
@@ -128,7 +92,7 @@ export class FollowerFetcher {
   /** See `LeaderSilence`. Null without partitions, or if the stall affects no replica that could replace the leader. */
   sampleStallMs(stepMs: number): number | null {
     if (this.#partitions.size === 0) return null
-    const stallMs = this.#silence.sample(this.#connection.kind === 'open' ? this.#connection.stream : null, stepMs)
+    const stallMs = this.#silence.sample(this.#connection.stream, stepMs)
     if (stallMs === 0) return 0
     for (const { hosted } of this.#partitions.values()) if (hosted.isr.includes(this.#options.localId)) return stallMs
     return null
@@ -159,7 +123,7 @@ export class FollowerFetcher {
     followed.isQueued = false
     if (this.#partitions.size === 0) {
       this.#close()
-    } else if (this.#connection.kind === 'open') {
+    } else if (this.#connection.stream !== null) {
       this.#removed.push({ topicId: followed.topicId, partition: followed.partition })
       this.#flush.request()
     }
@@ -183,21 +147,15 @@ export class FollowerFetcher {
 
   /** Skips the backoff, because new metadata indicates that the leader may be reachable. */
   retryNow(): void {
-    if (this.#connection.kind === 'waiting') {
-      this.#connection.timer.cancel()
-      this.#connection = { kind: 'closed' }
-    }
+    this.#connection.skipBackoff()
     this.#flush.request()
   }
 
   /** Reopens the stream after the leader has re-registered, possibly at a new address. */
   reconnect(): void {
-    if (this.#connection.kind === 'open') {
-      this.#connection.stream.close()
-      this.#disconnected()
-    }
+    if (this.#connection.stream !== null) this.#connection.close()
     this.#silence.reset()
-    this.#streamBackoff.reset()
+    this.#connection.resetBackoff()
     this.retryNow()
   }
 
@@ -221,18 +179,14 @@ export class FollowerFetcher {
 
   #close(): void {
     this.#silence.reset()
-    if (this.#connection.kind === 'open') this.#connection.stream.close()
-    if (this.#connection.kind === 'waiting') this.#connection.timer.cancel()
     this.#announceTimer?.cancel()
     this.#announceTimer = null
-    this.#disconnected()
+    this.#connection.close()
   }
 
   #disconnected(): void {
-    this.#connection = { kind: 'closed' }
     this.#frames.clear()
     this.#truncations.clear()
-    this.#streamNumber++
     this.#credits = 0
     this.#removed = []
     this.#toSend.clear()
@@ -241,45 +195,6 @@ export class FollowerFetcher {
       followed.isQueued = false
       this.#queue(followed)
     }
-  }
-
-  #open(): FollowerStream | null {
-    const address = this.#dependencies.addressOf(this.#options.leaderId)
-    if (address === null) return null
-    const number = ++this.#streamNumber
-    this.#openedMs = this.#dependencies.scheduler.monotonicMs()
-    const { clusterId, localId, leaderId } = this.#options
-    const hello = { clusterId, followerId: localId, followerBrokerEpoch: this.#dependencies.brokerEpoch(), leaderId }
-    const stream = this.#dependencies.transport.openStream(address, hello, {
-      frame: (frame) => {
-        if (number === this.#streamNumber) this.#frames.add(frame)
-      },
-      closed: (reason) => {
-        if (number === this.#streamNumber) this.#broken(reason)
-      },
-    })
-    // The stream was rejected synchronously, and the backoff has already started.
-    if (number !== this.#streamNumber) return null
-    this.#connection = { kind: 'open', stream }
-    this.#credits = this.#options.framesInFlightMax
-    return stream
-  }
-
-  #broken(reason: string): void {
-    // The backoff counts from the connection attempt, so time spent waiting for a timeout is deducted.
-    const delayMs = Math.max(
-      0,
-      this.#streamBackoff.nextDelayMs() - (this.#dependencies.scheduler.monotonicMs() - this.#openedMs),
-    )
-    this.#dependencies.counters.streamsBroken++
-    this.#dependencies.logger.info(
-      { event: 'replication-stream-ended', leader: this.#options.leaderId, reason, delayMs },
-      `The replication stream from leader ${this.#options.leaderId} ended (${reason}); reconnecting in ${Math.round(delayMs)} ms`,
-    )
-    this.#disconnected()
-    if (this.#partitions.size === 0) return
-    const timer = this.#dependencies.scheduler.after(delayMs, () => this.retryNow())
-    this.#connection = { kind: 'waiting', timer }
   }
 
   #receive(entry: LeaderPartitionFrame): void {
@@ -292,11 +207,11 @@ export class FollowerFetcher {
   }
 
   #returnCredit(entries: readonly LeaderPartitionFrame[]): void {
-    this.#streamBackoff.reset()
+    this.#connection.resetBackoff()
     let recordBytes = 0
     for (const entry of entries) for (const { length } of entry.records) recordBytes += length
     // The last partition may have been removed from this fetcher while its frame was being applied.
-    if (recordBytes === 0 || this.#connection.kind !== 'open') return
+    if (recordBytes === 0 || this.#connection.stream === null) return
     this.#credits++
     // Otherwise the credit waits for the acknowledgment of the records, which saves a message.
     const isNeeded = recordBytes >= BULK_FRAME_BYTES || 2 * this.#credits > this.#options.framesInFlightMax
@@ -393,8 +308,8 @@ export class FollowerFetcher {
   }
 
   #send(): void {
-    if (this.#partitions.size === 0 || this.#connection.kind === 'waiting') return
-    const stream = this.#connection.kind === 'open' ? this.#connection.stream : this.#open()
+    if (this.#partitions.size === 0) return
+    const stream = this.#connection.connect()
     if (stream === null) return
     const positions = this.#takePositions()
     const removed = this.#removed
@@ -423,49 +338,4 @@ export class FollowerFetcher {
     }
     return positions
   }
-}
-
-/** Only entries without records qualify, so queued entries never retain pooled buffers. */
-function mayTruncate(
-  { records, errorCode, divergingEpoch, logStartOffset }: LeaderPartitionFrame,
-  hosted: Partition,
-): boolean {
-  if (records.length > 0) return false
-  return (
-    errorCode !== ErrorCode.NONE ||
-    divergingEpoch !== null ||
-    (hosted.hasLog && logStartOffset > hosted.log.logEndOffset)
-  )
-}
-
-function positionOf(followed: Followed): FollowerPosition | null {
-  const { hosted } = followed
-  const { current } = hosted
-  if (current.kind !== 'follower' || current.state === null) return null
-  const log = hosted.integrity.announcedLog
-  const intent = followed.announce === 'now' ? 'restart' : 'acknowledge'
-  if (intent === 'acknowledge' && !followed.hasAcknowledgment) return null
-  followed.announce = 'done'
-  followed.hasAcknowledgment = false
-  if (intent === 'restart') followed.reportsCleaned = false
-  const from =
-    intent === 'restart'
-      ? current.state.announce(log)
-      : { fetchOffset: log.logEndOffset, lastFetchedEpoch: log.latestEpoch ?? -1 }
-  const space = hosted.hasLog ? hosted.log.space : 'available'
-  const position: FollowerPosition = {
-    topicId: followed.topicId,
-    partition: followed.partition,
-    currentLeaderEpoch: current.state.leaderEpoch,
-    fetchOffset: from.fetchOffset,
-    lastFetchedEpoch: from.lastFetchedEpoch,
-    durableEndOffset: log.durableEndOffset,
-    logStartOffset: hosted.hasLog ? hosted.log.durableLogStartOffset : log.logStartOffset,
-    highWatermark: log.highWatermark,
-    intent,
-    space: space === 'available' ? undefined : space,
-  }
-  return followed.reportsCleaned
-    ? { ...position, cleanedEndOffset: hosted.log.cleaner.cleanedEndOffset ?? 0 }
-    : position
 }
