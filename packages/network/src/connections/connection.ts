@@ -15,6 +15,7 @@ import type { RequestMemoryHolder } from './memory/request-memory.ts'
 import { ResponseMemory } from './memory/response-memory.ts'
 import { Pipeline } from './pipeline.ts'
 import type { RequestState } from './pipeline.ts'
+import { ResponseWriter } from './response-writer.ts'
 import type { ClientSocket } from '../sockets/net.ts'
 
 type Phase =
@@ -33,7 +34,6 @@ type Phase =
 
 export class Connection implements RequestMemoryHolder {
   readonly #socket: ClientSocket
-  readonly #options: ConnectionOptions
   readonly #events: ConnectionEvents
   readonly #assembler: FrameAssembler
   readonly #pipeline: Pipeline
@@ -50,9 +50,9 @@ export class Connection implements RequestMemoryHolder {
   readonly #throttle: ConnectionThrottle
   readonly #requestMemory: RequestMemory
   readonly #responseMemory: ResponseMemory
+  readonly #writer: ResponseWriter
 
   constructor(options: ConnectionOptions, deps: ConnectionDeps) {
-    this.#options = options
     this.#socket = deps.socket
     this.#events = deps.events
     this.#budget = deps.budget
@@ -60,6 +60,9 @@ export class Connection implements RequestMemoryHolder {
     this.#throttle = new ConnectionThrottle(deps.scheduler, () => this.#unmute())
     this.#requestMemory = new RequestMemory(deps.pools.requests, deps.peer, this)
     this.#responseMemory = new ResponseMemory(deps.pools.responses, deps.peer, this)
+    this.#writer = new ResponseWriter(deps.socket, this.#responseMemory, options.replyBytesWaitingMax, () => {
+      if (this.#pipeline.isHeld) this.#onDrain()
+    })
     this.#assembler = new FrameAssembler({ frameBytesMax: options.frameBytesMax, allocate: options.allocateFrame })
     this.#pipeline = new Pipeline(
       {
@@ -366,32 +369,10 @@ export class Connection implements RequestMemoryHolder {
     return true
   }
 
-  /**
-   * Batches the responses of one tick into a vectored write. A single response is written immediately if nothing else
-   * is queued.
-   */
   #send(buffers: readonly Buffer[], sent: (() => void) | undefined): void {
-    const socket = this.#socket
-    if (buffers.length > 1 || this.#pipeline.length > 0 || this.#assembler.hasMore) socket.gather()
-    let bytes = 0
-    for (const buffer of buffers) bytes += buffer.length
-    this.#responseMemory.written(bytes)
-    const last = buffers.length - 1
-    for (let index = 0; index < last; index++) socket.write(buffers[index]!)
-    socket.write(buffers[last]!, this.#whenSent(bytes, sent))
-    this.#events.sent(bytes)
-    const isBehind = socket.writableLength > this.#options.replyBytesWaitingMax
-    if (isBehind || this.#responseMemory.isBacklogged) this.#pipeline.hold()
-  }
-
-  /** `sent` is not called after an error, because an unfinished write may still reference the buffers. */
-  #whenSent(bytes: number, sent: (() => void) | undefined): (error?: Error | null) => void {
-    return (error) => {
-      this.#responseMemory.sent(bytes)
-      if (error !== undefined && error !== null) return
-      sent?.()
-      if (this.#pipeline.isHeld && this.#responseMemory.unsentBytes === 0) this.#onDrain()
-    }
+    const isMoreQueued = this.#pipeline.length > 0 || this.#assembler.hasMore
+    this.#events.sent(this.#writer.write(buffers, isMoreQueued, sent))
+    if (this.#writer.isBehind) this.#pipeline.hold()
   }
 
   #refuse(reason: string): void {
