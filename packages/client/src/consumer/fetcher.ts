@@ -189,10 +189,12 @@ export class Fetcher {
       longPoll.connection = null
       if (response.errorCode !== ErrorCode.NONE) throw new BrokerError(response.errorCode)
       const servedBefore = this.#served
+      const results = resultsByTopic(response)
+      const isById = response.responses[0]?.topic === ''
       let needsBackoff = false
       for (const { one, seeks, offset, topicId } of asked) {
-        const result = partitionResponseFor(response, one, topicId)
-        if (result !== null && one.seeks === seeks)
+        const result = results.get(isById ? topicId : one.partition.topic)?.get(one.partition.partition)
+        if (result !== undefined && one.seeks === seeks)
           needsBackoff = this.#acceptAlone(one, result, offset) || needsBackoff
       }
       const durationMs = scheduler.monotonicMs() - startedMs
@@ -315,13 +317,12 @@ export class Fetcher {
   }
 }
 
-function partitionResponseFor(
-  response: FetchResponse,
-  { partition }: AssignedPartition,
-  topicId: Uuid,
-): FetchResponsePartitionData | null {
-  const topic = response.responses.find((one) =>
-    one.topic === '' ? one.topicId === topicId : one.topic === partition.topic,
+/** By partition, and by topic ID or topic name: a response has only one of the two. */
+function resultsByTopic({ responses }: FetchResponse): Map<string, Map<number, FetchResponsePartitionData>> {
+  return new Map(
+    responses.map(({ topic, topicId, partitions }) => [
+      topic === '' ? topicId : topic,
+      new Map(partitions.map((one) => [one.partitionIndex, one])),
+    ]),
   )
-  return topic?.partitions.find(({ partitionIndex }) => partitionIndex === partition.partition) ?? null
 }
