@@ -16,6 +16,7 @@ import {
   WILDCARD_PRINCIPAL,
 } from './operations.ts'
 import type { AclOperation, AclResource, AclResourceType } from './operations.ts'
+import { ResultCache } from './result-cache.ts'
 
 export interface StandardAuthorizerOptions {
   /** Principals such as `User:alice`. */
@@ -37,13 +38,9 @@ const implying: ReadonlyMap<number, readonly number[]> = new Map<number, readonl
   [aclOperations.DescribeConfigs, [aclOperations.AlterConfigs]],
 ])
 
-/** Size of the result cache, which is cleared when the ACLs change. Clients access the same topics repeatedly. */
-const CACHED_RESULTS_MAX = 10_000
-
 export class StandardAuthorizer {
   readonly #options: StandardAuthorizerOptions
-  readonly #answers = new Map<string, boolean>()
-  #cachedFor: Acls | null = null
+  readonly #results = new ResultCache()
   /** One request asks about many resources and operations. */
   #lastClient: { readonly acls: Acls; readonly requester: Requester; readonly keys: readonly string[] } | null = null
 
@@ -52,15 +49,11 @@ export class StandardAuthorizer {
   }
 
   allows(acls: Acls, requester: Requester, operation: AclOperation, resource: AclResource): boolean {
-    const { principal, host } = requester
-    if (this.#options.superUsers.has(principal)) return true
-    if (this.#cachedFor !== acls || this.#answers.size >= CACHED_RESULTS_MAX) this.#answers.clear()
-    this.#cachedFor = acls
-    const question = `${operation} ${resource.type} ${host} ${principal.length} ${principal}${resource.name}`
-    const known = this.#answers.get(question)
+    if (this.#options.superUsers.has(requester.principal)) return true
+    const known = this.#results.get(acls, requester, operation, resource)
     if (known !== undefined) return known
     const answer = this.#decide(this.#keysOf(acls, requester), operation, patternsFor(acls, resource))
-    this.#answers.set(question, answer)
+    this.#results.add(resource.name, answer)
     return answer
   }
 
