@@ -49,8 +49,12 @@ export function bytesOf(records: readonly MetadataRecord[]): number {
   return bytes
 }
 
+/** These sizes need an encoding, and each is asked for twice. */
+const partRecordSizes = new WeakMap<MetadataRecord, number>()
+
 function bytesOfOne(record: MetadataRecord): number {
-  if (isPartRecord(record)) return RECORD_BYTES + encodePartRecord(record).length
+  if (isPartRecord(record))
+    return RECORD_BYTES + partRecordSizes.getOrInsertComputed(record, () => encodePartRecord(record).length)
   switch (record.kind) {
     case 'config': {
       const { resourceName, name, value } = record

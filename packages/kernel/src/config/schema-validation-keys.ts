@@ -71,6 +71,7 @@ function strategiesOf(overrides: Overrides, part: Part): (SchemaRule['strategy']
 
 /** Returns null if a topic with these overrides validates nothing. */
 export function schemaRulesOf(overrides: Overrides): SchemaRules | null {
+  if (overrides.size === 0) return null
   const isTrue = (name: string): boolean => overrides.get(name)?.trim().toLowerCase() === 'true'
   const ruleOf = (part: Part): SchemaRule | null => {
     const checksPayload = isTrue(`kavka.${part}.schema.payload.validation`)
@@ -84,6 +85,7 @@ export function schemaRulesOf(overrides: Overrides): SchemaRules | null {
 
 /** Returns an error message if the overrides conflict with each other, or else null. */
 export function contradictionInSchemaValidation(overrides: Overrides): string | null {
+  if (overrides.size === 0) return null
   for (const part of ['key', 'value'] as const) {
     const [confluent, redpanda] = strategiesOf(overrides, part)
     if (confluent === undefined || redpanda === undefined || confluent === redpanda) continue

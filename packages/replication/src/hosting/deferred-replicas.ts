@@ -67,7 +67,8 @@ export class DeferredReplicas {
     const { partition } = registration
     if (this.#awaitsKeptLog(topic, partition)) return true
     if (this.#dependencies.logs.get({ topic: topic.name, partition }) !== null) return false
-    return this.#awaitsSpace(topic, registration) || !admit(this.#creations, { topicId: topic.id, partition })
+    // Measuring the free space is a system call, so a queued replica measures when its turn comes.
+    return !admit(this.#creations, { topicId: topic.id, partition }) || this.#awaitsSpace(topic, registration)
   }
 
   defersRewind(partition: Partition, { leaderEpoch, replicas }: PartitionRegistration): boolean {

@@ -8,15 +8,16 @@ type RequestGroup = OffsetFetchRequest['groups'][number]
 
 export function* withoutDuplicates(groups: readonly RequestGroup[]): Iterable<RequestGroup> {
   const withAllTopics = new Set<string>()
-  const seen = new Map<string, Set<number>>()
+  /** The partitions by group and topic. A request has either topic names or topic IDs. */
+  const seen = new Map<string, Map<string, Set<number>>>()
   for (const group of groups) {
     if (group.topics === null) {
       if (isNew(withAllTopics, group.groupId)) yield group
       continue
     }
+    const ofGroup = seen.getOrInsertComputed(group.groupId, () => new Map())
     const topics = group.topics.map((topic) => {
-      const key = JSON.stringify([group.groupId, topic.name, topic.topicId])
-      const partitions = seen.getOrInsertComputed(key, () => new Set())
+      const partitions = ofGroup.getOrInsertComputed(topic.name || topic.topicId, () => new Set())
       return { ...topic, partitionIndexes: topic.partitionIndexes.filter((index) => isNew(partitions, index)) }
     })
     yield { ...group, topics }

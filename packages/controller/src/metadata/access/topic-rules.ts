@@ -23,25 +23,26 @@ const NOBODY: readonly TopicRule[] = [{ principal: WILDCARD_PRINCIPAL, host: WIL
  * Returns the rules that decide which principals, besides the super users, may perform the operation. There is at least
  * one, because an empty list in the trash means that the rules are unknown.
  */
-export function topicRulesOf(
+export function* topicRulesOf(
   acls: Acls,
   operation: AclOperation,
   topic: string,
   config: AccessConfig,
 ): Iterable<TopicRule> {
-  if (config.authorizerClassName === '') return EVERYONE
+  if (config.authorizerClassName === '') return yield* EVERYONE
   const patterns = [...patternsFor(acls, topicOf(topic))]
-  if (patterns.length === 0 && config.allowEveryoneIfNoAclFound) return EVERYONE
-  const rules = patterns
-    .values()
-    .flatMap((clients) => clients.values())
-    .flatMap((entries) => {
+  if (patterns.length === 0 && config.allowEveryoneIfNoAclFound) return yield* EVERYONE
+  let hasRule = false
+  for (const clients of patterns) {
+    for (const entries of clients.values()) {
       const { principal, host } = entries[0]!
       const rule = config.superUsers.includes(principal) ? 'none' : ruleOf(entries, aclOperations[operation])
-      return rule === 'none' ? [] : [{ principal, host, isDenied: rule === 'deny' }]
-    })
-  const first = rules.next()
-  return first.done ? NOBODY : [[first.value], rules].values().flatMap((part) => part)
+      if (rule === 'none') continue
+      hasRule = true
+      yield { principal, host, isDenied: rule === 'deny' }
+    }
+  }
+  if (!hasRule) yield* NOBODY
 }
 
 export function rulesAllow(rules: readonly TopicRule[], { principal, host }: Requester): boolean {
