@@ -1,6 +1,7 @@
 /** The part of a dead-letter queue (DLQ) topic that a redrive reads. */
 import { fetchCommitted, offsetsAt, OffsetTime } from '@kavka/client'
 import type { Consumer, ConsumerRecord, KafkaClient } from '@kavka/client'
+import { TimeSlicer } from '@kavka/kernel'
 import { redriveGroupOf } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { chosenPartitions, existingTopics, READ_TIMEOUT } from '../topics/existing-topics.ts'
@@ -8,6 +9,8 @@ import { progressOf } from './progress.ts'
 import type { Progress } from './progress.ts'
 
 const POLL_MS = 1_000
+/** A fetch response is processed in one step, and each poll visits all assigned partitions. */
+const PARTITIONS_AT_ONCE = 1_000
 
 /** The exclusive end offsets, indexed by partition. */
 export type RangeEnds = readonly number[]
@@ -49,11 +52,15 @@ export async function* recordsIn(
 ): AsyncGenerator<readonly ConsumerRecord[]> {
   const firstOf = ({ start, progress }: RedriveRange): number => (isFromStart ? start : progress.offset)
   const unread = ranges.filter((range) => firstOf(range) < range.end)
-  if (unread.length === 0) return
-  consumer.assign(unread.map(({ topic, partition }) => ({ topic, partition })))
-  for (const range of unread) consumer.seek(range, firstOf(range))
-  while (unread.some((range) => (consumer.position(range) ?? -1) < range.end)) {
-    const records = (await consumer.poll(POLL_MS)).filter(({ partition, offset }) => offset < ranges[partition]!.end)
-    if (records.length > 0) yield records
+  const slicer = new TimeSlicer(consumer.client.scheduler)
+  while (unread.length > 0) {
+    const assigned = unread.splice(0, PARTITIONS_AT_ONCE)
+    consumer.assign(assigned.map(({ topic, partition }) => ({ topic, partition })))
+    for (const range of assigned) consumer.seek(range, firstOf(range))
+    while (assigned.some((range) => (consumer.position(range) ?? -1) < range.end)) {
+      await slicer.yieldIfExpired()
+      const records = (await consumer.poll(POLL_MS)).filter(({ partition, offset }) => offset < ranges[partition]!.end)
+      if (records.length > 0) yield records
+    }
   }
 }
