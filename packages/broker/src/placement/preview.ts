@@ -10,7 +10,7 @@ import {
   runningOperation,
   settingsForReplicationFactor,
 } from '@kavka/controller'
-import { inSlices, isLogDirectoryIn, withoutTrailingSlash } from '@kavka/kernel'
+import { inSlices, isLogDirectoryIn, TimeSlicer, withoutTrailingSlash } from '@kavka/kernel'
 import type { BrokerShare, NodeId, PlacementPlanReport, QueryOf } from '@kavka/protocol'
 import { brokerIdsOf, rolesOf } from './broker-roles.ts'
 import { isLossAccepted, lossTexts } from './data-loss.ts'
@@ -40,8 +40,7 @@ export async function preview(
   const scope = intent.type === 'rebalance' ? 'balance' : 'required'
   const accepts = (topic: string): boolean => isLossAccepted(image, config, dataLoss, topic)
   const input: PlanInput = { image, goal, roles, survey, scope, isLossAccepted: accepts, namedBrokers: intent.brokers }
-  const plan = await inSlices(deps.scheduler, planReassignments(input))
-  const disks = await inSlices(deps.scheduler, planDirectoryMoves(input, plan.moves))
+  const { plan, disks, brokers } = await planInSlices(deps, input)
   const obstacles = [...plan.obstacles, ...disks.obstacles]
   const unreachable = new Set(plan.unreachable.map(nameOf))
   const abandoned = plan.moves.filter((move) => unreachable.has(nameOf(move)))
@@ -60,7 +59,7 @@ export async function preview(
       : (problemOfIntent(image, goal) ?? problemOfPath(surveyed, intent.brokers, cordon))
   const unsurveyed = [...image.brokers.keys()].filter((id) => isActive(image, id) && !survey.has(id))
   return {
-    brokers: brokerSharesOf(input, plan),
+    brokers,
     moves: reassignments.map(({ topicId: _, ...move }) => move),
     diskMoves: [...rebuildsOf(plan), ...disks.moves],
     abandoned: abandoned.map(({ topicId, topic, partition, from, to }) => ({ topicId, topic, partition, from, to })),
@@ -89,6 +88,17 @@ export async function preview(
       ...warningsOf(input, plan.moves, config, deps.voterIds()),
     ],
   }
+}
+
+async function planInSlices(deps: PlacementDependencies, input: PlanInput) {
+  const slicer = new TimeSlicer(deps.scheduler)
+  const plan = await inSlices(deps.scheduler, planReassignments(input))
+  await slicer.yieldIfExpired()
+  const brokers = brokerSharesOf(input, plan)
+  await slicer.yieldIfExpired()
+  const disks = await inSlices(deps.scheduler, planDirectoryMoves(input, plan.moves))
+  await slicer.yieldIfExpired()
+  return { plan, disks, brokers }
 }
 
 const ISOLATION_WARNING =
@@ -144,7 +154,10 @@ function sharesOf(partitions: readonly PlanPartition[], moves: readonly PlannedM
   const targets = new Map(moves.map((move) => [nameOf(move), move.to]))
   const shares = new Map<number, BrokerShare>()
   for (const one of partitions) {
-    for (const [position, id] of (targets.get(nameOf(one)) ?? one.replicas).entries()) {
+    for (const [position, id] of (targets.size === 0
+      ? one.replicas
+      : (targets.get(nameOf(one)) ?? one.replicas)
+    ).entries()) {
       const { replicas, leaders, bytes } = shares.get(id) ?? NO_SHARE
       shares.set(id, {
         replicas: replicas + 1,

@@ -17,8 +17,16 @@ import type { PlacementIntent } from '@kavka/protocol'
 /** The operation's record lists its topics, and is written again at every step. */
 const TOPICS_MAX = 200
 
+/** The search visits every topic, and the idle runner asks again and again. */
+const found = new WeakMap<MetadataImage, { readonly config: BrokerConfig; readonly intent: PlacementIntent | null }>()
+
 /** Returns null if no topic can gain a replica now. One operation has one factor, so other topics follow later. */
 export function growthIntent(image: MetadataImage, config: BrokerConfig): PlacementIntent | null {
+  if (found.get(image)?.config !== config) found.set(image, { config, intent: findGrowth(image, config) })
+  return found.get(image)!.intent
+}
+
+function findGrowth(image: MetadataImage, config: BrokerConfig): PlacementIntent | null {
   const hosts = hostCount(
     image,
     image.brokers

@@ -360,9 +360,11 @@ export class ReplicaHosting {
       // A replica that is offline due to corruption keeps its log and can lead again later.
       if (!partition.hasLog || !(allTopics || topics.has(topic))) continue
       partition.log.reconfigure(this.#dependencies.logConfigOf(topic, image))
+      if (allTopics) continue
       partition.reviewIsr()
       this.#reviewDirectory(partition)
     }
+    if (allTopics) this.reviewAll()
   }
 
   #applyBrokers(image: MetadataImage, changes: MetadataChanges, previous: MetadataImage): void {

@@ -355,7 +355,7 @@ export class LogManager {
       logs: () => this.#allLogs(),
       memory: this.#memory,
       reviewSpace: () => this.space.review(),
-      freeSpace: () => this.#freeSpace(),
+      freeSpace: (log: DiskLog) => this.#retention.add(log),
       verifyDirectory: (path: string) => bound.verify(path),
       applyRetention: () => {
         this.#retention.begin()

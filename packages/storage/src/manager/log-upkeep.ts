@@ -19,8 +19,8 @@ export interface UpkeepSubjects {
   readonly memory: RecordMemory
   readonly applyRetention: () => void
   readonly reviewSpace: () => void
-  /** Applies retention to the partitions that have a replica on a full disk. */
-  readonly freeSpace: () => void
+  /** Applies retention to a partition that has a replica on a full disk. */
+  readonly freeSpace: (log: DiskLog) => void
   /** Throws if the path no longer leads to the log directory that was opened. */
   readonly verifyDirectory: (path: string) => void
 }
@@ -46,7 +46,11 @@ export function startUpkeep(
   const continueCheckpoints = onStores((store) => store.continueCheckpoints())
   return [
     every(scheduler, options.retentionCheckIntervalMs, applyRetention),
-    every(scheduler, FULL_DISK_RETENTION_INTERVAL_MS, freeSpace),
+    every(
+      scheduler,
+      FULL_DISK_RETENTION_INTERVAL_MS,
+      onLogs((log) => log.needsSpace && freeSpace(log)),
+    ),
     every(scheduler, MEMORY_IDLE_MS, () => {
       memory.tailCache.freeIfIdle()
       memory.readMemory.freeIfIdle()

@@ -19,8 +19,8 @@ export interface RetentionRoundsDependencies {
 
 export class RetentionRounds {
   readonly #dependencies: RetentionRoundsDependencies
-  /** The logs that remain in the current round. The last one is next. */
-  #left: DiskLog[] = []
+  /** The logs that remain in the current round, in order. */
+  readonly #left = new Set<DiskLog>()
   #stopped = false
 
   constructor(dependencies: RetentionRoundsDependencies) {
@@ -29,11 +29,12 @@ export class RetentionRounds {
 
   /** Starts a round of the matching logs, or adds them to the end of the running round. */
   begin(matches: (log: DiskLog) => boolean = () => true): void {
-    const running = new Set(this.#left)
-    const added: DiskLog[] = []
-    for (const log of this.#dependencies.logs()) if (matches(log) && !running.has(log)) added.push(log)
-    this.#left = [...added.toReversed(), ...this.#left]
-    if (running.size === 0 && added.length > 0) this.#resume()
+    for (const log of this.#dependencies.logs()) if (matches(log)) this.add(log)
+  }
+
+  add(log: DiskLog): void {
+    if (this.#left.size === 0) this.#resume()
+    this.#left.add(log)
   }
 
   stop(): void {
@@ -44,12 +45,13 @@ export class RetentionRounds {
 
   #continue(endMs: number): void {
     const { scheduler, deleteSome } = this.#dependencies
-    for (let log = this.#left.at(-1); log !== undefined && !this.#stopped; log = this.#left.at(-1)) {
+    for (const log of this.#left) {
+      if (this.#stopped) return
       const startedMs = scheduler.monotonicMs()
       if (deleteSome(log))
         return void scheduler.after((scheduler.monotonicMs() - startedMs) * PAUSE_PER_DELETION, this.#resume)
-      this.#left.pop()
-      if (this.#left.length > 0 && scheduler.monotonicMs() >= endMs) return this.#resume()
+      this.#left.delete(log)
+      if (this.#left.size > 0 && scheduler.monotonicMs() >= endMs) return this.#resume()
     }
   }
 }
