@@ -107,7 +107,7 @@ export type { AclOperation, AclResource, AclResourceType } from './metadata/acls
 export type { Requester, StandardAuthorizer } from './metadata/acls/standard-authorizer.ts'
 export { AUDIT_LOGGER, AuditTrail } from './audit/audit-trail.ts'
 export { joiningError } from './metadata/features/outdated-nodes.ts'
-export { FORMAT_FEATURE, FormatLevel, formatLevel } from './metadata/features/format-level.ts'
+export { FORMAT_FEATURE, formatLevel } from './metadata/features/format-level.ts'
 export { upgradeStatus } from './metadata/features/upgrade-status.ts'
 export { reservedSchemaIds, withReservationSetting } from './metadata/schema-ids/reservation.ts'
 export { awaitsMigration, nodesOfEarlierReleases } from './metadata/features/format-migration.ts'

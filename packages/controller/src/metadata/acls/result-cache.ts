@@ -9,13 +9,11 @@ const SCOPE_BYTES = 256
 
 interface Client {
   readonly principal: string
-  readonly legacyPrincipal?: string | undefined
   readonly host: string
 }
 
 /** The results for one client, operation and resource type. */
-interface Scope {
-  readonly client: Client
+interface Scope extends Client {
   readonly operation: AclOperation
   readonly type: AclResourceType
   readonly byName: Map<string, boolean>
@@ -36,12 +34,13 @@ export class ResultCache {
       this.#bytes = 0
       this.#last = null
     }
-    if (this.#last?.client !== client || this.#last.operation !== operation || this.#last.type !== type) {
-      const { principal, legacyPrincipal = '', host } = client
-      const key = `${operation} ${type} ${host} ${principal.length} ${principal}${legacyPrincipal}`
-      this.#last = { client, operation, type, byName: this.#byScope.getOrInsertComputed(key, this.#newScope) }
-    }
-    return this.#last.byName.get(name)
+    const { principal, host } = client
+    const last = this.#last
+    if (last?.principal === principal && last.host === host && last.operation === operation && last.type === type)
+      return last.byName.get(name)
+    const byName = this.#byScope.getOrInsertComputed(`${operation} ${type} ${host} ${principal}`, this.#newScope)
+    this.#last = { principal, host, operation, type, byName }
+    return byName.get(name)
   }
 
   /** Stores the result that the last `get` has missed. */
