@@ -24,12 +24,15 @@ export interface ComparedTopicOptions {
  */
 export async function comparedTopic(bench: Bench, name: string, options: ComparedTopicOptions): Promise<string> {
   const { partitions, replicationFactor = 3 } = options
-  const topic = `${name}-${bench.round}`
+  const topic = `${name}${bench.syncsTopics ? '-synced' : ''}-${bench.round}`
   bench.topics.push(topic)
   await bench.client.createTopic(topic, {
     partitions,
     replicationFactor,
-    configs: { 'min.insync.replicas': String(Math.min(2, replicationFactor)) },
+    configs: {
+      'min.insync.replicas': String(Math.min(2, replicationFactor)),
+      ...(bench.syncsTopics && { 'flush.messages': '1' }),
+    },
   })
   if (partitions <= WRITTEN_PARTITIONS_MAX) await firstWrites(bench, topic, partitions)
   return topic

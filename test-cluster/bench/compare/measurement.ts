@@ -110,8 +110,13 @@ export interface Bench {
   readonly topics: string[]
   /** The topic that consumers read. An empty string until the cluster is warm. */
   readonly warmTopic: string
+  /** If true, `comparedTopic` sets `flush.messages=1`. */
+  readonly syncsTopics?: boolean
   /** In a pair, resolves when the other side is also ready for its next load. */
   readonly waitForOtherSide?: (() => Promise<void>) | undefined
 }
+
+/** The key of a figure that Kafka reached with `flush.messages=1`. */
+export const syncedKey = (key: string): string => `synced.${key}`
 
 export const bothSides: readonly Side[] = ['kafka', 'kavka']

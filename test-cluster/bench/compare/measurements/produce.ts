@@ -1,8 +1,8 @@
 /** Produce throughput, CPU time and latency with default settings. */
 import { addressed } from '../clusters/compared-cluster.ts'
-import { comparedTopic } from '../compared-topic.ts'
+import { comparedTopic, removeTopics } from '../compared-topic.ts'
 import { createLargeTopic } from '../large-topic.ts'
-import { bothSides } from '../measurement.ts'
+import { bothSides, syncedKey } from '../measurement.ts'
 import type { Measurement, Row } from '../measurement.ts'
 import { withServerUsage } from '../server-usage.ts'
 import { settled } from '../settled.ts'
@@ -158,6 +158,21 @@ const java: Measurement = {
   },
 }
 
+/** Repeats the load on Kafka with `flush.messages=1`, which is as durable as Kavka's default. */
+function withSyncedKafka(measurement: Measurement): Measurement {
+  return {
+    ...measurement,
+    async measure(bench) {
+      const figures = await measurement.measure(bench)
+      if (bench.side !== 'kafka') return figures
+      // Otherwise the syncs would wait behind the writeback of the first load.
+      await removeTopics(bench)
+      const synced = Object.entries(await measurement.measure({ ...bench, syncsTopics: true }))
+      return { ...figures, ...Object.fromEntries(synced.map(([key, value]) => [syncedKey(key), value])) }
+    },
+  }
+}
+
 const LIGHT_LOAD = 'CPU time at 1,000 requests/s'
 
 export const produceMeasurements: readonly Measurement[] = [
@@ -204,4 +219,4 @@ export const produceMeasurements: readonly Measurement[] = [
   compressed('zstd', 'zstd', { inReadme: 'Produce JSON with zstd' }),
   sequential,
   java,
-]
+].map(withSyncedKafka)

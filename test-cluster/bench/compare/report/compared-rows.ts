@@ -1,6 +1,7 @@
 /** The aggregated results for one table row. */
 import { allSides } from '../clusters/compared-cluster.ts'
 import type { Side } from '../clusters/compared-cluster.ts'
+import { syncedKey } from '../measurement.ts'
 import type { Measurement, Row } from '../measurement.ts'
 import type { MeasuredLine } from '../results-file.ts'
 import { ratioOf, summarize } from '../statistics.ts'
@@ -12,6 +13,10 @@ export interface ComparedRow {
   readonly summaries: Readonly<Partial<Record<Side, Summary>>>
   /** Kavka ÷ Kafka. */
   readonly ratio: Ratio | null
+  /** Kafka with `flush.messages=1`. */
+  readonly synced: Summary | null
+  /** Kavka ÷ Kafka with `flush.messages=1`. */
+  readonly syncedRatio: Ratio | null
   /** Kavka ÷ the baseline. */
   readonly releaseRatio: Ratio | null
   readonly goal: Goal | null
@@ -37,11 +42,11 @@ export function comparedRows(measurements: readonly Measurement[], lines: readon
 }
 
 function comparedRow(measurement: Measurement, row: Row, key: string, lines: readonly MeasuredLine[]): ComparedRow {
-  const values = (side: Side): ByRound =>
+  const values = (side: Side, figure = key): ByRound =>
     new Map(
       lines
-        .filter((line) => line.side === side && line.figures[key] !== undefined)
-        .map(({ round, figures }) => [round, figures[key]!]),
+        .filter((line) => line.side === side && line.figures[figure] !== undefined)
+        .map(({ round, figures }) => [round, figures[figure]!]),
     )
   const summaries = Object.fromEntries(
     allSides.flatMap((side) => {
@@ -52,7 +57,10 @@ function comparedRow(measurement: Measurement, row: Row, key: string, lines: rea
   const ratio = ratioOf(values('kafka'), values('kavka'))
   const releaseRatio = ratioOf(values('kavka-released'), values('kavka'))
   const goal = goalOf(row, ratio, summaries.kavka)
-  return { group: measurement.group, row, summaries, ratio, releaseRatio, goal }
+  const syncedValues = values('kafka', syncedKey(key))
+  const synced = summarize([...syncedValues.values()])
+  const syncedRatio = ratioOf(syncedValues, values('kavka'))
+  return { group: measurement.group, row, summaries, ratio, synced, syncedRatio, releaseRatio, goal }
 }
 
 function goalOf(row: Row, ratio: Ratio | null, kavka: Summary | undefined): Goal | null {

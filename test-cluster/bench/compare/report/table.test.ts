@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { allMeasurements } from '../measurements/all-measurements.ts'
 import { comparedRows, short, timesBetter } from './compared-rows.ts'
 import { withComparison, withoutGoals } from './document.ts'
-import { sampleResults } from './sample-results.ts'
+import { measured as measuredLine, sampleResults } from './sample-results.ts'
 import { comparisonMarkdown } from './table.ts'
 import type { MeasuredLine } from '../results-file.ts'
 
@@ -70,4 +70,17 @@ test('replaces the previous comparison and preserves the rest of the document', 
   expect(once).toBe(`# Title\n${begin}\n\nnew\n\n${end}\nrest\n`)
   expect(withComparison(once, 'newer')).toBe(`# Title\n${begin}\n\nnewer\n\n${end}\nrest\n`)
   expect(() => withComparison(`${end}${begin}`, 'new')).toThrow('no lines')
+})
+
+test('Kafka with flush.messages=1 has its own columns, which stay empty in other rows', () => {
+  const table = comparisonMarkdown(allMeasurements, [
+    sampleResults[0]!,
+    measuredLine(1, 'kafka', 'produce-keyed', { rate: 40, 'synced.rate': 10, cpu: 2 }),
+    measuredLine(1, 'kavka', 'produce-keyed', { rate: 80, cpu: 1 }),
+  ])
+  expect(table).toContain(
+    '| Kafka with flush.messages=1 | Kavka | Kavka ÷ Kafka | Kavka ÷ Kafka with flush.messages=1 |',
+  )
+  expect(table).toContain('| Highest rate, records/s | 40.0 | 10.0 | 80.0 | 2.00 | 8.00 |')
+  expect(table).toContain('| CPU time at that rate, µs/record | 2.00 |  | 1.00 | 0.50 |  |')
 })

@@ -1,6 +1,5 @@
 /** The comparison as Markdown. */
 import { allSides, sideTitles } from '../clusters/compared-cluster.ts'
-import type { Side } from '../clusters/compared-cluster.ts'
 import { describeMachine } from '../machine.ts'
 import type { Measurement } from '../measurement.ts'
 import { pairTable } from '../paired/pair-table.ts'
@@ -14,14 +13,9 @@ import type { ComparedRow } from './compared-rows.ts'
 export function comparisonMarkdown(measurements: readonly Measurement[], lines: readonly ResultLine[]): string {
   const measured = lines.filter((line): line is MeasuredLine => line.kind === 'measured')
   const rows = comparedRows(measurements, measured)
-  const sides = allSides.filter((side) => rows.some(({ summaries }) => summaries[side] !== undefined))
+  const columns = columnsOf(rows)
   const hasGoals = rows.some(({ goal }) => goal !== null)
-  const titles = [
-    ...sides.map((side) => sideTitles[side]),
-    ...ratioColumns(sides).map(({ title }) => title),
-    ...(hasGoals ? ['Goal'] : []),
-    'Rounds',
-  ]
+  const titles = [...columns.map(({ title }) => title), ...(hasGoals ? ['Goal'] : []), 'Rounds']
   return [
     ...conditions(lines),
     '',
@@ -31,7 +25,7 @@ export function comparisonMarkdown(measurements: readonly Measurement[], lines: 
     `|---|${titles.map((title) => (title === 'Goal' ? '---' : '---:')).join('|')}|`,
     ...rows.flatMap((row, index) => [
       ...(rows[index - 1]?.group === row.group ? [] : [`| **${row.group}** |${' |'.repeat(titles.length)}`]),
-      tableRow(row, sides, hasGoals),
+      tableRow(row, columns, hasGoals),
     ]),
     ...failures(lines),
     ...pairs(measurements, lines),
@@ -86,20 +80,42 @@ function behindText(row: ComparedRow): string {
   return `- ${row.group}: ${row.row.title} (${row.row.unit}, ${short(row.ratio!.ofMedians)}×)`
 }
 
-function tableRow(compared: ComparedRow, sides: readonly Side[], hasGoals: boolean): string {
-  const { row, summaries, goal } = compared
-  const cells = sides.map((side) => (summaries[side] === undefined ? '' : spread(summaries[side])))
-  const ratios = ratioColumns(sides).map(({ key }) => withRange(compared[key]))
-  const runs = [...new Set(Object.values(summaries).map(({ count }) => count))].join('/')
-  const goalText = goal === null ? '' : `${goal.text} ${goal.reached ? '✓' : '✗'}`
-  return `| ${row.title}, ${row.unit} | ${[...cells, ...ratios, ...(hasGoals ? [goalText] : []), runs].join(' | ')} |`
+interface Column {
+  readonly title: string
+  readonly cell: (row: ComparedRow) => string
 }
 
-function ratioColumns(sides: readonly Side[]): readonly { title: string; key: 'ratio' | 'releaseRatio' }[] {
+function columnsOf(rows: readonly ComparedRow[]): Column[] {
+  const sides = allSides.filter((side) => rows.some(({ summaries }) => summaries[side] !== undefined))
+  const hasSynced = rows.some(({ synced }) => synced !== null)
+  const figures = (title: string, pick: (row: ComparedRow) => Summary | null | undefined): Column => ({
+    title,
+    cell(row) {
+      const picked = pick(row)
+      return picked ? spread(picked) : ''
+    },
+  })
+  const ratios = (title: string, key: 'ratio' | 'syncedRatio' | 'releaseRatio'): Column => ({
+    title,
+    cell: (row) => withRange(row[key]),
+  })
   return [
-    ...(sides.includes('kafka') ? ([{ title: 'Kavka ÷ Kafka', key: 'ratio' }] as const) : []),
-    ...(sides.includes('kavka-released') ? ([{ title: 'Kavka ÷ baseline', key: 'releaseRatio' }] as const) : []),
+    ...sides.flatMap((side) => [
+      figures(sideTitles[side], ({ summaries }) => summaries[side]),
+      ...(side === 'kafka' && hasSynced ? [figures('Kafka with flush.messages=1', ({ synced }) => synced)] : []),
+    ]),
+    ...(sides.includes('kafka') ? [ratios('Kavka ÷ Kafka', 'ratio')] : []),
+    ...(hasSynced ? [ratios('Kavka ÷ Kafka with flush.messages=1', 'syncedRatio')] : []),
+    ...(sides.includes('kavka-released') ? [ratios('Kavka ÷ baseline', 'releaseRatio')] : []),
   ]
+}
+
+function tableRow(compared: ComparedRow, columns: readonly Column[], hasGoals: boolean): string {
+  const { row, summaries, goal } = compared
+  const cells = columns.map(({ cell }) => cell(compared))
+  const runs = [...new Set(Object.values(summaries).map(({ count }) => count))].join('/')
+  const goalText = goal === null ? '' : `${goal.text} ${goal.reached ? '✓' : '✗'}`
+  return `| ${row.title}, ${row.unit} | ${[...cells, ...(hasGoals ? [goalText] : []), runs].join(' | ')} |`
 }
 
 function withRange(ratio: Ratio | null): string {
