@@ -5,6 +5,7 @@ export const programs = {
     ['apply', 'bench/apply.ts', 'kavka apply with 1,000 topics and 5,000 ACLs'],
     ['records', 'bench/records/main.ts', 'the CPU time per record of the commands, the console and the REST Proxy'],
     ['compare', 'bench/compare.ts', 'Apache Kafka and Kavka alternately, under the same load'],
+    ['features', 'bench/features/main.ts', 'every feature beside Apache Kafka or a limit, sorted by the gap'],
     ['clients', 'bench/clients/main.ts', "the CPU time of both forms of Kavka's client and of three other clients"],
     [
       'large-cluster',

@@ -1,7 +1,6 @@
 // `npm run bench -- compare`: runs Apache Kafka and Kavka alternately on this host under the same load generator,
 // and Kavka in pairs with its latest release.
 // Absolute figures depend on the host and its other load, so only ratios within one run are meaningful.
-import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -12,7 +11,7 @@ import { effectiveSizes, parseCompareOptions, usage } from './compare/compare-op
 import type { CompareOptions } from './compare/compare-options.ts'
 import { Comparison } from './compare/comparison.ts'
 import { probeLimitedDisk } from './compare/disk/limited-disk.ts'
-import { thisMachine } from './compare/machine.ts'
+import { commitOf, thisMachine } from './compare/machine.ts'
 import { allMeasurements } from './compare/measurements/all-measurements.ts'
 import { measurePairs, pairsOf } from './compare/paired/release-pairs.ts'
 import { tune } from './compare/paired/tune.ts'
@@ -41,7 +40,7 @@ async function main(): Promise<void> {
   if (options.action === 'tune') return tune(options)
   const results = new ResultsFile(options.directory)
   if (options.action === 'publish')
-    refuseIf(commitProblem([...(options.resume ? commitsOf(results.read()) : []), commit()]))
+    refuseIf(commitProblem([...(options.resume ? commitsOf(results.read()) : []), commitOf(root)]))
   if (options.action !== 'report') await measure(options, results)
   const lines = results.read()
   if (!lines.some(({ kind }) => kind === 'measured' || kind === 'paired')) {
@@ -79,10 +78,10 @@ async function measure(options: CompareOptions, results: ResultsFile): Promise<v
     at: new Date().toISOString(),
     machine: thisMachine(),
     sizes,
-    commit: commit(),
+    commit: commitOf(root),
     pairs: pairsOf(paired),
     ...((paired.length > 0 || passes.some(({ side }) => side === 'kavka-released')) && {
-      baseline: baseline === undefined ? LATEST_RELEASE : commit(baseline),
+      baseline: baseline === undefined ? LATEST_RELEASE : commitOf(baseline),
     }),
     ...(disk !== null && { limitedDisk: disk.description }),
   })
@@ -108,14 +107,6 @@ function requireKafka(): void {
   } catch (error) {
     console.log(`Skipped: there is nothing to compare with. ${(error as Error).message}`)
     process.exit(0)
-  }
-}
-
-function commit(checkout = root): string {
-  try {
-    return execFileSync('git', ['describe', '--always', '--dirty'], { cwd: checkout, encoding: 'utf8' }).trim()
-  } catch {
-    return 'an unknown commit'
   }
 }
 

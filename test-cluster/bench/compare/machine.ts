@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import { cpus, release, totalmem } from 'node:os'
 import { javaVersion } from './clusters/kafka-side.ts'
 
@@ -26,4 +27,12 @@ export function thisMachine(): Machine {
 /** Describes the host in one line. */
 export function describeMachine({ cores, processor, memoryGigabytes, kernel, node, java }: Machine): string {
   return `${cores} ${cores === 1 ? 'core' : 'cores'} (${processor}), ${memoryGigabytes} GiB, ${kernel}, Node ${node}, Java ${java}`
+}
+
+export function commitOf(checkout: string): string {
+  try {
+    return execFileSync('git', ['describe', '--always', '--dirty'], { cwd: checkout, encoding: 'utf8' }).trim()
+  } catch {
+    return 'an unknown commit'
+  }
 }

@@ -1,5 +1,6 @@
-// `npm run bench -- records [--shape orders,small,large,nested] [--rounds N]`: the CPU time per record of the commands,
-// the console and the REST Proxy on one node. The time of a command includes its start. Linux only.
+// `npm run bench -- records [--shape orders,small,large,nested] [--rounds N] [--scale N] [--json FILE]`: the CPU time
+// per record of the commands, the console and the REST Proxy on one node. The time of a command includes its start.
+// Linux only.
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -12,12 +13,18 @@ import { usageOf } from '../process-usage.ts'
 import { schemasOf, SHAPES } from './orders.ts'
 
 const { values } = parseArgs({
-  options: { shape: { type: 'string', default: Object.keys(SHAPES).join() }, rounds: { type: 'string', default: '3' } },
+  options: {
+    shape: { type: 'string', default: Object.keys(SHAPES).join() },
+    rounds: { type: 'string', default: '3' },
+    scale: { type: 'string', default: '1' },
+    json: { type: 'string' },
+  },
 })
 const shapes = values.shape.split(',')
 const rounds = Number(values.rounds)
 if (!shapes.every((name) => name in SHAPES)) throw new Error(`--shape takes ${Object.keys(SHAPES).join(', ')}`)
 if (!Number.isInteger(rounds) || rounds < 1) throw new Error('--rounds must be a positive integer')
+if (!(Number(values.scale) > 0)) throw new Error('--scale must be a positive number')
 
 const FORMATS = { avsc: 'Avro', proto: 'Protobuf', json: 'JSON Schema' }
 const REST_REQUEST_BYTES = 120_000
@@ -39,13 +46,16 @@ try {
   console.log(`| CPU µs per record | ${shapes.join(' | ')} |\n|---|${'--:|'.repeat(shapes.length)}`)
   for (const [job, samples] of table) console.log(`| ${job} | ${[...samples.values()].map(medianOf).join(' | ')} |`)
   console.log(`\n\`kavka topic list\` takes ${((command / STARTS) * 1e3).toFixed(0)} ms of CPU time.`)
+  const samples = [...table].flatMap(([job, own]) => [...own].map(([shape, cpuUs]) => ({ job, shape, cpuUs })))
+  if (values.json) writeFileSync(values.json, JSON.stringify(samples))
 } finally {
   await cluster.dispose()
   rmSync(directory, { recursive: true })
 }
 
 async function measure(shape: string, topic: string): Promise<void> {
-  const { count, lineOf } = SHAPES[shape]!
+  const { lineOf } = SHAPES[shape]!
+  const count = Math.ceil(SHAPES[shape]!.count * Number(values.scale))
   const lines = Array.from({ length: count }, (_, index) => lineOf(index))
   writeFileSync(join(directory, 'in'), `${lines.join('\n')}\n`)
   const note = (job: string, seconds: number): void => {

@@ -24,26 +24,31 @@ export const classicGroup: Measurement = {
     p99: { title: 'Concurrent offset commits, p99', unit: 'ms', better: 'lower', target: 1 },
     cpu: { title: '1,000 commits and heartbeats', unit: 'ms of CPU', better: 'lower', target: 1 },
   },
-  measure,
+  measure: (bench) => measureClassicGroup(bench, MEMBERS, REBALANCES, COMMITS_PER_MEMBER),
 }
 
-async function measure(bench: Bench): Promise<Figures> {
-  const topic = await comparedTopic(bench, 'classic-group', { partitions: MEMBERS })
-  const group = await ClassicGroup.join(bench.client, topic, MEMBERS, topic)
+export async function measureClassicGroup(
+  bench: Bench,
+  members: number,
+  rebalanceCount: number,
+  commitsPerMember: number,
+): Promise<Figures> {
+  const topic = await comparedTopic(bench, 'classic-group', { partitions: members })
+  const group = await ClassicGroup.join(bench.client, topic, members, topic)
   try {
     const rebalances = new Latencies()
-    for (let round = -REBALANCES * WARMUP_SHARE; round < REBALANCES; round++) {
+    for (let round = -rebalanceCount * WARMUP_SHARE; round < rebalanceCount; round++) {
       const startedMs = performance.now()
       await group.rebalance(`round ${round}`)
       if (round >= 0) rebalances.add(performance.now() - startedMs)
     }
-    await group.commit(COMMITS_PER_MEMBER * WARMUP_SHARE)
-    const { result, usage } = await withServerUsage(bench.cluster, () => group.commit(COMMITS_PER_MEMBER))
+    await group.commit(commitsPerMember * WARMUP_SHARE)
+    const { result, usage } = await withServerUsage(bench.cluster, () => group.commit(commitsPerMember))
     return {
       rebalance: rebalances.at(0.5),
       p50: result.at(0.5),
       p99: result.at(0.99),
-      cpu: (usage.cpuSeconds * 1000) / ((MEMBERS * COMMITS_PER_MEMBER) / 1000),
+      cpu: (usage.cpuSeconds * 1000) / ((members * commitsPerMember) / 1000),
     }
   } finally {
     group.close()

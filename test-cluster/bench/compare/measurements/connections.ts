@@ -36,17 +36,22 @@ function connections(count: number): Measurement {
       },
       p99: { title: '2,000 small requests/s in total, p99', unit: 'ms', better: 'lower', target: 1 },
     },
-    measure: (bench) => measure(bench, name, count),
+    measure: (bench) => measureConnections(bench, name, count),
   }
 }
 
 export const connectionMeasurements: readonly Measurement[] = COUNTS.map(connections)
 
-async function measure(bench: Bench, name: string, count: number): Promise<Figures> {
+export async function measureConnections(
+  bench: Bench,
+  name: string,
+  count: number,
+  warmUpSeconds = WARMUP_SECONDS,
+): Promise<Figures> {
   const { cluster, client, sizes } = bench
   const topic = await comparedTopic(bench, name, { partitions: PARTITIONS })
   const warm = await ManyConnections.open(client, topic, PARTITIONS)
-  await warm.run({ requestsPerSecond: REQUESTS_PER_SECOND, seconds: WARMUP_SECONDS })
+  await warm.run({ requestsPerSecond: REQUESTS_PER_SECOND, seconds: warmUpSeconds })
   warm.close()
   await sleep(SETTLE_MS)
   const before = rssMegabytes(cluster)

@@ -9,6 +9,8 @@ import { produceStep, shapes } from './produce-shapes.ts'
 
 const PARTITIONS = 12
 const SETTLE_MS = 1000
+const PACED_MEGABYTES = 1000
+const PACED_STEP = { seconds: 0.1, recordsPerSecond: 200_000 }
 
 /** Measures how long a killed node needs to recover its logs from disk before it accepts writes again. */
 export const recovery: Measurement = {
@@ -31,8 +33,10 @@ export const recovery: Measurement = {
   async measure(bench) {
     const topic = await comparedTopic(bench, 'recovery', { partitions: PARTITIONS, replicationFactor: 1 })
     const { cluster, sizes } = bench
+    // A small volume is written at a fixed rate, so that a faster side does not have more to recover.
+    const step = sizes.recoveryMegabytes < PACED_MEGABYTES ? PACED_STEP : { seconds: 1 }
     for (let bytes = 0; bytes < sizes.recoveryMegabytes * 1e6;)
-      bytes += (await produceStep(bench, topic, shapes.batch128K, { seconds: 1 })).bytes
+      bytes += (await produceStep(bench, topic, shapes.batch128K, step)).bytes
     await sleep(SETTLE_MS)
     const nodeId = cluster.nodeIds[0]!
     await cluster.end(nodeId, 'SIGKILL')

@@ -2,7 +2,8 @@ import { addressed } from '../clusters/compared-cluster.ts'
 import { comparedTopic } from '../compared-topic.ts'
 import { transactionLoad } from '../load/transaction-load.ts'
 import { bothSides } from '../measurement.ts'
-import type { Measurement } from '../measurement.ts'
+import type { Bench, Figures, Measurement } from '../measurement.ts'
+import { withServerUsage } from '../server-usage.ts'
 import { RECORD_BYTES } from './produce-shapes.ts'
 
 const TRANSACTIONS = 600
@@ -17,14 +18,19 @@ export const transactions: Measurement = {
     p50: { title: 'One transaction at a time, p50', unit: 'ms', better: 'lower', target: 0.5 },
     p99: { title: 'One transaction at a time, p99', unit: 'ms', better: 'lower', target: 1 },
   },
-  async measure(bench) {
-    const topic = await comparedTopic(bench, 'transactions', { partitions: 3 })
-    const load = { ...addressed(bench.cluster), topic, recordsPerTransaction: 100, recordBytes: RECORD_BYTES }
-    const latencies = await transactionLoad({
-      ...load,
-      transactions: TRANSACTIONS,
-      warmupTransactions: TRANSACTIONS / 5,
-    })
-    return { p50: latencies.at(0.5), p99: latencies.at(0.99) }
-  },
+  measure: (bench) => measureTransactions(bench, TRANSACTIONS, 100),
+}
+
+/** `cpu` is the servers' CPU time per transaction in milliseconds. Unlike the latencies, it includes the warm-up. */
+export async function measureTransactions(
+  bench: Bench,
+  count: number,
+  recordsPerTransaction: number,
+): Promise<Figures> {
+  const topic = await comparedTopic(bench, 'transactions', { partitions: 3 })
+  const load = { ...addressed(bench.cluster), topic, recordsPerTransaction, recordBytes: RECORD_BYTES }
+  const { result, usage } = await withServerUsage(bench.cluster, () =>
+    transactionLoad({ ...load, transactions: count, warmupTransactions: Math.floor(count / 5) }),
+  )
+  return { p50: result.at(0.5), p99: result.at(0.99), cpu: (usage.cpuSeconds * 1000) / count }
 }
