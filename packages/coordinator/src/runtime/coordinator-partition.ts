@@ -13,7 +13,7 @@ const LOAD_RETRY_MS = 1_000
 
 export interface CoordinatorPartitionOptions {
   readonly writeTimeoutMs: number
-  readonly loadBufferBytes: number
+  readonly loadBufferBytes: () => number
   readonly leaderEpoch: number
 }
 

@@ -148,6 +148,16 @@ describe('loading', () => {
     expect(cores[0]!.wasLoaded).toBe(true)
   })
 
+  test('partitions that load at the same time share their buffers', async () => {
+    const { replicas, cores, scheduler } = setUp({ loadBufferBytes: 1_000 })
+    for (const value of ['1', '2', '3']) replicas.place(batch({ a: value }))
+    replicas.highWatermark = replicas.logEndOffset
+    for (let partition = 0; partition < 100; partition++) replicas.elect(partition, 1)
+    await scheduler.advance(100)
+    // Only a buffer with several records of a key can skip one.
+    expect(cores.at(-1)!.replayed).toEqual(['a=1', 'a=2', 'a=3'])
+  })
+
   test('returns COORDINATOR_LOAD_IN_PROGRESS until the high watermark reaches the log end offset at election', async () => {
     const { replicas, put, value, scheduler } = setUp()
     replicas.place(batch({ a: '1' }))

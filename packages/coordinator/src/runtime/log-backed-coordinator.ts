@@ -6,6 +6,9 @@ import type { ReplicaManager } from '@kavka/replication'
 import type { CoordinatorCore, Correlation, Now } from './coordinator-core.ts'
 import { CoordinatorPartition } from './coordinator-partition.ts'
 
+/** A restart loads all partitions at once. Together they buffer at most this many times `loadBufferBytes`. */
+const LOAD_BUFFERS_MAX = 4
+
 export interface LogBackedCoordinatorOptions {
   /** The internal topic that holds the state. */
   readonly topic: string
@@ -154,7 +157,9 @@ export class LogBackedCoordinator<Core extends CoordinatorCore> {
 
   #newPartition(partition: number, leaderEpoch: LeaderEpoch): CoordinatorPartition<Core> {
     const { replicas, scheduler, calendar = scheduler, logger } = this.#dependencies
-    const { topic, writeTimeoutMs, loadBufferBytes } = this.#options
+    const { topic, writeTimeoutMs } = this.#options
+    const loadBufferBytes = (): number =>
+      Math.ceil(this.#options.loadBufferBytes * Math.min(1, LOAD_BUFFERS_MAX / this.countOf('loading')))
     return new CoordinatorPartition(
       { writeTimeoutMs, leaderEpoch, loadBufferBytes },
       {

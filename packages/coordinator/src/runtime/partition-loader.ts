@@ -19,7 +19,7 @@ export interface LoadRequest {
   readonly view: PartitionView
   readonly core: CoordinatorCore
   /** Bytes buffered before replay. Within a buffer, only the last record of each key is replayed. */
-  readonly bufferBytesMax: number
+  bufferBytesMax(): number
   readonly replicas: Pick<ReplicaManager, 'watch'>
   /** Notified when `isCurrent` may have changed. */
   readonly changes: Signal
@@ -35,11 +35,11 @@ export interface LoadRequest {
  * only when the high watermark has reached the log end offset.
  */
 export async function loadPartition(request: LoadRequest, scheduler: Scheduler): Promise<LoadOutcome> {
-  const { view, core, bufferBytesMax } = request
+  const { view, core } = request
   const { log } = view
   const end = log.logEndOffset
   const replay = new LogReplay(core)
-  const bytesMax = Math.min(bufferBytesMax, PIECE_BYTES_MAX)
+  const bytesMax = Math.min(request.bufferBytesMax(), PIECE_BYTES_MAX)
   const readFrom = (startOffset: Offset): LogReadOutcome | Promise<LogReadOutcome> | null =>
     startOffset < end ? log.read({ startOffset, endOffsetMax: end, bytesMax, minimum: 'at-least-one-batch' }) : null
   const slicer = new TimeSlicer(scheduler)
@@ -57,7 +57,7 @@ export async function loadPartition(request: LoadRequest, scheduler: Scheduler):
     if (added.kind === 'failed') return added
     recordCount += added.recordCount
     position = read.nextOffset
-    let isReplaying = replay.sizeBytes >= bufferBytesMax || reading === null
+    let isReplaying = replay.sizeBytes >= request.bufferBytesMax() || reading === null
     do {
       await slicer.next()
       if (!request.isCurrent()) return { kind: 'abandoned' }
