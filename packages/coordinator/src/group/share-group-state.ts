@@ -30,10 +30,17 @@ interface Requester {
 
 const UNKNOWN_START: StateError = { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, errorMessage: null }
 
+/** An initialization in flight needs several times the memory of the state that it creates. */
+const INITIALIZING_PARTITIONS_MAX = 2_000
+
 export class ShareGroupState {
   readonly #deps: ShareGroupStateDependencies
   /** The initializations in flight, by group. */
   readonly #beginning = new Map<string, Promise<unknown>>()
+  /** The number of partitions in the initializations that have been admitted. */
+  #initializingCount = 0
+  /** The initializations that wait for admission, in order of arrival. Empty unless the limit is reached. */
+  readonly #waiting = new Set<() => void>()
 
   constructor(deps: ShareGroupStateDependencies) {
     this.#deps = deps
@@ -50,18 +57,21 @@ export class ShareGroupState {
   ): Promise<PartitionResults<StateError>> {
     const { groupId } = requester
     const { state, groups } = this.#deps
-    const begun = this.#ask(requester, asked, async (key, stateEpoch) => {
+    const initializeOne = async (key: SharePartitionKey, stateEpoch: number): Promise<StateError> => {
       // An earlier group with this ID left state behind. Delete that state and start in the next epoch.
       if (stateEpoch !== asked.stateEpoch) await state.delete({ key, stateEpoch: stateEpoch - 1 })
       const startOffset = await startOffsetOf(key)
       return startOffset === null ? UNKNOWN_START : state.initialize({ key, stateEpoch, startOffset })
-    }).then(async (results) => {
-      await groups.run(operations.shareStateInitialized, requester.client, {
-        groupId,
-        initialized: partitionsWith(results, ErrorCode.NONE),
-      })
-      return results
-    })
+    }
+    const begun = this.#whenAdmitted(asked.partitions, () => this.#ask(requester, asked, initializeOne)).then(
+      async (results) => {
+        await groups.run(operations.shareStateInitialized, requester.client, {
+          groupId,
+          initialized: partitionsWith(results, ErrorCode.NONE),
+        })
+        return results
+      },
+    )
     const beginning = Promise.all([this.#beginning.get(groupId), begun])
     this.#beginning.set(groupId, beginning)
     const results = await begun
@@ -81,6 +91,28 @@ export class ShareGroupState {
 
   summarize(groupId: string, partitions: TopicPartitionSet): Promise<PartitionResults<StateSummary>> {
     return each(this.#deps.scheduler, groupId, partitions, (key) => this.#deps.state.summarize(key))
+  }
+
+  async #whenAdmitted<Result>(partitions: TopicPartitionSet, start: () => Promise<Result>): Promise<Result> {
+    const count = partitions.values().reduce((sum, { length }) => sum + length, 0)
+    if (this.#initializingCount < INITIALIZING_PARTITIONS_MAX) this.#initializingCount += count
+    else
+      await new Promise<void>((resolve) => {
+        this.#waiting.add(() => {
+          this.#initializingCount += count
+          resolve()
+        })
+      })
+    try {
+      return await start()
+    } finally {
+      this.#initializingCount -= count
+      for (const admit of this.#waiting) {
+        if (this.#initializingCount >= INITIALIZING_PARTITIONS_MAX) break
+        this.#waiting.delete(admit)
+        admit()
+      }
+    }
   }
 
   async #ask(
