@@ -93,7 +93,7 @@ test('no API can create a group beyond the memory limit, and existing groups kee
       standbyTasks: [],
       warmupTasks: [],
     } as never),
-    run(operations.alterShareOffsets, { groupId, partitions: new Map([[ZERO_UUID, new Set([0])]]) } as never),
+    run(operations.alterShareOffsets, { groupId, partitions: new Map([[ZERO_UUID, [0]]]) } as never),
     run(operations.commitTransactionalOffsets, transactional).then(({ topics }) => topics[0]!.partitions[0]!),
   ])
   expect(answers.map(({ errorCode }) => errorCode)).toEqual(answers.map(() => ErrorCode.COORDINATOR_NOT_AVAILABLE))
@@ -166,4 +166,31 @@ test('member metadata counts toward the limit', async () => {
   expect(await commits('new')).toBe(ErrorCode.NONE)
   await run(operations.leaveGroup, { groupId: 'one', members: [{ memberId, groupInstanceId: null, reason: null }] })
   expect(groups.memory.bytes).toBeLessThan(10_000)
+})
+
+test('subscribed partitions count toward the limit, and share state stays counted after its members leave', async () => {
+  const { groups, run } = await world()
+  const consumer = { subscribedTopicRegex: null, serverAssignor: null, topicPartitions: [], knowsAllTopics: true }
+  const joins = [
+    (request: typeof SUBSCRIBED & GroupRequest) =>
+      run(operations.consumerGroupHeartbeat, { ...request, ...consumer, maySee: () => true }),
+    (request: typeof SUBSCRIBED & GroupRequest) => run(operations.shareGroupHeartbeat, request),
+  ]
+  const added: number[] = []
+  for (const [index, joinGroup] of joins.entries()) {
+    for (const name of ['secret', 'orders']) {
+      const before = groups.memory.bytes
+      await joinGroup({ ...SUBSCRIBED, groupId: `${name}${index}`, subscribedTopicNames: [name] })
+      added.push(groups.memory.bytes - before)
+    }
+  }
+  // "orders" has one partition more than "secret".
+  expect(added[1]! - added[0]!).toBeGreaterThan(60)
+  expect(added[3]! - added[2]!).toBeGreaterThan(400)
+  const before = groups.memory.bytes
+  await run(operations.shareGroupHeartbeat, { ...SUBSCRIBED, groupId: 'orders1', memberEpoch: -1 })
+  expect(before - groups.memory.bytes).toBeLessThan(1_000)
+  let count = 0
+  while ((await joins[count % 2]!({ ...SUBSCRIBED, groupId: `group ${count}` })).errorCode === ErrorCode.NONE) count++
+  expect(groups.memory.bytes).toBeLessThanOrEqual(BYTES_MAX)
 })

@@ -1,8 +1,18 @@
 /** Estimates the heap memory that a request would add to a group. */
+import type { MetadataImage } from '@kavka/controller'
+import type { Uuid } from '@kavka/protocol'
 import type { CommittedTopic, GroupTypeName } from '../group-coordinator-api.ts'
 import type { Group } from './group.ts'
 import type { GroupTable } from './group-table.ts'
-import { groupBytes, groupIdBytes, memberBytes, offsetBytes, offsetTopicsBytes, unusualBytes } from './group-bytes.ts'
+import {
+  groupBytes,
+  groupIdBytes,
+  memberBytes,
+  offsetBytes,
+  offsetTopicsBytes,
+  topicBytes,
+  unusualBytes,
+} from './group-bytes.ts'
 
 interface Joining {
   readonly groupId: string
@@ -22,6 +32,31 @@ export function joiningBytes(
   if (group !== null && (group.members.has(memberId) || isStaticMember(group, instanceId))) return 0
   const usualBytes = group === null ? groupBytes(type, 1) + groupIdBytes(groupId) : memberBytes(type)
   return usualBytes + unusualBytes(payload) + unusualBytes([memberId, instanceId, rackId])
+}
+
+/** The memory for the subscribed topics that are new to the group. */
+export function subscribingBytes(
+  type: 'consumer' | 'share',
+  {
+    groupId,
+    subscribedTopicNames,
+  }: { readonly groupId: string; readonly subscribedTopicNames: readonly string[] | null },
+  table: GroupTable,
+  image: MetadataImage,
+): number {
+  const group = table.get(groupId)
+  let bytes = 0
+  for (const name of new Set(subscribedTopicNames)) {
+    const topic = image.topics.byName.get(name)
+    if (topic === undefined) continue
+    const isCounted = group?.type === 'consumer' ? group.isReading(name) : hasShareState(group, topic.id)
+    if (!isCounted) bytes += topicBytes(type, groupId, topic.partitions.length)
+  }
+  return bytes
+}
+
+export function hasShareState(group: Group | null, topicId: Uuid): boolean {
+  return group?.type === 'share' && (group.state.initialized.has(topicId) || group.state.initializing.has(topicId))
 }
 
 function isStaticMember(group: Group, instanceId: string | null): boolean {

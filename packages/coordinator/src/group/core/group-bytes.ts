@@ -16,6 +16,12 @@ const USUAL_CONTENT_BYTES = 1_000
 /** The overhead of a string, array or object, and of a buffer. */
 const VALUE_BYTES = 50
 const BUFFER_BYTES = 100
+/** The tables of one topic in a group's assignment, and one partition in those of a consumer group. */
+const ASSIGNED_TOPIC_BYTES = 600
+const ASSIGNED_PARTITION_BYTES = 80
+/** The share coordinator's state for one partition, without the copies of the group ID in its keys. */
+const SHARE_PARTITION_BYTES = 450
+const SHARE_PARTITION_ID_COPIES = 3
 const OFFSET_BYTES = 150
 const OFFSET_TOPIC_BYTES = 250
 const USUAL_ID_LENGTH = 100
@@ -35,6 +41,18 @@ export function groupIdBytes(groupId: string): number {
 /** The table of a topic's offsets. The estimate for a group includes the first one. */
 export function offsetTopicsBytes(topicCount: number): number {
   return Math.max(0, topicCount - 1) * OFFSET_TOPIC_BYTES
+}
+
+/**
+ * The memory for a topic that a group consumes. Share state is charged to the group's coordinator, although it is
+ * spread over all brokers. Groups are spread in the same way, so the charges match on average.
+ */
+export function topicBytes(type: 'consumer' | 'share', groupId: string, partitionCount: number): number {
+  const partitionBytes =
+    type === 'consumer'
+      ? ASSIGNED_PARTITION_BYTES
+      : SHARE_PARTITION_BYTES + groupId.length * CHARACTER_BYTES * SHARE_PARTITION_ID_COPIES
+  return ASSIGNED_TOPIC_BYTES + partitionCount * partitionBytes
 }
 
 export function memberBytes(type: GroupTypeName): number {

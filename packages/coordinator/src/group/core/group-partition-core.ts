@@ -222,12 +222,12 @@ export class GroupPartitionCore implements CoordinatorCore {
     operation: GroupOperation<Request, Answer>,
     request: Request,
   ): number {
-    return operation.addedBytes?.(request, this.#table) ?? 0
+    return operation.addedBytes?.(request, this.#table, this.#context.image()) ?? 0
   }
 
   /** The estimated heap usage of the groups. */
   get memoryBytes(): number {
-    return this.#table.memoryBytes
+    return this.#table.memoryBytes(this.#context.image())
   }
 
   /** The number of records that could not be decoded, for logging. */

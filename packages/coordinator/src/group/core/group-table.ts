@@ -1,7 +1,8 @@
+import type { MetadataImage } from '@kavka/controller'
 import { assert } from '@kavka/kernel'
 import type { GroupMetadataValue } from '@kavka/protocol'
 import { ClassicGroup } from './classic/classic-group.ts'
-import { groupBytes, groupIdBytes } from './group-bytes.ts'
+import { groupBytes, groupIdBytes, topicBytes } from './group-bytes.ts'
 import { GroupOffsets } from './offsets/committed-offsets.ts'
 import type { CommittedOffset } from './offsets/committed-offsets.ts'
 import type { Group } from './group.ts'
@@ -26,10 +27,12 @@ export class GroupTable {
   }
 
   /** The estimated heap usage. */
-  get memoryBytes(): number {
+  memoryBytes(image: MetadataImage): number {
     let bytes = 0
-    for (const { groupId, type, memberCount, unusualBytes } of this.#groups.values())
-      bytes += groupBytes(type, memberCount) + groupIdBytes(groupId) + unusualBytes
+    for (const group of this.#groups.values()) {
+      const { groupId, type, memberCount, unusualBytes } = group
+      bytes += groupBytes(type, memberCount) + groupIdBytes(groupId) + unusualBytes + consumedBytes(group, image)
+    }
     for (const offsets of this.#offsets.values()) bytes += offsets.memoryBytes
     return bytes
   }
@@ -148,6 +151,21 @@ export class GroupTable {
     this.#groups.set(groupId, group)
     return group
   }
+}
+
+/** The memory for a group's topics. A share group keeps its state after its members have left. */
+function consumedBytes(group: Group, { topics }: MetadataImage): number {
+  let bytes = 0
+  if (group.type === 'consumer') {
+    for (const name of group.subscribedNames) {
+      const topic = topics.byName.get(name)
+      if (topic !== undefined) bytes += topicBytes('consumer', group.groupId, topic.partitions.length)
+    }
+  } else if (group.type === 'share') {
+    for (const state of [group.state.initializing, group.state.initialized])
+      for (const { partitions } of state.values()) bytes += topicBytes('share', group.groupId, partitions.length)
+  }
+  return bytes
 }
 
 function restoredMember(

@@ -1,3 +1,4 @@
+import type { MetadataImage } from '@kavka/controller'
 import { ErrorCode } from '@kavka/protocol'
 import type { Correlation, Now } from '../../runtime/coordinator-core.ts'
 import type { GroupRequestContext } from '../group-coordinator-api.ts'
@@ -33,7 +34,7 @@ export interface GroupOperation<Request extends GroupRequest, Answer> {
   /** Validates the request independently of group state. Returns NONE if it is valid. */
   errorOf?(request: Request, options: GroupOptions): number
   /** The heap memory that the request would add. */
-  addedBytes?(request: Request, table: GroupTable): number
+  addedBytes?(request: Request, table: GroupTable, image: MetadataImage): number
   /**
    * Set if the response lets a member keep its assignment. If the coordinator may have been replaced, it first confirms
    * its leadership through the replicas, because a new coordinator may have reassigned the partitions.

@@ -1,14 +1,20 @@
 import { ErrorCode } from '@kavka/protocol'
 import type { ShareOffsetsAlteration, ShareOffsetsToAlter } from '../../share-groups-api.ts'
-import { groupBytes } from '../group-bytes.ts'
+import { hasShareState } from '../added-bytes.ts'
+import { groupBytes, topicBytes } from '../group-bytes.ts'
 import { emptyShareGroup } from '../share/empty-share-group.ts'
 import { partitionsOf, writeAltering } from '../share/share-state.ts'
 import type { GroupOperation } from '../operation.ts'
 
 /** Runs before new offsets are sent to the share coordinator. The group must be empty. */
 export const alterShareOffsets: GroupOperation<ShareOffsetsToAlter, ShareOffsetsAlteration> = {
-  addedBytes: ({ groupId, partitions }, table) =>
-    partitions.size > 0 && table.get(groupId) === null ? groupBytes('share', 0) : 0,
+  addedBytes({ groupId, partitions }, table) {
+    const group = table.get(groupId)
+    let bytes = partitions.size > 0 && group === null ? groupBytes('share', 0) : 0
+    for (const [topicId, { length }] of partitions)
+      if (!hasShareState(group, topicId)) bytes += topicBytes('share', groupId, length)
+    return bytes
+  },
   refused: (errorCode) => ({ errorCode, errorMessage: null, stateEpoch: 0 }),
   run(context, { correlation, request, batch, now }) {
     const found = emptyShareGroup(context, request, request.partitions.size > 0 ? batch : null)

@@ -10,7 +10,7 @@ import { groupToJoin } from '../consumer/joined-group.ts'
 import { removeMembers } from '../consumer/leave.ts'
 import { namesUnknownTopics, usesCustomAssignor } from '../consumer/upgrade.ts'
 import { invalidityOf } from '../consumer/validate-heartbeat.ts'
-import { joiningBytes } from '../added-bytes.ts'
+import { joiningBytes, subscribingBytes } from '../added-bytes.ts'
 import type { GroupContext } from '../group-context.ts'
 import type { WriteBatch } from '../../../runtime/write-batch.ts'
 import type { GroupOperation } from '../operation.ts'
@@ -20,8 +20,11 @@ import { causedBy } from '../rebalance-cause.ts'
 export const consumerGroupHeartbeat: GroupOperation<ConsumerGroupHeartbeatInput, ConsumerGroupHeartbeatResult> = {
   mustBeCurrent: true,
   errorOf: (request) => invalidityOf(request)?.errorCode ?? ErrorCode.NONE,
-  addedBytes: (request, table) =>
-    request.memberEpoch === JOIN_EPOCH ? joiningBytes('consumer', request, request.subscribedTopicNames, table) : 0,
+  addedBytes: (request, table, image) =>
+    request.memberEpoch === JOIN_EPOCH
+      ? joiningBytes('consumer', request, request.subscribedTopicNames, table) +
+        subscribingBytes('consumer', request, table, image)
+      : 0,
   refused: (errorCode, request) => refusal(errorCode, invalidityOf(request)?.errorMessage ?? null),
   abandoned: keepSessionAlive,
   run(context, call) {

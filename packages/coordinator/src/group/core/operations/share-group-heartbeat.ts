@@ -3,7 +3,7 @@ import type { ShareGroupHeartbeatResult, ShareGroupHeartbeatInput } from '../../
 import { found } from '../assigned/found-group.ts'
 import { JOIN_EPOCH } from '../assigned/member-epochs.ts'
 import { unknownMember } from '../assigned/membership.ts'
-import { joiningBytes } from '../added-bytes.ts'
+import { joiningBytes, subscribingBytes } from '../added-bytes.ts'
 import type { GroupContext } from '../group-context.ts'
 import { ShareGroup } from '../share/share-group.ts'
 import { beatOfShareMember } from '../share/share-heartbeat.ts'
@@ -17,8 +17,11 @@ type Call = GroupCallInBatch<ShareGroupHeartbeatInput, ShareGroupHeartbeatResult
 
 export const shareGroupHeartbeat: GroupOperation<ShareGroupHeartbeatInput, ShareGroupHeartbeatResult> = {
   errorOf: (request) => shareInvalidityOf(request)?.errorCode ?? ErrorCode.NONE,
-  addedBytes: (request, table) =>
-    request.memberEpoch === JOIN_EPOCH ? joiningBytes('share', request, request.subscribedTopicNames, table) : 0,
+  addedBytes: (request, table, image) =>
+    request.memberEpoch === JOIN_EPOCH
+      ? joiningBytes('share', request, request.subscribedTopicNames, table) +
+        subscribingBytes('share', request, table, image)
+      : 0,
   refused: (errorCode, request) =>
     refusal({ errorCode, errorMessage: shareInvalidityOf(request)?.errorMessage ?? null }),
   abandoned: keepSessionAlive,
