@@ -70,7 +70,7 @@ async function advance(
         }
       } catch (error) {
         if (error instanceof UnsupportedVersionError)
-          return unknown('it cannot compact on request, so set max.compaction.lag.ms', true)
+          return unknown('it cannot compact on request: upgrade it to Kavka 0.8.0, or set max.compaction.lag.ms', true)
         if (error instanceof BrokerError && error.code === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
           return unknown('a compaction on request needs Delete on the topic', true)
         if (!(error instanceof ClientError)) throw error
@@ -81,6 +81,6 @@ async function advance(
   return {
     pending: states.flatMap(({ pending }) => pending),
     keptPaths: states.flatMap(({ keptPaths }) => keptPaths),
-    isFinal: states.some(({ isFinal }) => isFinal),
+    isFinal: states.every(({ isFinal, pending }) => isFinal || pending.length === 0),
   }
 }
