@@ -61,7 +61,8 @@ function aclError(acls: readonly AccessControlEntryRecord[]): string {
     `ACLs (${acls.length}) name a principal in OpenSSL's spelling, which matches no certificate. Replace them through a running node:`,
     ...deniesFirst.slice(0, ACLS_SHOWN_MAX).map((acl) => {
       const options = optionsOf(acl)
-      return `  kavka acl create JAVA_SPELLING ${options} && kavka acl delete ${quoted(acl.principal)} ${options}`
+      // A shell rejects the placeholder, so pasting the line unchanged cannot delete a DENY.
+      return `  kavka acl create <JAVA_SPELLING> ${options} && kavka acl delete ${quoted(acl.principal)} ${options}`
     }),
     `${REMEDY}. If no node is running, start the cluster with that setting, and replace the ACLs before clients connect`,
   ].join('\n')
