@@ -10,7 +10,7 @@ import type {
   VoterLease,
 } from '@kavka/controller'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
-import type { BrokerEpoch, BrokerHeartbeatRequest, Uuid } from '@kavka/protocol'
+import type { BrokerEpoch, BrokerHeartbeatRequest, NodeId, Uuid } from '@kavka/protocol'
 import { BrokerLifecycle } from './broker-lifecycle.ts'
 import type { BrokerState } from './broker-state.ts'
 import type { ClientGate } from './client-gate.ts'
@@ -36,6 +36,7 @@ export interface BrokerMembershipDeps {
   /** See MetadataFreshness. */
   readonly known: MetadataFreshnessDeps['known']
   readonly voterLease: VoterLease
+  voterIds(): readonly NodeId[]
   readonly logger: Logger
   readonly logs: LogDirectoryStates
   /** Whether this broker can connect to each other broker. Null if it does not probe. */
@@ -188,6 +189,7 @@ export class BrokerMembership implements Membership {
       logger,
       publisher: followed,
       brokerEpoch: () => incarnation.brokerEpoch,
+      voterIds: () => this.#deps.voterIds(),
     })
     loader.addPublisher(this.#gate)
   }

@@ -1,6 +1,7 @@
 import { emptyImage } from '@kavka/controller'
 import type { MetadataImage, MetadataPublisher } from '@kavka/controller'
 import { silentLogger } from '@kavka/kernel'
+import { nodeId } from '@kavka/protocol'
 import { RegistrationGate } from './registration-gate.ts'
 
 const noChanges = {
@@ -14,6 +15,7 @@ const noChanges = {
 /** Creates a gate with a loader that publishes on demand. */
 function setUp() {
   const applied: number[] = []
+  const warn = jest.fn()
   const publishers: MetadataPublisher[] = []
   const state = { brokerEpoch: -1, image: emptyImage as MetadataImage }
   const gate = new RegistrationGate({
@@ -23,7 +25,8 @@ function setUp() {
         return state.image
       },
     },
-    logger: silentLogger,
+    logger: { ...silentLogger, warn },
+    voterIds: () => [nodeId(7)],
     brokerEpoch: () => state.brokerEpoch,
     publisher: { publish: ({ offset }) => void applied.push(offset) },
   })
@@ -33,7 +36,7 @@ function setUp() {
     gate.publish()
     for (const publisher of publishers) publisher.publish(state.image, noChanges, previous)
   }
-  return { gate, state, applied, publish }
+  return { gate, state, applied, publish, warn }
 }
 
 test('publishes nothing from before the registration', () => {
@@ -63,6 +66,13 @@ test('publishes nothing below format level 5', () => {
   publish(100, new Map([['metadata.version', 30]]))
   publish(101, new Map([['kavka.format.level', 5]]))
   expect(applied).toEqual([101])
+})
+
+test('names a voter that has never registered while the migration waits', () => {
+  const { state, publish, warn } = setUp()
+  state.brokerEpoch = 100
+  publish(100, new Map([['metadata.version', 30]]))
+  expect(warn.mock.calls).toEqual([[expect.anything(), expect.stringMatching(/nodes 7 .* empty directories/)]])
 })
 
 test('opens when the registration response arrives after its record', () => {

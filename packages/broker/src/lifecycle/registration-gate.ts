@@ -8,14 +8,16 @@
  * the registration record. As in Kafka, the first image that the replicas see is therefore the one that contains this
  * record. Metadata below format level 5 is not applied either, because the broker would write newer formats.
  */
-import { awaitsMigration, nodesOfEarlierReleases } from '@kavka/controller'
+import { awaitsMigration, nodesAwaitedByMigration } from '@kavka/controller'
 import type { Logger } from '@kavka/kernel'
+import type { NodeId } from '@kavka/protocol'
 import type { MetadataChanges, MetadataImage, MetadataLoader, MetadataPublisher } from '@kavka/controller'
 
 export interface RegistrationGateDependencies {
   readonly loader: Pick<MetadataLoader, 'addPublisher' | 'publishedImage'>
   /** Returns -1 until the registration succeeds. */
   brokerEpoch(): number
+  voterIds(): readonly NodeId[]
   /** Receives the image that contains the registration, and every later image. */
   readonly publisher: MetadataPublisher
   readonly logger: Logger
@@ -54,12 +56,12 @@ export class RegistrationGate implements MetadataPublisher {
   }
 
   #logWait(image: MetadataImage): void {
-    const nodes = nodesOfEarlierReleases(image).join(', ')
+    const nodes = nodesAwaitedByMigration(image, this.#deps.voterIds()).join(', ')
     if (nodes === this.#loggedNodes || nodes === '') return
     this.#loggedNodes = nodes
     this.#deps.logger.warn(
       { event: 'format-migration-waits' },
-      `The broker stays fenced until the metadata is migrated to format level 5, which waits for nodes ${nodes} to start with this release. For a rolling upgrade, return to 0.7.0 and run \`kavka cluster upgrade --finalize\` first. Remove a broker that no longer exists with \`kafka-cluster unregister --bootstrap-controller HOST:PORT --id ID\``,
+      `The broker stays fenced until the metadata is migrated to format level 5, which waits for nodes ${nodes} to start with this release. For a rolling upgrade, return to 0.7.0 and run \`kavka cluster upgrade --finalize\` first. If a controller is lost for good, start a node with its node.id and empty directories. Remove a lost broker with \`kafka-cluster unregister --bootstrap-controller HOST:PORT --id ID\``,
     )
   }
 

@@ -200,7 +200,8 @@ function membershipDependencies(
   deps: BrokerSideDependencies,
 ): Omit<ConstructorParameters<typeof BrokerMembership>[1], 'peers' | 'readyHandovers' | 'handoverBacklog' | 'joined'> {
   const logger = deps.loggers.get('kafka.server.BrokerLifecycleManager')
-  return { ...deps, logger, logs, loader, channel, known: () => quorum.known, voterLease }
+  const voterIds = () => quorum.state.voterIds
+  return { ...deps, logger, logs, loader, channel, known: () => quorum.known, voterLease, voterIds }
 }
 
 function createFetchSessions({ config }: NodeSettings, { random, process }: BrokerSideDependencies): FetchSessionCache {

@@ -8,7 +8,7 @@ import type { DecisionContext } from '../decision.ts'
 import type { MetadataImage } from '../image.ts'
 import { logIdOf, logIdRecord } from '../log-id.ts'
 import type { MetadataRecord } from '../records.ts'
-import { checkVotersRegistered, FORMAT_FEATURE, FormatLevel, formatLevel } from './format-level.ts'
+import { FORMAT_FEATURE, FormatLevel, formatLevel } from './format-level.ts'
 import { HANDOVER_FEATURE } from './handover.ts'
 import { migrationRecords } from './legacy-records.ts'
 
@@ -17,18 +17,24 @@ export function awaitsMigration(image: Pick<MetadataImage, 'features'>): boolean
   return image.features.size > 0 && formatLevel(image) < FormatLevel.V0_5
 }
 
-/** Includes stopped nodes. Release 0.8.0 is the first to register the handover feature. */
-export function nodesOfEarlierReleases({ brokers, controllers }: MetadataImage): NodeId[] {
-  const earlier = [...brokers.values(), ...controllers.values()].filter(
-    ({ features }) => !features.has(HANDOVER_FEATURE.name),
-  )
-  return [...new Set(earlier.map(({ id }) => id))].toSorted((one, other) => one - other)
+/**
+ * The brokers and voters that have not registered with this release, including stopped ones. Release 0.8.0 is the first
+ * to register the handover feature. Other controllers do not count: a static quorum cannot unregister a former voter.
+ */
+export function nodesAwaitedByMigration(
+  { brokers, controllers }: MetadataImage,
+  voterIds: readonly NodeId[],
+): NodeId[] {
+  const awaited = [
+    ...brokers.keys().filter((id) => !brokers.get(id)!.features.has(HANDOVER_FEATURE.name)),
+    ...voterIds.filter((id) => controllers.get(id)?.features.has(HANDOVER_FEATURE.name) !== true),
+  ]
+  return [...new Set(awaited)].toSorted((one, other) => one - other)
 }
 
 /** One atomic batch, or nothing while the migration is not due. */
 export function formatMigration({ image, random }: DecisionContext, voterIds: readonly NodeId[]): MetadataRecord[] {
-  if (!awaitsMigration(image) || nodesOfEarlierReleases(image).length > 0) return []
-  if (checkVotersRegistered(image, voterIds) !== null) return []
+  if (!awaitsMigration(image) || nodesAwaitedByMigration(image, voterIds).length > 0) return []
   return [
     { kind: 'feature-level', name: FORMAT_FEATURE.name, level: FormatLevel.V0_5 },
     ...migrationRecords(image),

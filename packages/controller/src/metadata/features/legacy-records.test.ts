@@ -50,18 +50,29 @@ test('the migration keeps a reservation that is newer than the setting', () => {
   expect(reservedSchemaIds(cluster.image)).toMatchObject(RANGE)
 })
 
-test('the migration waits for every broker, controller and voter, and gives the log an ID', () => {
-  const cluster = new TestCluster().unfinalized().start(1)
+/** Broker 2 and controller 8 have the registrations of 0.7.0, which are accepted only at level 5. */
+function stoppedCluster(): TestCluster {
+  const cluster = new TestCluster().start(1)
   cluster.register(2, { lacks: HANDOVER_FEATURE.name })
-  cluster.fence(2)
+  cluster.registerController(8, HANDOVER_FEATURE.name)
+  return cluster.unfinalized()
+}
+
+test('the migration waits for every broker and voter, and gives the log an ID', () => {
+  const cluster = stoppedCluster()
   expect(migrate(cluster)).toBe(4)
   cluster.start(2)
   expect(migrate(cluster, 7)).toBe(4)
-  cluster.registerController(7, HANDOVER_FEATURE.name)
-  expect(migrate(cluster, 7)).toBe(4)
+  expect(migrate(cluster, 8)).toBe(4)
+  cluster.registerController(8, '')
+  expect(migrate(cluster, 8)).toBe(5)
+  expect(logIdOf(cluster.image)).toMatch(/^0-/)
+})
+
+test('the migration does not wait for a former voter', () => {
+  const cluster = stoppedCluster().start(2)
   cluster.registerController(7, '')
   expect(migrate(cluster, 7)).toBe(5)
-  expect(logIdOf(cluster.image)).toMatch(/^0-/)
 })
 
 test('only deleting the setting removes a gap in the schema IDs', () => {
