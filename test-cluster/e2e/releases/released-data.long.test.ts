@@ -67,7 +67,7 @@ const WITH_ACLS = {
   'super.users': 'User:ANONYMOUS',
 }
 
-/** The registry adds this setting in the background once it has loaded the schemas of an earlier release. */
+/** The migration to format level 5 moves this setting into a metadata record. */
 const RESERVED_IDS = 'kavka.schema.registry.reserved.ids'
 const BUCKET_ID = 'kavka.bucket.id'
 const WITH_REGISTRY = { 'kavka.schema.registry.enable': 'true', 'kavka.schema.registry.allow.anonymous': 'true' }
@@ -269,8 +269,8 @@ function testsOfEveryFormat(): void {
   test('broker settings are preserved', async () => {
     for (const [broker, configs] of Object.entries(expected.brokerConfigs)) {
       const found = await setAtRunTime(BROKER, broker)
-      const ofKavka = { [RESERVED_IDS]: found[RESERVED_IDS], [BUCKET_ID]: found[BUCKET_ID] }
-      expect([broker, found]).toEqual([broker, { ...ofKavka, ...configs }])
+      const kept = { [BUCKET_ID]: found[BUCKET_ID], ...configs, [RESERVED_IDS]: undefined }
+      expect([broker, found]).toEqual([broker, kept])
     }
   })
 
