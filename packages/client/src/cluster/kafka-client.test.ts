@@ -1,4 +1,4 @@
-import { ErrorCode } from '@kavka/protocol'
+import { ApiKey, ErrorCode } from '@kavka/protocol'
 import { freePorts } from '@kavka/testkit'
 import { BrokerError, ClientClosedError, DeadlineError } from '../errors.ts'
 import { metadataOf, MockBroker } from '../testing/mock-broker.ts'
@@ -258,4 +258,23 @@ test('a pending JoinGroup does not block other coordinator requests', async () =
   expect(one.asked.filter((name) => name === 'JoinGroup')).toHaveLength(1)
   client.close()
   await joining
+})
+
+test('reaches the active controller through the controller listener of a standby', async () => {
+  const [standby, active] = [await broker(), await broker()]
+  const endpoints = [{ brokerId: 2, host: '127.0.0.1', port: active.port, rack: null, isFenced: false }]
+  let lookups = 0
+  standby.handlers = {
+    ApiVersions: () => ({
+      apiKeys: [
+        { apiKey: ApiKey.DescribeCluster, minVersion: 0, maxVersion: 2 },
+        { apiKey: ApiKey.UnregisterBroker, minVersion: 0, maxVersion: 0 },
+      ],
+    }),
+    DescribeCluster: () => ({ endpointType: 2, controllerId: lookups++ === 0 ? -1 : 2, brokers: endpoints }),
+    UnregisterBroker: () => ({ errorCode: ErrorCode.NOT_CONTROLLER }),
+  }
+  active.handlers = { UnregisterBroker: () => ({ errorCode: ErrorCode.NONE }) }
+  const client = clientOf({ 'bootstrap.servers': standby.address })
+  expect(await client.toController('UnregisterBroker', { brokerId: 3 })).toMatchObject({ errorCode: ErrorCode.NONE })
 })

@@ -9,7 +9,8 @@ import type { ClientProperties } from '../config/load-config.ts'
 import type { RequestBody, ResponseOf } from '../connection/api.ts'
 import type { BrokerAddress } from '../connection/broker-address.ts'
 import type { BrokerConnection } from '../connection/broker-connection.ts'
-import { BrokerError, NotConnectedError } from '../errors.ts'
+import { BrokerError, NotConnectedError, UnsupportedVersionError } from '../errors.ts'
+import { connectToActiveController } from './active-controller.ts'
 import { connectToAny, connectToFastest, connectToFirst } from './any-broker.ts'
 import { bootstrapAddresses } from './bootstrap.ts'
 import { ClusterView } from './cluster-view.ts'
@@ -141,7 +142,7 @@ export class KafkaClient {
     )
   }
 
-  /** Sends a request to the broker that forwards to the controller. */
+  /** Sends a request to the broker that forwards to the controller, or to the active controller's own listener. */
   toController<Name extends ApiName>(
     name: Name,
     body: RequestBody<Name>,
@@ -149,7 +150,12 @@ export class KafkaClient {
   ): Promise<ResponseOf<Name>> {
     const target = this.#target('controller', async (timeoutMs) => {
       if (this.#prefersBootstrap) return this.#connectToAny()
-      if (this.#isStale) await this.refresh([], { timeoutMs })
+      try {
+        if (this.#isStale) await this.refresh([], { timeoutMs })
+      } catch (error) {
+        if (!(error instanceof UnsupportedVersionError)) throw error
+        return connectToActiveController(this.#pool, await this.#connectToAny())
+      }
       const { controllerId, brokers } = this.cluster
       if (controllerId < 0) return this.#connectToAny()
       const named = this.cluster.broker(controllerId)
