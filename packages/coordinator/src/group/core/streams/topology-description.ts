@@ -5,7 +5,8 @@
 import type { TopologyDescription } from '../../streams-groups-api.ts'
 import { contentBytes } from '../group-bytes.ts'
 
-export const DESCRIPTION_BYTES_MAX = 4 * 1024 * 1024
+/** The estimate counts two bytes per character, so this admits 4 MiB of text. */
+export const DESCRIPTION_BYTES_MAX = 8 * 1024 * 1024
 /** A client can have the feature turned off, so a request for the description may have no effect. */
 const REQUEST_INTERVAL_MS = 30_000
 
