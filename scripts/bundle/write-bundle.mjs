@@ -24,7 +24,8 @@ export async function writeBundle({ isLibrary, plugins, ...options }) {
     metafile: true,
     // A single comment outside ASCII makes V8 keep the whole source in two bytes per character.
     minifyWhitespace: true,
-    lineLimit: 120,
+    // Node.js prints the line of an uncaught error. Shorter lines would add to the source maps.
+    lineLimit: 200,
     legalComments: 'none',
     // Like kafkajs, a library has plain exports. With esbuild's `__esModule` mark, a default import that is compiled to
     // CommonJS would be undefined, and tests could not replace an export.
