@@ -45,12 +45,12 @@ export const recordWriteTasks: Tasks = {
   },
 
   'the rows of deleted records go': async ({ cluster, admin }) => {
-    await cluster.api('POST', '/topics', { name: 'drafts', partitions: 1 })
-    for (const value of ['stale', 'fresh']) await cluster.api('POST', '/topics/drafts/records', { value })
-    await admin.open('/topics/drafts')
+    await cluster.api('POST', '/topics', { name: 'memos', partitions: 1 })
+    for (const value of ['stale', 'fresh']) await cluster.api('POST', '/topics/memos/records', { value })
+    await admin.open('/topics/memos')
     await admin.row('stale').waitFor()
     await admin.click('Delete records')
-    await admin.enter({ Offset: '1', 'Type drafts to confirm': 'drafts' })
+    await admin.enter({ Offset: '1', 'Type memos to confirm': 'memos' })
     await admin.submit('Delete')
     await admin.row('stale').waitFor({ state: 'detached' })
     await admin.row('fresh').waitFor()

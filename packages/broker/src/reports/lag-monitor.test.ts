@@ -52,7 +52,15 @@ function setUp(groupCount: number, lagHistoryBytesMax = Infinity) {
     positionsAt: async (leader: number, queries: readonly PositionQuery[]) => {
       cluster.requests.push(queries)
       if (leader === 2) await cluster.resumed
-      const position = { highWatermark: cluster.end, lastStableOffset: cluster.end, timestampMs: 0, inFlight: null }
+      const position = {
+        highWatermark: cluster.end,
+        lastStableOffset: cluster.end,
+        logStartOffset: 0,
+        timestampMs: 0,
+        nextRecordOffset: null,
+        records: null,
+        inFlight: null,
+      }
       return { positions: queries.map(() => position), throttled: [], reads: cluster.readsPerQuery * queries.length }
     },
   } as unknown as ConstructorParameters<typeof LagMonitor>[0])

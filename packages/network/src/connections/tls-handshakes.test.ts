@@ -56,8 +56,8 @@ beforeAll(async () => {
     ends.delete(remotePort)
     handshakes.receive(socket as unknown as ClientSocket, {
       opened: (secured, certificate) => {
-        const { type, name } = opened.value.admit(certificate, '127.0.0.1', events)!.principal
-        ends.set(remotePort, `${type}:${name}`)
+        const principal = opened.value.admit(certificate, '127.0.0.1', events)?.principal
+        ends.set(remotePort, principal === undefined ? 'not admitted' : `${principal.type}:${principal.name}`)
         secured.on('error', () => {})
         secured.resume()
       },
@@ -251,7 +251,8 @@ describe('a certificate', () => {
     ],
     ['whose name contains a NUL', { commonName: 'admin\0.example' }, String.raw`User:admin\00.example`],
     ['whose name contains another attribute', { commonName: 'admin,O=Kavka' }, String.raw`User:admin\,O\=Kavka`],
-    ['whose name contains a line break', { commonName: 'ada\nCN=admin' }, String.raw`User:ada\0ACN=admin`],
+    // Java's spelling keeps the line break, which the dot of a mapping rule does not match.
+    ['whose name contains a line break', { commonName: 'ada\nCN=admin' }, /^not admitted$/],
     [
       'that names a host like a node',
       { commonName: 'ada', dnsNames: ['x, URI:kavka:node:1, y', 'kavka:node:1'] },

@@ -11,7 +11,7 @@ const codesOf = (findings: readonly LinkFinding[] = []): string[] => findings.ma
 const statusCodes = async (target: LinkedCluster): Promise<string[]> => codesOf(linkFindings(await target.linkStatus()))
 
 async function expectBlocked(target: LinkedCluster, code: string, fields: Partial<AlterLinkRequest> = {}) {
-  const { findings = [], obstacles } = await target.link('promote', fields)
+  const { findings, obstacles } = await target.link('promote', fields)
   expect(codesOf(findings.filter(({ message }) => obstacles.includes(message)))).toEqual([code])
   await expect(target.produce('orders', 1)).rejects.toThrow(LINK_NAME)
 }

@@ -16,7 +16,10 @@ function pipeTo(linesUsed: number, linesRead = Infinity) {
       },
       drained: () => Promise.resolve(state.lines.length <= linesRead),
     },
-    commit: () => Promise.resolve(void state.commits++),
+    commit: () => {
+      state.commits++
+      return Promise.resolve()
+    },
     monotonicMs: () => state.nowMs,
     pause: (delayMs) => Promise.resolve(void (state.nowMs += delayMs)),
   })
