@@ -48,16 +48,22 @@ function visible([record]: contract.BrowsedRecord[], isolation: Isolation): cont
   throw new HttpError(404, 'RECORD_NOT_COMMITTED', message)
 }
 
+async function openScan(node: ConsoleNode, context: RouteContext<{ readonly topic: string }, contract.RecordQuery>) {
+  const { params, query, signal, memory, openClient, principal, clientHost } = context
+  const kafka = openClient()
+  const decoder = await decoderOf(node, { principal, clientHost })
+  const plan = await planScan(kafka, params.topic, query)
+  const heldBack = await heldBackIn(kafka, plan)
+  const scan = new RecordScan(kafka, { ...plan, decoder, memory }, signal)
+  return { kafka, decoder, plan, heldBack, scan }
+}
+
 const scanRoutes = (node: ConsoleNode): readonly Route[] => [
   route({
     ...contract.listRecords,
     scansRecords: true,
-    handle: async ({ params, query, signal, memory, openClient, principal, clientHost }) => {
-      const kafka = openClient()
-      const decoder = await decoderOf(node, { principal, clientHost })
-      const plan = await planScan(kafka, params.topic, query)
-      const heldBack = await heldBackIn(kafka, plan)
-      const scan = new RecordScan(kafka, { ...plan, decoder, memory }, signal)
+    handle: async (context) => {
+      const { kafka, decoder, plan, heldBack, scan } = await openScan(node, context)
       const records: contract.BrowsedRecord[] = []
       let length = 0
       for await (const chunk of scan.chunks()) {
@@ -77,20 +83,8 @@ const scanRoutes = (node: ConsoleNode): readonly Route[] => [
   eventRoute({
     ...contract.searchRecords,
     scansRecords: true,
-    async *stream({
-      params,
-      query,
-      signal,
-      memory,
-      openClient,
-      principal,
-      clientHost,
-    }): AsyncGenerator<contract.RecordEvent> {
-      const kafka = openClient()
-      const decoder = await decoderOf(node, { principal, clientHost })
-      const plan = await planScan(kafka, params.topic, query)
-      const heldBack = await heldBackIn(kafka, plan)
-      const scan = new RecordScan(kafka, { ...plan, decoder, memory }, signal)
+    async *stream(context): AsyncGenerator<contract.RecordEvent> {
+      const { kafka, decoder, plan, heldBack, scan } = await openScan(node, context)
       for await (const chunk of scan.chunks()) {
         const records = chunk.map((record) => browsed(record, PREVIEW_BYTES, decoder))
         if (records.length > 0) yield { type: 'records', records: await marked(kafka, plan, records) }
