@@ -42,7 +42,7 @@ test('a waiting reader reclaims idle memory', async () => {
   expect(budget.usedBytes).toBe(50)
 })
 
-test('nobody overtakes a waiting reader until it disconnects', async () => {
+test('a later reader waits behind an earlier one until that one disconnects', async () => {
   const { open } = busyBudget()
   const gone = new AbortController()
   const waiting = open().reserve(50, gone.signal)

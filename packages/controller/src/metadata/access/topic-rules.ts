@@ -17,7 +17,7 @@ export interface TopicRule {
 }
 
 const EVERYONE: readonly TopicRule[] = [{ principal: WILDCARD_PRINCIPAL, host: WILDCARD, isDenied: false }]
-const NOBODY: readonly TopicRule[] = [{ principal: WILDCARD_PRINCIPAL, host: WILDCARD, isDenied: true }]
+const DENY_ALL: readonly TopicRule[] = [{ principal: WILDCARD_PRINCIPAL, host: WILDCARD, isDenied: true }]
 
 /**
  * Returns the rules that decide which principals, besides the super users, may perform the operation. There is at least
@@ -42,7 +42,7 @@ export function* topicRulesOf(
       yield { principal, host, isDenied: rule === 'deny' }
     }
   }
-  if (!hasRule) yield* NOBODY
+  if (!hasRule) yield* DENY_ALL
 }
 
 export function rulesAllow(rules: readonly TopicRule[], { principal, host }: Requester): boolean {

@@ -12,7 +12,7 @@ import type { FieldPath } from './field-path.ts'
 import { JsonWriter, keyOf, valueOf } from './json-writer.ts'
 import { wellKnownForm } from './well-known-types.ts'
 
-/** So far below `SCHEMA_LIMITS.decodedLength` that `JsonWriter`, which overestimates lengths, accepts the text too. */
+/** Well below `SCHEMA_LIMITS.decodedLength`, so that `JsonWriter`, which overestimates, accepts the text too. */
 const JSON_LENGTH_MAX = 4 * 1024 * 1024
 
 interface Input {
