@@ -1,4 +1,4 @@
-import { readdirSync, statfsSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, statfsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findIoController } from '../../bench/compare/disk/io-controller.ts'
 import type { Throttle } from '../../bench/compare/disk/io-controller.ts'
@@ -15,6 +15,14 @@ export const CLIENT_PORT = 9092
 export const HTTP_PORT = 8092
 const CONTROLLER_PORT = 9093
 const DISK_MEGABYTES = 2048
+/** The manual of the previous release has these settings. The current release needs none of them. */
+const REPLICATION_SETTINGS = {
+  'default.replication.factor': 3,
+  'min.insync.replicas': 2,
+  'offsets.topic.replication.factor': 3,
+  'transaction.state.log.replication.factor': 3,
+  'transaction.state.log.min.isr': 2,
+}
 
 export interface HostOptions {
   readonly nodeId: number
@@ -56,6 +64,13 @@ export class Host extends ManagedNode {
     this.#throttle.addProcess(this.process.pid)
   }
 
+  /** Takes effect at the next start. */
+  useDefaultReplication(): void {
+    const { propertiesFile } = this.process
+    const lines = readFileSync(propertiesFile, 'utf8').split('\n')
+    writeFileSync(propertiesFile, lines.filter((line) => !(line.split('=')[0]! in REPLICATION_SETTINGS)).join('\n'))
+  }
+
   usage(): Readonly<Record<string, number>> {
     const { blocks, bfree, bsize } = statfsSync(this.dataDirectory)
     return {
@@ -83,11 +98,7 @@ function productionSettings({ nodeId, network, bucket }: HostOptions, dataDirect
     listeners: `PLAINTEXT://:${CLIENT_PORT}${isVoter ? `,CONTROLLER://:${CONTROLLER_PORT}` : ''}`,
     'controller.listener.names': 'CONTROLLER',
     'log.dirs': dataDirectory,
-    'default.replication.factor': 3,
-    'min.insync.replicas': 2,
-    'offsets.topic.replication.factor': 3,
-    'transaction.state.log.replication.factor': 3,
-    'transaction.state.log.min.isr': 2,
+    ...REPLICATION_SETTINGS,
     'num.partitions': 6,
     ...bucket,
   }

@@ -6,6 +6,7 @@ import type { Applications } from './applications/applications.ts'
 import { ORDERS, PRICES, RETENTION_MS } from './applications/workload.ts'
 import { compareAlerts } from './checks/alerts.ts'
 import type { Incident } from './checks/alerts.ts'
+import { applyFile, compareWithFile } from './checks/declared-state.ts'
 import { LATENCY_RULE, levelOf, RESOURCE_RULE } from './checks/levels.ts'
 import type { Level, Sample } from './checks/levels.ts'
 import { readBack } from './checks/read-back.ts'
@@ -71,6 +72,7 @@ export class Rehearsal {
       await site.untilHealthy()
       await this.#wait(BRIEF_FAULT_MS)
     }
+    this.#options.log(`  kavka apply: ${(await applyFile(site)).trim()}`)
   }
 
   #inject({ name, target, raises, strike }: Fault, isLasting: boolean): Promise<void> {
@@ -105,6 +107,7 @@ export class Rehearsal {
     const toMs = Date.now()
     this.#incidents.push({ ...incident, fromMs, toMs })
     await this.#compareLog()
+    this.#report(await compareWithFile(site))
     const slowest = new Map<string, number>()
     for (const { client, sentMs, ms } of applications.ledger.acks)
       if (sentMs + ms >= fromMs) slowest.set(client, Math.max(ms, slowest.get(client) ?? 0))
@@ -169,6 +172,7 @@ export class Rehearsal {
     applications.kill()
     log('restore of the backup onto empty disks')
     this.#report(await restoreAndCompare(site, ledger, point))
+    this.#report(await compareWithFile(site))
     this.#report(site.hosts.flatMap((host) => [...host.problems, ...alarmsIn(host.log())]))
   }
 

@@ -80,10 +80,13 @@ export class Site {
     await this.kavka('config set broker all kavka.backup.enable=true')
   }
 
-  /** Each node runs the new release from its next start. */
+  /** Each node runs the new release, with its default replication, from its next start. */
   installCurrentRelease(): void {
     this.#command = this.#currentRelease
-    for (const { process } of this.hosts) process.command = this.#command
+    for (const host of this.hosts) {
+      host.process.command = this.#command
+      host.useDefaultReplication()
+    }
   }
 
   /** Takes effect at the next start. A later line of a properties file overrides an earlier one. */
