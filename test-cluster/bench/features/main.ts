@@ -9,6 +9,7 @@ import { commitOf, thisMachine } from '../compare/machine.ts'
 import type { ClusterFeature, ProgramFeature } from './feature.ts'
 import { admin } from './jobs/admin.ts'
 import { compaction, crashRecovery, groups, openConnections, transactions } from './jobs/compared.ts'
+import { consumerProtocol } from './jobs/consumer-protocol.ts'
 import { copyFeatures } from './jobs/copies.ts'
 import { connectFeatures } from './jobs/new-connections.ts'
 import { programFeatures } from './jobs/programs.ts'
@@ -50,6 +51,7 @@ const onClusters: readonly ClusterFeature[] = [
   ...connectFeatures,
   openConnections,
   groups,
+  consumerProtocol,
   transactions,
   abortedReads,
   reads,

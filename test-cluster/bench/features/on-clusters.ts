@@ -5,11 +5,12 @@ import { sideTitles } from '../compare/clusters/compared-cluster.ts'
 import { bothSides } from '../compare/measurement.ts'
 import type { Bench, Measurement, WarmedUp } from '../compare/measurement.ts'
 import { produceStep, shapes } from '../compare/measurements/produce-shapes.ts'
+import { untilSteady } from '../compare/measurements/warm-up.ts'
 import { runToEnd } from '../compare/run-to-end.ts'
 import { schedule } from '../compare/schedule.ts'
 import type { ClusterFeature, Timing } from './feature.ts'
 
-const WARM_UP_SECONDS = 5
+const WARM_UP_STEP_SECONDS = 2
 
 export interface Outcomes {
   measured(feature: string, timings: readonly Timing[], otherCores?: number): void
@@ -68,7 +69,11 @@ export async function measureOnClusters(
 /** Warms up the network layer, the log and replication. Each job warms up its own code. */
 async function warmUp(bench: Bench, scale: number): Promise<WarmedUp> {
   const topic = await comparedTopic(bench, 'warm', shapes.batch16K)
-  const step = await produceStep(bench, topic, shapes.single, { seconds: WARM_UP_SECONDS * scale })
+  const seconds = WARM_UP_STEP_SECONDS * scale
+  const costs = await untilSteady(
+    bench,
+    async () => (await produceStep(bench, topic, shapes.single, { seconds })).cpuMicrosPerRecord,
+  )
   await removeTopics(bench)
-  return { topic: '', costs: [step.cpuMicrosPerRecord] }
+  return { topic: '', costs }
 }

@@ -1,11 +1,14 @@
 import { globSync, readFileSync } from 'node:fs'
 import type { ComparedCluster } from '../compare/clusters/compared-cluster.ts'
+import { isSteadyState } from '../compare/measurements/warm-up.ts'
 import { withServerUsage } from '../compare/server-usage.ts'
 import { parseCpuSeconds } from '../process-usage.ts'
 import type { Cost, FeatureBench } from './feature.ts'
 
-const WARM_UP_MS = 1200
-const MEASURED_MS = 800
+const WINDOW_MS = 500
+/** The measurement is the last windows, none of which was clearly faster than an earlier one. */
+const CALM_WINDOWS = 4
+const WINDOWS_MAX = 30
 
 /**
  * Returns the time and the servers' CPU time per operation. `work` resolves to its number of operations. The JVM's
@@ -20,10 +23,13 @@ export async function timed({ cluster }: FeatureBench, work: () => Promise<numbe
   return { timeUs: (usage.seconds * 1e6) / operations, cpuUs: cpuUs / operations }
 }
 
-/** Repeats `step` in each of `callers` loops, first as a warm-up. `step` resolves to its number of operations. */
+/**
+ * Repeats `step` in each of `callers` loops until its time stops falling, because a JIT compiler needs many seconds on
+ * a small host. `step` resolves to its number of operations.
+ */
 export async function repeated(bench: FeatureBench, step: () => Promise<number>, callers = 1): Promise<Required<Cost>> {
-  const repeatFor = async (ms: number): Promise<number> => {
-    const endMs = performance.now() + ms * bench.scale
+  const window = async (): Promise<number> => {
+    const endMs = performance.now() + WINDOW_MS * bench.scale
     let operations = 0
     const loop = async (): Promise<void> => {
       do {
@@ -34,8 +40,12 @@ export async function repeated(bench: FeatureBench, step: () => Promise<number>,
     await Promise.all(Array.from({ length: callers }, loop))
     return operations
   }
-  await repeatFor(WARM_UP_MS)
-  return timed(bench, () => repeatFor(MEASURED_MS))
+  const costs: Required<Cost>[] = []
+  const times = (): number[] => costs.map(({ timeUs }) => timeUs)
+  while (costs.length < WINDOWS_MAX && !isSteadyState(times(), CALM_WINDOWS)) costs.push(await timed(bench, window))
+  const mean = (key: keyof Cost): number =>
+    costs.slice(-CALM_WINDOWS).reduce((sum, cost) => sum + cost[key], 0) / CALM_WINDOWS
+  return { timeUs: mean('timeUs'), cpuUs: mean('cpuUs') }
 }
 
 function compilerSeconds(cluster: ComparedCluster): number {

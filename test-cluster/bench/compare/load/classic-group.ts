@@ -9,6 +9,20 @@ const GROUP = 0
 const SESSION_MS = 45_000
 const REBALANCE_MS = 60_000
 
+export function coordinatorOf(client: ClusterClient, groupId: string): Promise<{ host: string; port: number }> {
+  return eventually(
+    async () => {
+      const connection = await client.anyConnection()
+      const { coordinators } = await connection.requestInVersion('FindCoordinator', 4, {
+        keyType: GROUP,
+        coordinatorKeys: [groupId],
+      })
+      return coordinators[0]!.errorCode === 0 ? coordinators[0]! : null
+    },
+    { what: `${groupId} has a coordinator` },
+  )
+}
+
 /** The members of one classic consumer group, each with its own coordinator connection. Their topic need not exist. */
 export class ClassicGroup {
   readonly #members: readonly Member[]
@@ -19,17 +33,7 @@ export class ClassicGroup {
 
   /** Resolves when all members have joined. */
   static async join(client: ClusterClient, groupId: string, count: number, topic: string): Promise<ClassicGroup> {
-    const coordinator = await eventually(
-      async () => {
-        const connection = await client.anyConnection()
-        const { coordinators } = await connection.requestInVersion('FindCoordinator', 4, {
-          keyType: GROUP,
-          coordinatorKeys: [groupId],
-        })
-        return coordinators[0]!.errorCode === 0 ? coordinators[0]! : null
-      },
-      { what: `${groupId} has a coordinator` },
-    )
+    const coordinator = await coordinatorOf(client, groupId)
     const connections = await Promise.all(
       Array.from({ length: count }, () => openConnection(coordinator.host, coordinator.port)),
     )
