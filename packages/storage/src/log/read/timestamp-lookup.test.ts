@@ -30,6 +30,24 @@ test('does not read below the log start offset', async () => {
   expect(await log.offsetOfMaxTimestamp()).toMatchObject({ offset: 9 })
 })
 
+test.each([100, 3000, 130_000])('a lookup among batches of %i bytes reads only near its record', async (valueBytes) => {
+  const fixture = new LogFixture()
+  const log = await fixture.log()
+  const count = Math.min(600, Math.ceil(2e6 / valueBytes))
+  for (let at = 0; at < count; at++) log.appendAsLeader(batchAt(START_MS + at, valueBytes), EPOCH, 'client')
+  await fixture.settle()
+  log.updateHighWatermark(count as Offset)
+  const file = fixture.fs.open('/data/golden-0/00000000000000000000.log', 'read')
+  const reads = jest.spyOn(Object.getPrototypeOf(file) as typeof file, 'readSync')
+  for (let offset = 0; offset < count; offset++) {
+    reads.mockClear()
+    expect(await log.offsetForTimestamp(START_MS + offset)).toMatchObject({ offset })
+    const bytes = reads.mock.calls.reduce((sum, [, , length]) => sum + length, 0)
+    expect(bytes).toBeLessThan(2 * (valueBytes + 5000))
+  }
+  file.close()
+})
+
 describe('with a future timestamp that makes the time index useless', () => {
   const MEBIBYTE = 1024 * 1024
 

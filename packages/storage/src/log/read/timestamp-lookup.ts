@@ -13,8 +13,6 @@ import { walkBatches } from '../batches/walk-batches.ts'
 import type { LogState } from '../log-state.ts'
 import type { Segment } from '../segment/segment.ts'
 
-/** The index usually points within a few batches of the target. */
-const FIRST_SLICE_BYTES = 64 * 1024
 /** A few milliseconds of reading and checksums. */
 const SLICE_BYTES = 2 * 1024 * 1024
 const ATTEMPTS_MAX = 5
@@ -113,12 +111,9 @@ async function searchSegment(log: LogState, search: Search, slicer: TimeSlicer):
   const { segment, from } = search
   const { generation } = log.access
   let place: Place | null = null
-  for (
-    let bytes = FIRST_SLICE_BYTES;
-    generation === log.access.generation && isThere(log, segment);
-    bytes = SLICE_BYTES
-  ) {
+  for (let isFirst = true; generation === log.access.generation && isThere(log, segment); isFirst = false) {
     place ??= { position: segment.indexes.offsets.positionFor(from), offset: segment.baseOffset }
+    const bytes = isFirst ? likelyBytes(segment, place.position) : SLICE_BYTES
     const slice = verifiedSlice(log, search, place, bytes)
     if (slice === null) return null
     const found = slice.large === null ? slice.found : await searchOnThread(log, slice.large, search.query)
@@ -129,6 +124,13 @@ async function searchSegment(log: LogState, search: Search, slicer: TimeSlicer):
   }
   // The segment was deleted or truncated during the search.
   return 'gone'
+}
+
+/** With ascending timestamps, the record is at the latest in the next indexed batch. */
+function likelyBytes({ indexes: { offsets } }: Segment, position: number): number {
+  const next = offsets.firstAfter(position)
+  const end = next === null ? null : offsets.firstAfter(next.position)
+  return end === null ? SLICE_BYTES : end.position - position
 }
 
 async function searchOnThread(log: LogState, batch: Buffer, query: TimestampQuery): Promise<Found> {
