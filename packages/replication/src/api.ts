@@ -22,7 +22,7 @@ export interface ReplicaManager extends MetadataPublisher {
   append(request: AppendRequest): Promise<readonly AppendResult[]>
   /** Reads for consumers; waits up to `waitMsMax` for `bytesMin`. */
   fetch(request: FetchParameters): Promise<readonly FetchPartitionResult[]>
-  listOffset(query: OffsetQuery): Promise<OffsetAnswer>
+  listOffset(query: OffsetQuery): OffsetAnswer | Promise<OffsetAnswer>
   offsetForLeaderEpoch(query: LeaderEpochQuery): LeaderEpochAnswer
   deleteRecords(
     partitions: readonly { readonly topicPartition: TopicPartition; readonly offset: number }[],

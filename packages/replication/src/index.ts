@@ -8,6 +8,7 @@ export type {
   FetchPartitionResult,
   LeaderEpochAnswer,
   LeadershipListener,
+  OffsetAnswer,
   OffsetQuery,
   PartitionView,
   PartitionWatch,

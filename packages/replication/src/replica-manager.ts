@@ -223,7 +223,7 @@ export class ReplicaManagerShell implements ReplicaManager {
     return this.#fetch.fetch(request)
   }
 
-  listOffset(query: OffsetQuery): Promise<OffsetAnswer> {
+  listOffset(query: OffsetQuery): OffsetAnswer | Promise<OffsetAnswer> {
     return listOffset(this.#directory, query)
   }
 

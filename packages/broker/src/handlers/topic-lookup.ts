@@ -18,3 +18,19 @@ export function topicByName(name: string, isAllowed: boolean, services: { image(
 export function errorOfPartition(topic: TopicImage, partition: number): number {
   return topic.partitions[partition] === undefined ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.NONE
 }
+
+interface WithErrorCode {
+  readonly errorCode?: number | undefined
+}
+
+/** Like `errorCodesIn`, but several times as fast, for responses that can list every partition. */
+export function errorCodesOfTopics(
+  topics: readonly (WithErrorCode & { readonly partitions?: readonly WithErrorCode[] | undefined })[],
+): number[] {
+  const codes: number[] = []
+  for (const { errorCode, partitions = [] } of topics) {
+    if (errorCode) codes.push(errorCode)
+    for (const partition of partitions) if (partition.errorCode) codes.push(partition.errorCode)
+  }
+  return codes
+}

@@ -34,26 +34,42 @@ export function brokersOn(image: MetadataImage, listener: string): BrokerAddress
   return addresses.toSorted((one, other) => one.nodeId - other.nodeId)
 }
 
-/**
- * Returns the replicas whose broker is fenced, unregistered or lacks the listener, or whose log directory is offline
- * (KIP-112).
- */
-export function offlineReplicas(image: MetadataImage, partition: PartitionRegistration, listener: string): NodeId[] {
-  return partition.replicas.filter((replica) => {
-    const broker = image.brokers.get(replica)
-    if (broker === undefined || broker.fenced || endpointOn(broker, listener) === null) return true
-    return !hasOnlineDirectory(broker, directoryOf(partition, replica))
-  })
-}
+const NO_REPLICAS: readonly NodeId[] = []
 
-/** Leader and error of a partition for clients of a listener. */
-export function leaderOn(
-  image: MetadataImage,
-  partition: PartitionRegistration,
-  listener: string,
-): { readonly leaderId: number; readonly errorCode: number } {
-  const broker = partition.leader === null ? undefined : image.brokers.get(partition.leader)
-  if (broker === undefined || broker.fenced) return { leaderId: -1, errorCode: ErrorCode.LEADER_NOT_AVAILABLE }
-  if (endpointOn(broker, listener) === null) return { leaderId: -1, errorCode: ErrorCode.LISTENER_NOT_FOUND }
-  return { leaderId: broker.id, errorCode: ErrorCode.NONE }
+/** Describes many partitions, so it checks each broker only once. */
+export class PartitionView {
+  readonly #image: MetadataImage
+  /** The unfenced brokers that have the listener. */
+  readonly #reachable: ReadonlyMap<NodeId, BrokerRegistration>
+
+  constructor(image: MetadataImage, listener: string) {
+    this.#image = image
+    this.#reachable = new Map(brokersOn(image, listener).map(({ nodeId }) => [nodeId, image.brokers.get(nodeId)!]))
+  }
+
+  isReachable(nodeId: NodeId): boolean {
+    return this.#reachable.has(nodeId)
+  }
+
+  /** Returns -1 if clients of the listener cannot reach the leader. */
+  leaderId({ leader }: PartitionRegistration): number {
+    return leader !== null && this.isReachable(leader) ? leader : -1
+  }
+
+  /** Returns the reason why `leaderId` is -1. */
+  leaderError({ leader }: PartitionRegistration): number {
+    const isLive = leader !== null && this.#image.brokers.get(leader)?.fenced === false
+    return isLive ? ErrorCode.LISTENER_NOT_FOUND : ErrorCode.LEADER_NOT_AVAILABLE
+  }
+
+  /** Returns the replicas whose broker is unreachable, or whose log directory is offline (KIP-112). */
+  offlineReplicas(partition: PartitionRegistration): readonly NodeId[] {
+    let offline = NO_REPLICAS
+    for (const replica of partition.replicas) {
+      const broker = this.#reachable.get(replica)
+      if (broker === undefined || !hasOnlineDirectory(broker, directoryOf(partition, replica)))
+        offline = [...offline, replica]
+    }
+    return offline
+  }
 }

@@ -18,8 +18,8 @@ export const EARLIEST_LOCAL = -4
 export const LATEST_TIERED = -5
 export const EARLIEST_PENDING_UPLOAD = -6
 
-/** For clients: bounded by the high watermark, or the last stable offset for read_committed. */
-export async function listOffset(directory: PartitionDirectory, query: OffsetQuery): Promise<OffsetAnswer> {
+/** For clients: bounded by the high watermark, or the last stable offset for read_committed. Only a search waits. */
+export function listOffset(directory: PartitionDirectory, query: OffsetQuery): OffsetAnswer | Promise<OffsetAnswer> {
   const found = findLed(directory, query.topicPartition)
   if (found.kind === 'error') return failed(found.errorCode)
   const { partition } = found
@@ -42,10 +42,10 @@ export async function listOffset(directory: PartitionDirectory, query: OffsetQue
       return positionAt(log, store.uploaded?.endOffset ?? store.startOffset)
     }
     case MAX_TIMESTAMP:
-      return visible(partition, query, await partition.store.offsetOfMaxTimestamp())
+      return partition.store.offsetOfMaxTimestamp().then((lookup) => visible(partition, query, lookup))
     default:
       if (query.timestamp < 0) return failed(ErrorCode.UNSUPPORTED_VERSION)
-      return visible(partition, query, await partition.store.offsetForTimestamp(query.timestamp))
+      return partition.store.offsetForTimestamp(query.timestamp).then((lookup) => visible(partition, query, lookup))
   }
 }
 

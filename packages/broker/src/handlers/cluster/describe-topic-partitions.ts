@@ -2,13 +2,12 @@
  * DescribeTopicPartitions 0 (KIP-966): returns topics sorted by name, with at most `max.request.partition.size.limit`
  * partitions per response. The cursor marks the start of the next page.
  */
-import type { MetadataImage, PartitionRegistration, TopicImage } from '@kavka/controller'
+import type { PartitionRegistration, TopicImage } from '@kavka/controller'
 import { ApiKey, ErrorCode, isInternalTopic, isTopicName } from '@kavka/protocol'
 import type { DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse, Encodable } from '@kavka/protocol'
-import type { RequestContext } from '@kavka/network'
 import { authorizedOperations, TOPIC_PERMISSIONS } from '../authorized-operations.ts'
 import type { TopicPermission } from '../authorized-operations.ts'
-import { leaderOn, offlineReplicas } from '../../metadata/cluster-view.ts'
+import { PartitionView } from '../../metadata/cluster-view.ts'
 import type { ApiHandler } from '../handler.ts'
 import type { May } from '../../security/permission.ts'
 import type { BrokerServices } from '../services.ts'
@@ -40,9 +39,10 @@ export const describeTopicPartitionsHandler: ApiHandler<
     const limit = services.config.maxRequestPartitionSizeLimit
     const partitionsLeft = Math.max(1, Math.min(request.responsePartitionLimit, limit))
     const page: Page = { topics: [], partitionsLeft, nextCursor: null }
+    const view = new PartitionView(services.image(), context.listener)
     for (const name of topicNames(request, services, may)) {
       if (page.nextCursor !== null) break
-      addTopic(page, name, cursor?.topicName === name ? cursor.partitionIndex : 0, context, services, may)
+      addTopic(page, name, cursor?.topicName === name ? cursor.partitionIndex : 0, view, services, may)
     }
     return { kind: 'response', body: { topics: page.topics, nextCursor: page.nextCursor } }
   },
@@ -69,12 +69,11 @@ function addTopic(
   page: Page,
   name: string,
   from: number,
-  context: RequestContext,
+  view: PartitionView,
   services: BrokerServices,
   may: May<TopicPermission>,
 ): void {
-  const image = services.image()
-  const topic = image.topics.byName.get(name)
+  const topic = services.image().topics.byName.get(name)
   if (!may('Describe Topic', name)) {
     page.topics.push({ name, errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED })
     return
@@ -93,17 +92,10 @@ function addTopic(
     page.nextCursor = { topicName: name, partitionIndex: from }
     return
   }
-  page.topics.push(describe(page, topic, from, image, context, may))
+  page.topics.push(describe(page, topic, from, view, may))
 }
 
-function describe(
-  page: Page,
-  topic: TopicImage,
-  from: number,
-  image: MetadataImage,
-  context: RequestContext,
-  may: May<TopicPermission>,
-): Topic {
+function describe(page: Page, topic: TopicImage, from: number, view: PartitionView, may: May<TopicPermission>): Topic {
   const shown = topic.partitions.slice(from, from + page.partitionsLeft)
   page.partitionsLeft -= shown.length
   const next = from + shown.length
@@ -112,7 +104,7 @@ function describe(
     name: topic.name,
     topicId: topic.id,
     isInternal: isInternalTopic(topic.name),
-    partitions: shown.map((partition) => describePartition(partition, image, context.listener)),
+    partitions: shown.map((partition) => describePartition(partition, view)),
     topicAuthorizedOperations: authorizedOperations(TOPIC_PERMISSIONS, topic.name, may),
   }
 }
@@ -120,19 +112,17 @@ function describe(
 /** A leaderless partition is not an error here, because the caller still needs its other fields. */
 function describePartition(
   partition: PartitionRegistration,
-  image: MetadataImage,
-  listener: string,
+  view: PartitionView,
 ): Encodable<DescribeTopicPartitionsResponse['topics'][number]['partitions'][number]> {
-  const { leaderId } = leaderOn(image, partition, listener)
   return {
     errorCode: ErrorCode.NONE,
     partitionIndex: partition.partition,
-    leaderId,
+    leaderId: view.leaderId(partition),
     leaderEpoch: partition.leaderEpoch,
     replicaNodes: partition.replicas,
     isrNodes: partition.isr,
     eligibleLeaderReplicas: partition.elr,
     lastKnownElr: partition.lastKnownElr,
-    offlineReplicas: offlineReplicas(image, partition, listener),
+    offlineReplicas: view.offlineReplicas(partition),
   }
 }

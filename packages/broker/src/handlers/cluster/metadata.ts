@@ -18,11 +18,12 @@ import type { RequestContext } from '@kavka/network'
 import { CLUSTER } from '../../security/authorizer.ts'
 import { authorizedClusterOperations, authorizedOperations, TOPIC_PERMISSIONS } from '../authorized-operations.ts'
 import type { ClusterPermission, TopicPermission } from '../authorized-operations.ts'
-import { addressOf, brokersOn, leaderOn, offlineReplicas } from '../../metadata/cluster-view.ts'
+import { brokersOn, PartitionView } from '../../metadata/cluster-view.ts'
 import type { BrokerAddress } from '../../metadata/cluster-view.ts'
 import type { ApiHandler, HandlerResult } from '../handler.ts'
 import type { May } from '../../security/permission.ts'
 import type { BrokerServices } from '../services.ts'
+import { errorCodesOfTopics } from '../topic-lookup.ts'
 import { isUnknown } from '../unknown-topics.ts'
 import { hangsIfBrokerLeaves, standIns } from './librdkafka-producers.ts'
 
@@ -90,7 +91,8 @@ function answerTo(
     ...clusterOperations(request, context, may),
   }
   const hasUnknown = topics.some(({ errorCode }) => isUnknown(errorCode))
-  return { response: { kind: 'response', body }, hasUnknown, missing: answer.toBeCreated(topics) }
+  const errorCodes = errorCodesOfTopics(topics)
+  return { response: { kind: 'response', body, errorCodes }, hasUnknown, missing: answer.toBeCreated(topics) }
 }
 
 /** A demoted broker with a hung disk rejects clients, so they must not pick it for requests that any broker serves. */
@@ -119,6 +121,7 @@ class MetadataBuilder {
   readonly #services: BrokerServices
   readonly #image: MetadataImage
   readonly #may: May<Asked>
+  readonly #view: PartitionView
 
   constructor(
     request: MetadataRequest,
@@ -132,6 +135,7 @@ class MetadataBuilder {
     this.#services = services
     this.#image = image
     this.#may = may
+    this.#view = new PartitionView(image, context.listener)
   }
 
   topics(): Topic[] {
@@ -197,9 +201,10 @@ class MetadataBuilder {
   }
 
   #partition(partition: PartitionRegistration): PartitionResponse {
-    const { listener, apiVersion } = this.#context
+    const { apiVersion } = this.#context
     if (apiVersion < OFFLINE_REPLICAS_SHOWN_FROM) return this.#reachablePart(partition)
-    const { leaderId, errorCode } = leaderOn(this.#image, partition, listener)
+    const leaderId = this.#view.leaderId(partition)
+    const errorCode = leaderId >= 0 ? ErrorCode.NONE : this.#view.leaderError(partition)
     const isTooNew = errorCode === ErrorCode.LISTENER_NOT_FOUND && apiVersion < 6
     return {
       errorCode: isTooNew ? ErrorCode.LEADER_NOT_AVAILABLE : errorCode,
@@ -208,20 +213,19 @@ class MetadataBuilder {
       leaderEpoch: partition.leaderEpoch,
       replicaNodes: partition.replicas,
       isrNodes: partition.isr,
-      offlineReplicas: offlineReplicas(this.#image, partition, listener),
+      offlineReplicas: this.#view.offlineReplicas(partition),
     }
   }
 
   /** Version 0 lists only reachable replicas, and returns REPLICA_NOT_AVAILABLE if there are others. */
   #reachablePart(partition: PartitionRegistration): PartitionResponse {
-    const { listener } = this.#context
-    const { leaderId, errorCode } = leaderOn(this.#image, partition, listener)
-    const isReachable = (replica: NodeId): boolean => addressOf(this.#image, replica, listener) !== null
+    const leaderId = this.#view.leaderId(partition)
+    const isReachable = (replica: NodeId): boolean => this.#view.isReachable(replica)
     const replicaNodes = partition.replicas.filter(isReachable)
     const isWhole = replicaNodes.length === partition.replicas.length
     const errorWithLeader = isWhole ? ErrorCode.NONE : ErrorCode.REPLICA_NOT_AVAILABLE
     return {
-      errorCode: errorCode === ErrorCode.NONE ? errorWithLeader : ErrorCode.LEADER_NOT_AVAILABLE,
+      errorCode: leaderId >= 0 ? errorWithLeader : ErrorCode.LEADER_NOT_AVAILABLE,
       partitionIndex: partition.partition,
       leaderId,
       replicaNodes,

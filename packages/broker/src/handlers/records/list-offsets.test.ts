@@ -53,5 +53,9 @@ test('the handler yields between partitions and returns results in request order
     offset: 100 + partitionIndex,
     leaderEpoch: 1,
   }))
-  expect(await answered).toEqual({ kind: 'response', body: { topics: [{ name: 'orders', partitions }] } })
+  expect(await answered).toEqual({
+    kind: 'response',
+    body: { topics: [{ name: 'orders', partitions }] },
+    errorCodes: [],
+  })
 })

@@ -11,17 +11,18 @@ import type { TopicImage } from '@kavka/controller'
 import { ApiKey, DEBUGGING_REPLICA_ID, ErrorCode } from '@kavka/protocol'
 import type { Encodable, ListOffsetsRequest, ListOffsetsResponse } from '@kavka/protocol'
 import type { RequestContext } from '@kavka/network'
-import type { OffsetQuery } from '@kavka/replication'
+import type { OffsetAnswer, OffsetQuery } from '@kavka/replication'
 import { offsetGapsOf } from '@kavka/controller'
 import type { ApiHandler } from '../handler.ts'
 import type { May } from '../../security/permission.ts'
 import type { BrokerServices } from '../services.ts'
-import { errorOfPartition, topicByName } from '../topic-lookup.ts'
+import { errorCodesOfTopics, errorOfPartition, topicByName } from '../topic-lookup.ts'
 
 type Topic = ListOffsetsRequest['topics'][number]
 type Partition = Topic['partitions'][number]
 type TopicResponse = Encodable<ListOffsetsResponse['topics'][number]>
 type PartitionResponse = Encodable<ListOffsetsResponse['topics'][number]['partitions'][number]>
+type Duplicates = ReadonlyMap<string, ReadonlySet<number>>
 
 const versionMinBySpecialTimestamp: ReadonlyMap<number, number> = new Map([
   [-1, 1],
@@ -33,15 +34,17 @@ const versionMinBySpecialTimestamp: ReadonlyMap<number, number> = new Map([
 ])
 const OFFSET_NOT_AVAILABLE_VERSION_MIN = 5
 const READ_COMMITTED = 1
+/** Reading the clock takes as long as looking up a log end offset. */
+const STEPS_PER_CLOCK_READ = 32
 
 export const listOffsetsHandler: ApiHandler<ListOffsetsRequest, ListOffsetsResponse, BrokerServices, 'Describe Topic'> =
   {
     apiKey: ApiKey.ListOffsets,
     versions: [1, 11],
     async handle(request, context, services, may) {
-      const duplicates = duplicatesIn(request)
       const lookup = new OffsetLookup(request, context, services, may)
-      return { kind: 'response', body: { topics: await lookup.topics(request.topics, duplicates) } }
+      const topics = await lookup.topics(request.topics, duplicatesIn(request))
+      return { kind: 'response', body: { topics }, errorCodes: errorCodesOfTopics(topics) }
     },
   }
 
@@ -50,17 +53,22 @@ function isolationOf({ replicaId, isolationLevel }: ListOffsetsRequest): OffsetQ
   return isolationLevel === READ_COMMITTED ? 'read_committed' : 'read_uncommitted'
 }
 
-function duplicatesIn(request: ListOffsetsRequest): ReadonlySet<string> {
-  const seen = new Set<string>()
-  const duplicates = new Set<string>()
+/** Returns the partitions that the request lists more than once, by topic. */
+function duplicatesIn(request: ListOffsetsRequest): Duplicates {
+  const seen = new Map<string, Set<number>>()
+  const duplicates = new Map<string, Set<number>>()
   for (const { name, partitions } of request.topics) {
+    const indexes = seen.getOrInsert(name, new Set())
     for (const { partitionIndex } of partitions) {
-      const key = `${name}-${partitionIndex}`
-      if (seen.has(key)) duplicates.add(key)
-      seen.add(key)
+      if (indexes.has(partitionIndex)) duplicates.getOrInsert(name, new Set()).add(partitionIndex)
+      else indexes.add(partitionIndex)
     }
   }
   return duplicates
+}
+
+function distinct(partitions: readonly Partition[]): Iterable<Partition> {
+  return new Map(partitions.map((partition) => [partition.partitionIndex, partition])).values()
 }
 
 class OffsetLookup {
@@ -85,39 +93,49 @@ class OffsetLookup {
     this.#slicer = new TimeSlicer(services.scheduler)
   }
 
-  async topics(asked: readonly Topic[], duplicates: ReadonlySet<string>): Promise<TopicResponse[]> {
-    const answers: TopicResponse[] = []
-    for (const topic of asked) answers.push({ name: topic.name, partitions: await this.#topic(topic, duplicates) })
-    return answers
-  }
-
-  /**
-   * Partitions are looked up sequentially, because a request may list thousands and a timestamp lookup reads from disk.
-   */
-  async #topic(topic: Topic, duplicates: ReadonlySet<string>): Promise<PartitionResponse[]> {
-    const found = topicByName(topic.name, this.#may('Describe Topic', topic.name), this.#services)
-    const answers: PartitionResponse[] = []
-    const answered = new Set<number>()
-    for (const asked of topic.partitions) {
-      const { partitionIndex } = asked
-      if (answered.has(partitionIndex)) continue
-      answered.add(partitionIndex)
-      await this.#slicer.yieldIfExpired()
-      if (found.kind === 'refused') answers.push({ partitionIndex, errorCode: found.errorCode })
-      else if (duplicates.has(`${topic.name}-${partitionIndex}`))
-        answers.push({ partitionIndex, errorCode: ErrorCode.INVALID_REQUEST })
-      else answers.push(await this.#partition(found.topic, asked))
+  /** Looks up the partitions sequentially, because a request may list thousands and a lookup by time reads from disk. */
+  async topics(asked: readonly Topic[], duplicates: Duplicates): Promise<TopicResponse[]> {
+    const responses: TopicResponse[] = []
+    let steps = 0
+    for (const { name, partitions: queries } of asked) {
+      const found = topicByName(name, this.#may('Describe Topic', name), this.#services)
+      const repeated = duplicates.get(name)
+      const partitions: PartitionResponse[] = []
+      for (const query of repeated === undefined ? queries : distinct(queries)) {
+        const { partitionIndex } = query
+        if (++steps % STEPS_PER_CLOCK_READ === 0 && this.#slicer.isOver) await this.#slicer.next()
+        if (found.kind === 'refused') partitions.push({ partitionIndex, errorCode: found.errorCode })
+        else if (repeated?.has(partitionIndex))
+          partitions.push({ partitionIndex, errorCode: ErrorCode.INVALID_REQUEST })
+        else {
+          const response = this.#partition(found.topic, query)
+          partitions.push(response instanceof Promise ? await response : response)
+        }
+      }
+      responses.push({ name, partitions })
     }
-    return answers
+    return responses
   }
 
-  async #partition(topic: TopicImage, asked: Partition): Promise<PartitionResponse> {
+  #partition(topic: TopicImage, asked: Partition): PartitionResponse | Promise<PartitionResponse> {
     const { partitionIndex, timestamp, currentLeaderEpoch } = asked
     const rejection = errorOfPartition(topic, partitionIndex) || this.#errorOfTimestamp(timestamp)
     if (rejection !== ErrorCode.NONE) return { partitionIndex, errorCode: rejection }
     const topicPartition = { topic: topic.name, partition: partitionIndex }
     const query = { topicPartition, timestamp, currentLeaderEpoch, isolation: this.#isolation }
-    const answer = await this.#services.replicas.listOffset(query)
+    const answer = this.#services.replicas.listOffset(query)
+    return answer instanceof Promise ? this.#afterSearch(query, answer) : this.#responseOf(query, answer)
+  }
+
+  /** A single search can use up the time slice. */
+  async #afterSearch(query: OffsetQuery, search: Promise<OffsetAnswer>): Promise<PartitionResponse> {
+    const response = this.#responseOf(query, await search)
+    await this.#slicer.yieldIfExpired()
+    return response
+  }
+
+  #responseOf({ topicPartition }: OffsetQuery, answer: OffsetAnswer): PartitionResponse {
+    const partitionIndex = topicPartition.partition
     const errorCode = this.#errorForVersion(answer.errorCode)
     if (errorCode !== ErrorCode.NONE) return { partitionIndex, errorCode }
     const leaderEpoch = this.#context.apiVersion < 4 ? -1 : answer.leaderEpoch

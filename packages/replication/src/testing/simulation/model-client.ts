@@ -121,7 +121,7 @@ export class ModelClient {
       currentLeaderEpoch: -1,
       isolation: 'read_uncommitted' as const,
     }
-    this.#whenAnswered(broker, broker.manager.listOffset(query), (answer) => {
+    this.#whenAnswered(broker, Promise.resolve(broker.manager.listOffset(query)), (answer) => {
       if (answer.errorCode === ErrorCode.NONE) this.#invariants.endExposed(broker, partition, answer.offset)
     })
   }
