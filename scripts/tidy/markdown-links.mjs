@@ -30,8 +30,7 @@ export function checkMarkdownLinks(texts, files, shipped) {
     return null
   }
   return texts.flatMap(({ path, text }) => {
-    // The README is also the front page of the repository, from which contributors need links to their pages.
-    const mustShip = shippedTargets.has(path) && path !== 'README.md'
+    const mustShip = shippedTargets.has(path)
     const links = isPage(path) ? linksOf(path, text).map((link) => ({ ...link, mustShip })) : []
     const sourcePages = isPage(path) ? sourcePagePathsOf(text) : []
     return [...links, ...sourcePages, ...manualPathsOf(text)].flatMap((found) => {

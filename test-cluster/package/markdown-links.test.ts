@@ -56,7 +56,9 @@ test('a page of the installed manual links only to files of the npm package', ()
     `docs/a.md:1: broken link ../deploy/README.md: deploy/README.md ${advice}`,
     `docs/a.md:2: broken link contribute/c.md: docs/contribute/c.md ${advice}`,
   ])
-  expect(brokenLinksIn('README.md', '[a](docs/contribute/) [b](docs/b.md)')).toEqual([])
+  expect(brokenLinksIn('README.md', '[a](docs/contribute/) [b](docs/b.md)')).toEqual([
+    `README.md:1: broken link docs/contribute/: docs/contribute ${advice}`,
+  ])
   expect(brokenLinksIn('docs/contribute/c.md', '[a](../../deploy/README.md)')).toEqual([])
 })
 
