@@ -49,7 +49,7 @@ export async function prepareMoves(
       continue
     }
     const { topicId, partition, from, to, rebuiltOn } = move
-    const rebuild = rebuiltOn === undefined ? {} : { rebuild: { broker: rebuiltOn, directory: chosen[0]!.id! } }
+    const rebuild = rebuiltOn === undefined ? {} : { rebuild: { broker: rebuiltOn, directory: chosen[0]!.id } }
     start.push({ topicId, partition, from, to, bytes: move.bytes, ...rebuild })
     for (const [at, broker] of rebuiltOn === undefined ? receivers.entries() : [])
       if (usage.get(broker)!.length > 1) requests.push({ broker, path: chosen[at]!.path, move })

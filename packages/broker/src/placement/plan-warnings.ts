@@ -38,10 +38,6 @@ export function metadataLogWarnings({ goal, survey }: PlanInput, path: string | 
     const drained = all.filter((one) => (path === null ? one.isCordoned : isLogDirectoryIn(path, id, one.path)))
     if (drained.length === 0) return []
     const log = drained[0]!.metadataLog
-    if (log === null) {
-      const text = `Broker ${id} runs an earlier release. Unless it sets metadata.log.dir, ${all[0]!.path} also holds its metadata log, which a drain does not move.`
-      return drained.includes(all[0]!) ? [text] : []
-    }
     const isInside = drained.some((one) => `${log.path}/`.startsWith(`${one.path}/`))
     const onDevice = all.filter(({ device }) => device !== null && device === log.device)
     // A disk that keeps another log directory is not going to be removed.

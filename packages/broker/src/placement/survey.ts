@@ -12,8 +12,7 @@ export interface SurveyedReplica extends TopicPartition {
 
 export interface SurveyedDirectory {
   readonly path: string
-  /** Null if the broker's release does not report it. The same holds for `device` and `metadataLog`. */
-  readonly id: Uuid | null
+  readonly id: Uuid
   /** Identifies the file system within the host. */
   readonly device: string | null
   /** An offline directory lists no replicas, whatever it holds. */
@@ -22,7 +21,7 @@ export interface SurveyedDirectory {
   readonly space: DiskSpace | null
   readonly replicas: readonly SurveyedReplica[]
   /** The directory of the broker's metadata log, wherever that is. */
-  readonly metadataLog: { readonly path: string; readonly device: string | null } | null
+  readonly metadataLog: { readonly path: string; readonly device: string | null }
 }
 
 /** Has the directories of the brokers that responded. */
@@ -59,12 +58,12 @@ export async function describeDirectories(
   const { metadataLogDir, metadataDevice } = response
   return response.results.map(({ totalBytes, usableBytes, reclaimableBytes, ...result }) => ({
     path: result.logDir,
-    id: (result.directoryId as Uuid) || null,
+    id: result.directoryId as Uuid,
     device: result.device || null,
     isOnline: result.errorCode === ErrorCode.NONE,
     isCordoned: result.isCordoned,
     space: usableBytes < 0 ? null : { totalBytes, freeBytes: usableBytes + reclaimableBytes },
-    metadataLog: metadataLogDir ? { path: metadataLogDir, device: metadataDevice || null } : null,
+    metadataLog: { path: metadataLogDir, device: metadataDevice || null },
     replicas: result.topics.flatMap(({ name: topic, partitions: logs }) =>
       logs.map((log) => ({
         topic,

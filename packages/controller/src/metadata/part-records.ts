@@ -80,6 +80,10 @@ export function isPartRecord(record: { readonly kind: string }): record is PartR
   return byKind.has(record.kind)
 }
 
+export function partOf(record: PartRecord): PartName {
+  return kindOf(record).part
+}
+
 function kindOf({ kind }: PartRecord): DeclaredKind {
   return assertPresent(byKind.get(kind), 'every kind of record is declared')
 }

@@ -31,7 +31,7 @@ export interface LeadershipHold {
 type Brokers = Pick<MetadataImage, 'brokers' | 'degraded'>
 
 export class Reachability {
-  /** By reporter, then by peer. Null for a broker of an earlier release, which never holds an election back. */
+  /** By reporter, then by peer. Null for a broker whose transport has no probes, as in an in-process cluster. */
   readonly #reports = new Map<NodeId, ReadonlyMap<number, PeerReport> | null>()
   /** By peer, the reporters whose latest report has ADDRESS_CHANGED. */
   readonly #addressWitnesses = new Map<number, Set<NodeId>>()

@@ -26,6 +26,7 @@ import { decideCreateAcls } from '../metadata/acls/create-acls.ts'
 import { decideDeleteAcls } from '../metadata/acls/delete-acls.ts'
 import type { StandardAuthorizer } from '../metadata/acls/standard-authorizer.ts'
 import type { BrokerSessions } from '../metadata/brokers/broker-sessions.ts'
+import { problemOfReaders } from '../metadata/features/readable-parts.ts'
 import { describeHold } from '../metadata/reachability.ts'
 import type { Reachability } from '../metadata/reachability.ts'
 import { decideHeartbeat } from '../metadata/brokers/heartbeat.ts'
@@ -45,7 +46,6 @@ import {
 } from '../metadata/delegation-tokens/token-decisions.ts'
 import type { TokenContext, TokenKeys } from '../metadata/delegation-tokens/token-decisions.ts'
 import { checkVotersRegistered, FORMAT_FEATURE } from '../metadata/features/format-level.ts'
-import { KRAFT_VERSION } from '../metadata/features/supported-features.ts'
 import { decideUpdateFeatures } from '../metadata/features/update-features.ts'
 import { decideAlterPartition } from '../metadata/partitions/alter-partition.ts'
 import { decideAlterReassignments } from '../metadata/partitions/alter-reassignments.ts'
@@ -67,7 +67,6 @@ import { optionalFeatures } from '../metadata/optional-features.ts'
 import type { ControllerRequest } from '../ports.ts'
 import type { QuorumState } from '../quorum/driver-contract.ts'
 import { decideRemoveVoter, decideVoter } from '../voters/voter-requests.ts'
-import { checkVotersSupportConversion } from '../voters/voter-rules.ts'
 import { describeQuorum } from './describe-quorum.ts'
 import type { Assurance } from './operation.ts'
 import { scramKeys } from './scram-keys.ts'
@@ -161,7 +160,10 @@ export function decideRequest(
 ): Decision<unknown> {
   const decide = table.get(request.apiKey)
   if (decide === undefined) return decided([], { errorCode: ErrorCode.UNSUPPORTED_VERSION })
-  return { tooLarge: () => refusalOfAll(request, ErrorCode.POLICY_VIOLATION), ...decide(context, request, services) }
+  const decision = decide(context, request, services)
+  const unreadable = problemOfReaders(context.image, decision.records)
+  if (unreadable !== null) return decided([], refusalOfAll(request, ErrorCode.UNSUPPORTED_VERSION, unreadable))
+  return { tooLarge: () => refusalOfAll(request, ErrorCode.POLICY_VIOLATION), ...decision }
 }
 
 /** For requests that only nodes send. No listener accepts them from clients. */
@@ -346,11 +348,8 @@ function decideFeaturesOfQuorum(
   services: RequestServices,
 ): Decision<unknown> {
   const decision = decideUpdateFeatures(context, body, version)
-  const raises = (name: string): boolean =>
-    decision.records.some((record) => record.kind === 'feature-level' && record.name === name && record.level > 0)
-  const error =
-    (raises(KRAFT_VERSION) ? checkVotersSupportConversion(services.quorum.state) : null) ??
-    (raises(FORMAT_FEATURE.name) ? checkVotersRegistered(context.image, services.quorum.state.voterIds) : null)
+  const finalizes = decision.records.some((one) => one.kind === 'feature-level' && one.name === FORMAT_FEATURE.name)
+  const error = finalizes ? checkVotersRegistered(context.image, services.quorum.state.voterIds) : null
   return error === null ? decision : decided([], { ...error, results: [] })
 }
 

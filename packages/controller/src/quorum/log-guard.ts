@@ -68,11 +68,11 @@ export class LogGuard {
 
   /**
    * Call when the leader's snapshot has replaced the log. The state machine cannot identify the log until it has loaded
-   * the snapshot, so the leader's identity applies until the next `refresh`. An earlier version sends none.
+   * the snapshot, so the leader's identity applies until the next `refresh`.
    */
   snapshotReceived(ofLeader: LogIdentity | undefined): void {
     if (this.#isFinal) return
-    if (ofLeader !== undefined || this.#identity?.hasMetadata === false) this.#identity = ofLeader
+    this.#identity = ofLeader
     this.#position = ''
   }
 
@@ -100,7 +100,7 @@ export class LogGuard {
       if (own.hasMetadata && !other.hasMetadata) return fromEmptyLog(message, this.#deps.core)
       if (!own.hasMetadata && other.hasMetadata && !this.#mayFollow(message)) return { message: null }
     }
-    if (this.#revealsFormerQuorum(message)) return { message: null, fatal: new SecondLogError(message.from) }
+    if (this.#hasMissedGrowth(message)) return { message: null, fatal: new SecondLogError(message.from) }
     return { message: this.#wouldCreateSecondLog(message) || this.#isTooEarly(message) ? null : message }
   }
 
@@ -143,16 +143,10 @@ export class LogGuard {
     return core.role.kind !== 'leader' || (epoch > core.role.epoch && !core.voters.isOnly(this.#options.nodeId))
   }
 
-  /** Recognizes the former quorum of a single voter without the identity, which earlier versions do not send. */
-  #revealsFormerQuorum(message: RaftMessage): boolean {
-    const { voters, votersRecord, role, log } = this.#deps.core
-    if (!voters.isOnly(this.#options.nodeId)) return false
-    if (message.isDynamic === true && votersRecord === null) return true
-    if (message.log !== undefined || this.#identity?.hasTopics !== false || role.kind !== 'leader') return false
-    // No replica of this log can be ahead of its only voter.
-    if (message.kind === 'vote-request')
-      return (message.lastEpoch - log.lastEpoch || message.logEndOffset - log.endOffset) > 0
-    return message.kind === 'begin-quorum-epoch' && message.epoch >= role.epoch
+  /** A single voter whose log was restored from a backup may predate the growth of its quorum. */
+  #hasMissedGrowth({ isDynamic }: RaftMessage): boolean {
+    const { voters, votersRecord } = this.#deps.core
+    return isDynamic === true && votersRecord === null && voters.isOnly(this.#options.nodeId)
   }
 
   #wouldCreateSecondLog(message: RaftMessage): boolean {

@@ -110,13 +110,3 @@ export function notCaughtUp({ observers }: QuorumState, { id, directoryId }: Rep
       : 'it is down or has not caught up with the metadata log'
   return apiError(ErrorCode.REQUEST_TIMED_OUT, `Cannot add node ${id}: ${why}.`)
 }
-
-/** Registrations lag behind a restart, so the fetches decide: an earlier version sends no directory ID. */
-export function checkVotersSupportConversion({ voters }: QuorumState): ApiError | null {
-  const old = voters.find(({ directoryId, lastFetchMs }) => directoryId === null && lastFetchMs >= 0)
-  if (old === undefined) return null
-  return apiError(
-    ErrorCode.INVALID_UPDATE_VERSION,
-    `Controller ${old.nodeId} does not support kraft.version=1: upgrade all nodes first.`,
-  )
-}

@@ -149,9 +149,8 @@ async function describeAll(
       if (asked === null) return null
       const { isAbsent, results } = asked
       const found = results.flatMap((result) => (result.ok ? [result.value] : []))
-      // An earlier version does not say whether it has metadata.
       const isDone = isAbsent
-        ? found.some((one) => one.log === null || hasMetadata(one) || one.nodeId === awaited)
+        ? found.some((one) => hasMetadata(one) || one.nodeId === awaited)
         : found.length > 0 || clusterId !== UNKNOWN_CLUSTER_ID || results.length === 0
       if (isDone) return found
       if (scheduler.monotonicMs() >= warnAtMs) {

@@ -7,7 +7,6 @@ import { ErrorCode, uuidFromBytes } from '@kavka/protocol'
 import type { CreateAclsRequest, CreateAclsResponse, Encodable, Uuid } from '@kavka/protocol'
 import type { ApiError, Decision, DecisionContext } from '../decision.ts'
 import { apiError, decided } from '../decision.ts'
-import { checkAllNodesCanRead } from '../features/readable-parts.ts'
 import type { MetadataRecord } from '../records.ts'
 import { PATTERN_LITERAL, PATTERN_PREFIXED } from './acls-part.ts'
 import {
@@ -32,50 +31,25 @@ export function decideCreateAcls(
   { creations }: CreateAclsRequest,
 ): Decision<Encodable<CreateAclsResponse>> {
   if (!storesAcls(context.settings.config)) return decided([], { results: creations.map(() => noAuthorizer) })
-  const unreadable = checkAllNodesCanRead(context.image, 'acls')
   const tooMany = apiError(
     ErrorCode.POLICY_VIOLATION,
     `Cannot create more than ${ACLS_PER_REQUEST_MAX} ACLs in a single request.`,
   )
-  const errorOfAll = unreadable ?? (creations.length > ACLS_PER_REQUEST_MAX ? tooMany : null)
-  if (errorOfAll !== null) return decided([], { results: creations.map(() => errorOfAll) })
+  if (creations.length > ACLS_PER_REQUEST_MAX) return decided([], { results: creations.map(() => tooMany) })
   const fresh = new Map<string, readonly MetadataRecord[]>()
   const results = creations.map((creation) => {
-    const error = checkCreation(creation) ?? checkHost(context, creation)
+    const error = checkCreation(creation)
     if (error !== null) return error
-    const {
-      resourcePatternType: patternType,
-      resourceType,
-      resourceName,
-      principal,
-      host,
-      operation,
-      permissionType,
-    } = creation
-    const entry = {
-      id: newId(context),
-      resourceType,
-      resourceName,
-      patternType,
-      principal,
-      host,
-      operation,
-      permissionType,
-    }
-    const marks = isAddressRange(host) ? [{ kind: 'acl-address-range', id: entry.id, isRemoved: false } as const] : []
+    const { resourcePatternType: patternType, unknownTags: _, ...binding } = creation
+    const entry = { ...binding, id: newId(context), patternType }
+    const marks = isAddressRange(entry.host)
+      ? [{ kind: 'acl-address-range', id: entry.id, isRemoved: false } as const]
+      : []
     if (!hasEntry(context.image.acls, entry))
       fresh.set(entryKey(entry), [...marks, { kind: 'access-control-entry', ...entry }])
     return apiError(ErrorCode.NONE)
   })
   return decided([...fresh.values()].flat(), { results })
-}
-
-function checkHost({ image }: DecisionContext, { host }: Creation): ApiError | null {
-  if (!isAddressRange(host)) return null
-  const problem = problemOfAddressRange(host)
-  return problem === null
-    ? checkAllNodesCanRead(image, 'aclAddressRanges')
-    : apiError(ErrorCode.INVALID_REQUEST, problem)
 }
 
 function newId({ image, random }: DecisionContext): Uuid {
@@ -85,14 +59,8 @@ function newId({ image, random }: DecisionContext): Uuid {
   }
 }
 
-function checkCreation({
-  resourceType,
-  resourceName,
-  resourcePatternType,
-  principal,
-  operation,
-  permissionType,
-}: Creation): ApiError | null {
+function checkCreation(creation: Creation): ApiError | null {
+  const { resourceType, resourceName, resourcePatternType, principal, host, operation, permissionType } = creation
   const invalid = (message: string): ApiError => apiError(ErrorCode.INVALID_REQUEST, message)
   if (resourceType === aclResourceTypes.Cluster && resourceName !== CLUSTER_RESOURCE.name) {
     return invalid(`The only valid name for the CLUSTER resource is ${CLUSTER_RESOURCE.name}`)
@@ -111,5 +79,6 @@ function checkCreation({
       `Could not parse principal from \`${principal}\` (no colon is present separating the principal type from the principal name)`,
     )
   }
-  return null
+  const problem = isAddressRange(host) ? problemOfAddressRange(host) : null
+  return problem === null ? null : invalid(problem)
 }

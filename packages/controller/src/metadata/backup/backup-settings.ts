@@ -2,7 +2,6 @@
 import { ErrorCode } from '@kavka/protocol'
 import { apiError } from '../decision.ts'
 import type { ApiError, DecisionContext, Overrides } from '../decision.ts'
-import { checkAllNodesCanRead } from '../features/readable-parts.ts'
 import type { MetadataImage } from '../image.ts'
 import { BUCKET_FEATURE, isTrue } from '../tiers/tier-settings.ts'
 
@@ -10,8 +9,6 @@ const BACKUP_ENABLE = 'kavka.backup.enable'
 
 /** Returns the reason why this cluster cannot have a backup, or null. */
 export function obstacleToBackup(image: MetadataImage): string | null {
-  const older = checkAllNodesCanRead(image, 'backup')
-  if (older !== null) return older.errorMessage
   const without = image.brokers.values().find(({ features }) => !features.has(BUCKET_FEATURE.name))
   return without === undefined ? null : `Broker ${without.id} has no bucket; set kavka.bucket.url on every broker.`
 }

@@ -6,7 +6,6 @@ import type { LeaderEpoch, StartRestoreRequest, StartRestoreRequestTopic, Uuid }
 import { topicConfigValues } from '../configs/topic-config-values.ts'
 import { apiError, withoutRecords } from '../decision.ts'
 import type { ApiError, DecisionContext } from '../decision.ts'
-import { checkAllNodesCanRead } from '../features/readable-parts.ts'
 import type { MetadataImage } from '../image.ts'
 import { newTopicId } from '../new-topic-id.ts'
 import { newPartition, placed } from '../partitions/replica-assignment.ts'
@@ -28,8 +27,7 @@ export function decideStartRestore(context: DecisionContext, request: StartResto
   const { restoreId, url, backupId, sequence, timeMs, isWholeCluster, isReadOnly, allowsDataLoss } = request
   const known = image.restores.byId.get(restoreId)
   if (known !== undefined && known.state !== 'creating') return updated([])
-  const error =
-    checkAllNodesCanRead(image, 'restores') ?? (isWholeCluster && known === undefined ? checkEmpty(image) : null)
+  const error = isWholeCluster && known === undefined ? checkEmpty(image) : null
   if (error !== null) return rejected(error.errorCode, error.errorMessage)
   const own = image.backup.current
   if (own?.backupId === backupId && sequence < own.firstSequence)

@@ -32,11 +32,11 @@ export class BrokerHistory {
   /** The kind of the lasting finding in the last review. */
   verdict: Finding['kind'] | null = null
 
-  /** `stored` comes from an earlier controller. One of 0.5.0 also demoted a broker for a wrong clock. */
+  /** `stored` comes from an earlier controller. */
   constructor(stored: Degradation | null, nowMs: number) {
     this.#unwellMs = nowMs
     if (stored !== null) this.#enter({ kind: 'degraded', symptom: stored })
-    if (stored?.isDemoted === true && stored.cause !== 'clock') this.demote(nowMs)
+    if (stored?.isDemoted === true) this.demote(nowMs)
   }
 
   get degradation(): Degradation | null {

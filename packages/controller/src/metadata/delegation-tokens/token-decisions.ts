@@ -14,7 +14,6 @@ import type {
 } from '@kavka/protocol'
 import type { Decision, DecisionContext } from '../decision.ts'
 import { decided } from '../decision.ts'
-import { checkAllNodesCanRead } from '../features/readable-parts.ts'
 import type { MetadataRecord } from '../records.ts'
 import type { DelegationTokens } from './delegation-tokens-part.ts'
 
@@ -52,14 +51,8 @@ export function decideCreateDelegationToken(
   context: TokenContext,
   request: CreateDelegationTokenRequest,
 ): Decision<Encodable<CreateDelegationTokenResponse>> {
-  const {
-    principal: requester,
-    apiVersion,
-    nowMs,
-    keys,
-    image,
-    settings: { config },
-  } = context
+  const { principal: requester, apiVersion, nowMs, keys } = context
+  const { config } = context.settings
   const owner = request.ownerPrincipalName
     ? `${request.ownerPrincipalType ?? USER}:${request.ownerPrincipalName}`
     : requester
@@ -76,8 +69,6 @@ export function decideCreateDelegationToken(
   if (request.renewers.some(({ principalType }) => principalType !== USER))
     return refused(ErrorCode.INVALID_PRINCIPAL_TYPE)
   if (keys === null) return refused(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED)
-  const unreadable = checkAllNodesCanRead(image, 'delegationTokens')
-  if (unreadable !== null) return refused(unreadable.errorCode)
   const tokenId = keys.newId()
   const maxTimestamp = nowMs + shorter(config.delegationTokenMaxLifetimeMs, request.maxLifetimeMs)
   const expirationTimestamp = Math.min(maxTimestamp, nowMs + config.delegationTokenExpiryTimeMs)

@@ -3,7 +3,8 @@
  * level, is *outdated*. Its registration alone proves nothing, because a cluster that was stopped for the upgrade still
  * has it. A node therefore stops only if an outdated node is running, and an outdated node cannot register.
  *
- * Release 0.6.0 registers the same features as 0.7.0, so it is not detected.
+ * Release 0.6.0 registers the same features as 0.7.0, so it is not detected. Its heartbeats lack only tagged fields,
+ * which a healthy 0.7.0 omits too.
  */
 import { ErrorCode, FORMAT_LEVEL_FEATURE } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
@@ -12,14 +13,14 @@ import type { ApiError } from '../decision.ts'
 import type { BrokerRegistration, MetadataImage } from '../image.ts'
 import type { SupportedFeature } from '../records.ts'
 import { HANDOVER_FEATURE } from './handover.ts'
-import { BASELINE_FEATURES } from './readable-parts.ts'
+import { isBeforeBaseline } from './readable-parts.ts'
 
 type Registration = Pick<BrokerRegistration, 'id' | 'features'>
 
 /** Returns the reason and the remedy, or null if this release can run together with the node. */
 export function outdatedNodeError(image: MetadataImage, node: Registration): string | null {
   if (isAfterBaseline(node)) return null
-  const isOlder = BASELINE_FEATURES.some(({ name }) => !node.features.has(name))
+  const isOlder = isBeforeBaseline(node)
   if (!isOlder && image.features.has(FORMAT_LEVEL_FEATURE)) return null
   const cause = isOlder ? 'a release before 0.7.0' : 'an earlier release, and the format level is below 5'
   return (

@@ -4,14 +4,14 @@
  * written only when all registered nodes support the part. While such records exist, a node that does not support the
  * part cannot register.
  */
-import { ErrorCode } from '@kavka/protocol'
+import { ErrorCode, FORMAT_LEVEL_FEATURE } from '@kavka/protocol'
 import type { ApiError } from '../decision.ts'
 import { apiError } from '../decision.ts'
-import type { MetadataImage } from '../image.ts'
+import type { BrokerRegistration, MetadataImage } from '../image.ts'
 import { imageParts } from '../image-parts.ts'
 import type { PartImages, PartName } from '../image-parts.ts'
-import { isEmptyPart } from '../part-records.ts'
-import type { SupportedFeature } from '../records.ts'
+import { isEmptyPart, isPartRecord, partOf } from '../part-records.ts'
+import type { MetadataRecord, SupportedFeature } from '../records.ts'
 import { HANDOVER_FEATURE } from './handover.ts'
 import { supportedFeatures } from './supported-features.ts'
 
@@ -34,19 +34,24 @@ export const registeredFeatures: readonly SupportedFeature[] = [
   ...partNames.map((name) => ({ name: featureOf(name), min: 0, max: 1 })),
 ]
 
-/** Call this before writing records of the part. Returns null if every node can read them. */
-export function checkAllNodesCanRead(image: MetadataImage, part: PartName): ApiError | null {
-  const id = nodeThatCannotRead(image, part)
-  if (id === null) return null
-  return apiError(
-    ErrorCode.UNSUPPORTED_VERSION,
-    `Node ${id} runs a version that cannot read this metadata (${part}): upgrade all nodes first.`,
-  )
+/** Whether a node lacks features that 0.7.0 registers. */
+export function isBeforeBaseline({ features }: Pick<BrokerRegistration, 'features'>): boolean {
+  return BASELINE_FEATURES.some(({ name }) => !features.has(name))
 }
 
-export function nodeThatCannotRead(image: MetadataImage, part: PartName): number | null {
-  const nodes = [...image.brokers.values(), ...image.controllers.values()]
-  return nodes.find(({ features }) => (features.get(featureOf(part))?.max ?? 0) === 0)?.id ?? null
+/**
+ * Returns why the records must not be written yet, or null. Every request passes this check. At a finalized format
+ * level, a release before 0.7.0 cannot register again, so the registration that it has left behind does not count.
+ */
+export function problemOfReaders(image: MetadataImage, records: readonly MetadataRecord[]): string | null {
+  for (const part of new Set(records.filter((record) => isPartRecord(record)).map(partOf))) {
+    const unable = [...image.brokers.values(), ...image.controllers.values()]
+      .filter((node) => !image.features.has(FORMAT_LEVEL_FEATURE) || !isBeforeBaseline(node))
+      .find(({ features }) => (features.get(featureOf(part))?.max ?? 0) === 0)
+    if (unable !== undefined)
+      return `Node ${unable.id} runs a version that cannot read this metadata (${part}): upgrade all nodes first.`
+  }
+  return null
 }
 
 /** Rejects the registration of a node that cannot read existing metadata. */

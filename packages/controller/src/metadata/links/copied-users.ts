@@ -4,7 +4,6 @@
  */
 import { ErrorCode } from '@kavka/protocol'
 import type { LinkRecord } from '@kavka/protocol'
-import { checkAllNodesCanRead } from '../features/readable-parts.ts'
 import type { MetadataImage } from '../image.ts'
 import { ledgerOf } from '../link-ledger.ts'
 import { ledgerRecord } from '../links-part.ts'
@@ -17,8 +16,6 @@ import type { ExportedUser } from '../scram/exported-users.ts'
 
 /** A user without credentials is deleted. Local users are skipped. */
 export function decideCopiedUsers(image: MetadataImage, link: LinkRecord, users: readonly ExportedUser[]): Update {
-  const error = checkAllNodesCanRead(image, 'scram')
-  if (error !== null) return rejected(error.errorCode, error.errorMessage)
   const invalid = users.find(({ name, credentials }) => !credentials.every((one) => isUsableCredential(name, one)))
   if (invalid !== undefined)
     return rejected(ErrorCode.UNACCEPTABLE_CREDENTIAL, `The source has an invalid credential for user ${invalid.name}`)

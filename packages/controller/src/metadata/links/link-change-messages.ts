@@ -23,7 +23,6 @@ export function updateLinkRequest(sender: Sender, change: LinkChange) {
 function changeMessage(change: LinkChange): Encodable<ChangeMessage> {
   switch (change.kind) {
     case 'barrier':
-    case 'verified':
       return { barrier: true }
     case 'put':
       return { put: change.link }

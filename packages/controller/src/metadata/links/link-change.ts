@@ -20,7 +20,6 @@ export type LinkChange =
   | ReversedTopic
   | ResolvedStops
   | CopiedAccess
-  /** From format level 5. */
   | { readonly kind: 'users'; readonly users: readonly ExportedUser[] }
   | {
       readonly kind: 'release'
@@ -33,8 +32,6 @@ export type LinkChange =
     }
   | { readonly kind: 'entries'; readonly entries: readonly LedgerEntry[]; readonly isRemoved: boolean }
   | { readonly kind: 'partitions'; readonly updates: readonly PartitionUpdate[] }
-  /** Only release 0.4.0 sends it. It changes nothing. */
-  | { readonly kind: 'verified' }
   | { readonly kind: 'differences'; readonly partitions: readonly PartitionDifference[] }
   /** Changes nothing. The sender's metadata is fresh afterwards. */
   | { readonly kind: 'barrier' }
@@ -80,7 +77,7 @@ export interface ReversedTopic {
   readonly kind: 'reverse'
   readonly topicId: Uuid
   readonly sourceTopicId: Uuid
-  /** From format level 5: the topic has failed over from this source, and continues that copy. */
+  /** The topic has failed over from this source, and continues that copy. */
   readonly isDrill?: boolean
   /** The source's lowest `delete.retention.ms` since its cutover. */
   readonly formerRetentionMs?: number
@@ -91,12 +88,7 @@ export interface ResolvedStops {
   readonly kind: 'resolve'
   readonly topicId: Uuid
   readonly choice: LinkChoice
-  readonly partitions: readonly {
-    readonly partition: number
-    readonly version: number
-    /** Only release 0.4.0 sends it, for a rewind that keeps no record. The controller rejects that. */
-    readonly restartOffset?: number | undefined
-  }[]
+  readonly partitions: readonly { readonly partition: number; readonly version: number }[]
   readonly nowMs: number
 }
 

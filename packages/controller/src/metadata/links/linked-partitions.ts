@@ -51,9 +51,9 @@ export function differenceRecords(image: MetadataImage, partitions: readonly Par
 export function decideResolve(context: DecisionContext, { topicId, choice, partitions, nowMs }: ResolvedStops): Update {
   const { image } = context
   const linked = image.links.topics.get(topicId)
-  const stopped = partitions.flatMap(({ partition, version, restartOffset }) => {
+  const stopped = partitions.flatMap(({ partition, version }) => {
     const stored = linked?.partitions.get(partition)
-    if (stored?.state !== 'stopped' || stored.version !== version || restartOffset !== undefined) return []
+    if (stored?.state !== 'stopped' || stored.version !== version) return []
     return choicesOf(image, stored).includes(choice) ? stored : []
   })
   if (linked?.state !== 'linked' || stopped.length < partitions.length)

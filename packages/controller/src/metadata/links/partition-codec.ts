@@ -1,12 +1,12 @@
 /**
- * Translates between a `LinkedPartition` and its stored record, in which -1 stands for none. Release 0.4.0 reads and
- * writes the same record during a rolling upgrade, so each state is written as that release would understand it.
+ * Translates between a `LinkedPartition` and its stored record, in which -1 stands for none. The record keeps the
+ * fields and the meanings that it had in release 0.4.0.
  */
 import type { LinkedPartitionRecord, LinkStopReason } from '@kavka/protocol'
 import { cutOf, EMPTY_END_EPOCH, storedStop } from './linked-partition.ts'
 import type { CopyProof, LinkedPartition, LogHistory, PartitionStop } from './linked-partition.ts'
 
-/** The form in which a leader sends its change to a controller of release 0.4.0. */
+/** The reason `different` has its own fields. */
 const STORED_REASONS: readonly LinkStopReason[] = [
   'truncated',
   'recreated',

@@ -5,7 +5,6 @@ import { apiError } from '../decision.ts'
 import type { ApiError, DecisionContext } from '../decision.ts'
 import { deleteRetentionMsOf } from './linked-settings.ts'
 import { topicOverrides } from '../effective-configs.ts'
-import { checkAllNodesCanRead } from '../features/readable-parts.ts'
 import type { MetadataImage } from '../image.ts'
 import { ledgerOf } from '../link-ledger.ts'
 import type { LedgerKind } from '../link-ledger.ts'
@@ -50,7 +49,7 @@ function decideChange(context: DecisionContext, request: UpdateLinkRequest): Upd
     return rejected(ErrorCode.NOT_COORDINATOR, `Broker ${brokerId} is not the link runner`)
   if (term !== ZERO_UUID && !isCurrentTerm(image.links, linkId, term))
     return rejected(ErrorCode.INVALID_UPDATE_VERSION, TERM_ENDED)
-  if (change.kind === 'barrier' || change.kind === 'verified') return updated([])
+  if (change.kind === 'barrier') return updated([])
   if (change.kind === 'put') return decidePut(image, change.link)
   const link = image.links.byId.get(linkId)
   if (link === undefined) return rejected(ErrorCode.RESOURCE_NOT_FOUND, 'The link has been deleted')
@@ -85,7 +84,7 @@ function decideChange(context: DecisionContext, request: UpdateLinkRequest): Upd
 export function checkNewLink(image: MetadataImage): ApiError | null {
   return image.links.byId.size >= LINKS_MAX
     ? apiError(ErrorCode.POLICY_VIOLATION, `A cluster can have at most ${LINKS_MAX} links`)
-    : checkAllNodesCanRead(image, 'links')
+    : null
 }
 
 function decidePut(image: MetadataImage, link: LinkRecord): Update {

@@ -14,7 +14,6 @@ import { onCluster } from '../access/api-access.ts'
 import type { ApiAccess } from '../access/api-access.ts'
 import { decided } from '../decision.ts'
 import type { Decision } from '../decision.ts'
-import { checkAllNodesCanRead } from '../features/readable-parts.ts'
 import type { MetadataImage } from '../image.ts'
 import { isActive } from '../partitions/partition-changes.ts'
 import { modeOf, operationRecord, runningOperation } from '../placement-part.ts'
@@ -47,8 +46,6 @@ export function decideAlterPlacement(
   request: AlterPlacementRequest,
   node: NodeId | null,
 ): Decision<Encodable<AlterPlacementResponse>> {
-  const unreadable = checkAllNodesCanRead(context.image, 'placement')
-  if (unreadable !== null) return decided([], unreadable)
   const command = placementCommandIn(request)
   const outcome =
     command === null ? rejected('The placement command is malformed or unknown.') : decide(context, command, node)

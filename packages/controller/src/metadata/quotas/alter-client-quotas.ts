@@ -6,7 +6,6 @@ import { ErrorCode } from '@kavka/protocol'
 import type { AlterClientQuotasRequest, AlterClientQuotasResponse, Encodable } from '@kavka/protocol'
 import type { ApiError, Decision, DecisionContext, PartOutcome } from '../decision.ts'
 import { apiError, decided, repeatedAmong, withoutRecords } from '../decision.ts'
-import { checkAllNodesCanRead } from '../features/readable-parts.ts'
 import type { MetadataRecord } from '../records.ts'
 import { readQuotaEntity } from './quota-entity.ts'
 import { checkLimit } from './quota-keys.ts'
@@ -20,15 +19,14 @@ export function decideAlterClientQuotas(
 ): Decision<Encodable<AlterClientQuotasResponse>> {
   const read = entries.map((entry) => ({ entry, ...readQuotaEntity(entry.entity) }))
   const repeated = repeatedAmong(read.flatMap(({ entity }) => (entity === null ? [] : [quotaEntityKey(entity)])))
-  const unreadable = checkAllNodesCanRead(context.image, 'clientQuotas')
   const outcomes = read.map(({ entry, entity, error }): PartOutcome => {
     if (error !== null) return refused(error)
     const key = quotaEntityKey(entity)
     const isRepeated = repeated.has(key) || repeatedAmong(entry.ops.map((op) => op.key)).size > 0
     if (isRepeated) return refused(apiError(ErrorCode.INVALID_REQUEST, `Ignoring duplicate entity ${describe(entry)}`))
-    const wrong =
-      unreadable ??
-      entry.ops.map((op) => (op.remove ? null : checkLimit(entity, op.key, op.value))).find((one) => one !== null)
+    const wrong = entry.ops
+      .map((op) => (op.remove ? null : checkLimit(entity, op.key, op.value)))
+      .find((one) => one !== null)
     return wrong ? refused(wrong) : { records: changes(context, entry, key), error: apiError(ErrorCode.NONE) }
   })
   const results = outcomes.map(({ error }, i) => ({ ...error, entity: entries[i]!.entity }))

@@ -8,7 +8,6 @@ import type { AlterUserScramCredentialsRequest, AlterUserScramCredentialsRespons
 import type { ApiError, Decision, DecisionContext, PartOutcome } from '../decision.ts'
 import { apiError, decided, distinct, repeatedAmong } from '../decision.ts'
 import type { DelegationTokens } from '../delegation-tokens/delegation-tokens-part.ts'
-import { checkAllNodesCanRead } from '../features/readable-parts.ts'
 import { SCRAM_SHA_256, SCRAM_SHA_512 } from './scram-part.ts'
 
 const ITERATIONS_MIN = 4096
@@ -33,7 +32,6 @@ export function decideAlterScramCredentials(
 ): Decision<Encodable<AlterUserScramCredentialsResponse>> {
   const alterations = [...request.deletions, ...request.upsertions]
   const repeated = repeatedAmong(alterations.map(({ name }) => name))
-  const unreadable = checkAllNodesCanRead(context.image, 'scram')
   const outcomes = distinct(alterations, ({ name }) => name).map((alteration) => ({
     user: alteration.name,
     ...altered(alteration),
@@ -50,7 +48,7 @@ export function decideAlterScramCredentials(
         apiError(ErrorCode.DUPLICATE_RESOURCE, 'A user credential cannot be altered twice in the same request'),
       )
     }
-    const error = unreadable ?? checkName(alteration)
+    const error = checkName(alteration)
     if (error !== null) return refused(error)
     return 'saltedPassword' in alteration ? upserted(alteration, keysOf) : deleted(context, alteration)
   }

@@ -5,7 +5,6 @@ import { ConfigResourceType, ErrorCode, isInternalTopic } from '@kavka/protocol'
 import { apiError } from '../decision.ts'
 import type { ApiError, DecisionContext, Overrides } from '../decision.ts'
 import { clusterOverrides } from '../effective-configs.ts'
-import { nodeThatCannotRead } from '../features/readable-parts.ts'
 import type { ConfigRecord, MetadataRecord, SupportedFeature } from '../records.ts'
 import { tierOf, tierRecord } from '../tiers-part.ts'
 
@@ -48,8 +47,6 @@ function obstacleToTiering({ image, settings }: DecisionContext, topic: string):
   const cannot = `Cannot set remote.storage.enable=true on topic ${topic}`
   if (isInternalTopic(topic) || topic === settings.config.kavkaSchemaRegistryTopic)
     return `${cannot}: it is an internal topic.`
-  const older = nodeThatCannotRead(image, 'tiers')
-  if (older !== null) return `${cannot}: node ${older} runs a version without tiered storage. Upgrade all nodes first.`
   const without = image.brokers.values().find(({ features }) => !features.has(BUCKET_FEATURE.name))
   return without === undefined
     ? null

@@ -1,7 +1,6 @@
 /** The active controller's background work on tiers: it creates them, and ends those of erased topics. */
 import { ConfigResourceType, uuidFromBytes } from '@kavka/protocol'
 import type { DecisionContext } from '../decision.ts'
-import { nodeThatCannotRead } from '../features/readable-parts.ts'
 import { resourceOf } from '../image.ts'
 import type { MetadataImage, TopicImage } from '../image.ts'
 import type { MetadataRecord } from '../records.ts'
@@ -36,8 +35,7 @@ function erasedTiers(image: MetadataImage): MetadataRecord[] {
 function topicsWithoutTier(image: MetadataImage): TopicImage[] {
   const names = enabledTopics.getOrInsertComputed(image.configs, () => namesOfEnabled(image))
   const topics = names.flatMap((name) => image.topics.byName.get(name) ?? [])
-  const without = topics.filter(({ id }) => tierOf(image, id) === null)
-  return without.length > 0 && nodeThatCannotRead(image, 'tiers') === null ? without : []
+  return topics.filter(({ id }) => tierOf(image, id) === null)
 }
 
 function namesOfEnabled({ configs }: MetadataImage): string[] {

@@ -26,7 +26,6 @@ import { CLUSTER_RESOURCE } from '../acls/operations.ts'
 import type { AclOperation } from '../acls/operations.ts'
 import { apiError, decided, decidedInParts } from '../decision.ts'
 import type { ApiError, Decision, DecisionContext } from '../decision.ts'
-import { nodeThatCannotRead } from '../features/readable-parts.ts'
 import type { MetadataRecord } from '../records.ts'
 import { tierBytes, tierOf } from '../tiers-part.ts'
 import { checkTopicName } from '../topic-name-check.ts'
@@ -36,7 +35,7 @@ import { storedReport } from './stored-report.ts'
 import { trashedOutcomeOf, trashStateRecord } from './trash-part.ts'
 import type { TrashEntry } from './trash-part.ts'
 import { openTransactionsIn } from './trash-upkeep.ts'
-import { checkRestoreIsSupported, isCoordinatorTopic, restorableTopic, trashRetentionMs } from './trashed-topics.ts'
+import { isCoordinatorTopic, restorableTopic, trashRetentionMs } from './trashed-topics.ts'
 
 const DONE = apiError(ErrorCode.NONE)
 const NOT_IN_TRASH = apiError(ErrorCode.UNKNOWN_TOPIC_ID, 'The trash has no topic with this ID.')
@@ -99,8 +98,7 @@ export function decideListTrash(
     .filter((entry) => mayUseDeleted(permissions, 'Describe', entry))
     .map((entry) => summaryOf(context, entry))
     .toSorted((one, other) => other.deletedAtMs - one.deletedAtMs)
-  const outdatedNodeId = nodeThatCannotRead(image, 'trash') ?? -1
-  return decided([], { ...DONE, retentionMs: trashRetentionMs(context), outdatedNodeId, topics })
+  return decided([], { ...DONE, retentionMs: trashRetentionMs(context), topics })
 }
 
 export function decidePurgeTopic(
@@ -181,7 +179,7 @@ function restore(
     )
   if (isCoordinatorTopic(name))
     return apiError(ErrorCode.INVALID_TOPIC_EXCEPTION, `A topic cannot be restored as the internal topic ${name}.`)
-  const error = checkRestoreIsSupported(image) ?? checkTopicName(context, name)
+  const error = checkTopicName(context, name)
   if (error !== null) return error
   if (entry.restoreName === name && entry.allowDataLoss === allowDataLoss) return []
   return [trashStateRecord(entry, { state: 'restoring', attempt: entry.attempt + 1, restoreName: name, allowDataLoss })]

@@ -13,7 +13,6 @@ import { restoredOffsets } from './restored-offsets.ts'
 import { formerTopicIds } from './restored-topics-part.ts'
 import { trashStateRecord } from './trash-part.ts'
 import type { TrashEntry } from './trash-part.ts'
-import { checkRestoreIsSupported } from './trashed-topics.ts'
 
 const TRASH_FULL = `the trash is full (${TRASHED_TOPICS_MAX} topics or ${TRASHED_PARTITIONS_MAX} partitions)`
 const RECORDS_PER_PASS_MAX = 1_000
@@ -55,7 +54,7 @@ function restoreRecords(context: DecisionContext, entry: TrashEntry, nowMs: numb
   const { topicId: deletedId, configs } = entry.topic
   const name = entry.restoreName!
   const failed = (problem: string): MetadataRecord[] => [trashStateRecord(entry, { state: 'kept', problem })]
-  const error = checkRestoreIsSupported(image) ?? checkTopicName(context, name)
+  const error = checkTopicName(context, name)
   if (error !== null) return failed(error.errorMessage!)
   if (!hasCurrentReports(image, entry)) return []
   const sources = sourcesOf(context, entry)

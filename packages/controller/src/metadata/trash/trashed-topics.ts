@@ -1,7 +1,6 @@
 /** Moves a deleted topic into the trash, and looks up topics in the trash. */
 import {
   ConfigResourceType,
-  ErrorCode,
   GROUP_METADATA_TOPIC,
   SHARE_GROUP_STATE_TOPIC,
   TRANSACTION_STATE_TOPIC,
@@ -11,10 +10,8 @@ import type { Uuid } from '@kavka/protocol'
 import { topicRulesOf } from '../access/topic-rules.ts'
 import type { TopicRule } from '../access/topic-rules.ts'
 import type { AclOperation } from '../acls/operations.ts'
-import { apiError } from '../decision.ts'
-import type { ApiError, DecisionContext } from '../decision.ts'
+import type { DecisionContext } from '../decision.ts'
 import { clusterOverrides, topicOverrides } from '../effective-configs.ts'
-import { checkAllNodesCanRead, nodeThatCannotRead } from '../features/readable-parts.ts'
 import { resourceKey } from '../image.ts'
 import type { MetadataChanges, MetadataImage, TopicImage } from '../image.ts'
 import type { ConfigRecord, MetadataRecord } from '../records.ts'
@@ -30,8 +27,8 @@ const RULES_LENGTH_MAX = 32_768
 const COORDINATOR_TOPICS: readonly string[] = [GROUP_METADATA_TOPIC, TRANSACTION_STATE_TOPIC, SHARE_GROUP_STATE_TOPIC]
 
 /**
- * The default of a new cluster is stored as a config of a resource that no API reads or changes. Earlier versions can
- * replay that record, and a setting in the configuration file still takes precedence over it.
+ * The default of a new cluster is stored as a config of a resource that no API reads or changes. A setting
+ * in the configuration file still takes precedence over it.
  */
 export const newClusterTrashRecord: ConfigRecord = {
   kind: 'config',
@@ -41,9 +38,8 @@ export const newClusterTrashRecord: ConfigRecord = {
   value: String(NEW_CLUSTER_RETENTION_MS),
 }
 
-/** Returns 0 if the trash is disabled, or if a registered node cannot read its records. */
+/** Returns 0 if the trash is disabled. */
 export function trashRetentionMs({ image, settings }: Pick<DecisionContext, 'image' | 'settings'>): number {
-  if (checkAllNodesCanRead(image, 'trash') !== null) return 0
   const { resourceType, resourceName } = newClusterTrashRecord
   const initial = image.configs.get(resourceKey(resourceType, resourceName))?.get(TRASH_RETENTION)
   return Number(
@@ -107,16 +103,6 @@ function storedRules(
 export function restorableTopic(image: MetadataImage, topicId: Uuid): TrashEntry | null {
   const entry = image.trash.get(topicId)
   return entry === undefined || entry.state === 'purged' || image.topics.byId.has(topicId) ? null : entry
-}
-
-/** Returns null if every node can give a restored topic its new ID. */
-export function checkRestoreIsSupported(image: MetadataImage): ApiError | null {
-  const nodeId = nodeThatCannotRead(image, 'restoredTopics')
-  if (nodeId === null) return null
-  return apiError(
-    ErrorCode.UNSUPPORTED_VERSION,
-    `Node ${nodeId} runs an earlier version, which cannot restore a topic with a new topic ID. Complete the rolling upgrade and restore the topic again; it stays in the trash until it expires.`,
-  )
 }
 
 /**
