@@ -88,6 +88,7 @@ export {
   misspelledKeys,
   parseFirstUsers,
   decodeText,
+  readFailureOf,
   readPemText,
   readPropertiesText,
   readTextFile,

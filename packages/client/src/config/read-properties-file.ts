@@ -1,6 +1,12 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
-import { describeConfigError, parseProperties, readPropertiesText, withProvidedValues } from '@kavka/kernel'
+import {
+  describeConfigError,
+  parseProperties,
+  readFailureOf,
+  readPropertiesText,
+  withProvidedValues,
+} from '@kavka/kernel'
 import { secretsWithBackslashes } from './librdkafka-properties.ts'
 import { ClientConfigError } from '../errors.ts'
 import type { ClientProperties } from './load-config.ts'
@@ -32,6 +38,6 @@ function propertiesIn(path: string): ReadonlyMap<string, string> {
     const parsed = parseProperties(text)
     return new Map([...parsed, ...secretsWithBackslashes(text, parsed)])
   } catch (error) {
-    throw new ClientConfigError(`${path} cannot be read: ${(error as Error).message}`, { cause: error })
+    throw new ClientConfigError(`${path} cannot be read: ${readFailureOf(error)}`, { cause: error })
   }
 }

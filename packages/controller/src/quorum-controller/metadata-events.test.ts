@@ -1,4 +1,5 @@
 import { ApiKey } from '@kavka/protocol'
+import { replicationUpkeepRecords } from '../metadata/replication-defaults/upkeep.ts'
 import { TestCluster } from '../testing/test-cluster.ts'
 import { causeOfRequest, metadataEvents } from './metadata-events.ts'
 import type { ChangeCause } from './metadata-events.ts'
@@ -42,4 +43,12 @@ test.each([
   expect(linesOf(cluster, causeOfRequest(ApiKey.BrokerHeartbeat), () => cluster.recover())).toEqual([
     expect.stringMatching(line),
   ])
+})
+
+test('raising the default min ISR of an existing cluster is logged once', () => {
+  const cluster = new TestCluster().start(1, 2, 3)
+  const config = { ...cluster.settings.config, defaultReplicationFactor: 3 }
+  const context = { image: cluster.image, settings: { ...cluster.settings, config, isMinIsrUnset: true } }
+  const events = metadataEvents(replicationUpkeepRecords(context), cluster.image, causeOfRequest(-1), () => null)
+  expect([...events]).toMatchObject([{ event: 'min-isr-raised', message: expect.stringContaining('from 1 to 2') }])
 })

@@ -4,6 +4,7 @@ import { ApiKey } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import type { MetadataImage, PartitionRegistration } from '../metadata/image.ts'
 import type { MetadataRecord, PartitionChangeRecord } from '../metadata/records.ts'
+import { minIsrEvents } from '../metadata/replication-defaults/default-min-isr.ts'
 import type { Verdict } from '../metadata/unclean-recovery/unclean-recovery.ts'
 import { optionalFeatures } from '../metadata/optional-features.ts'
 import { placementEvents } from './placement-events.ts'
@@ -44,6 +45,7 @@ export function* metadataEvents(
 ): Iterable<LogEvent> {
   yield* degradationEvents(records)
   yield* placementEvents(records, before)
+  yield* minIsrEvents(records, before)
   const changes = records.flatMap((record) => partitionChangeOf(record, before) ?? [])
   const brokerChanges = records.flatMap((record) => brokerChangeOf(record, before, cause) ?? [])
   for (const change of brokerChanges) yield brokerEvent(change, changes)

@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { readTextFile } from '@kavka/kernel'
+import { readFailureOf, readTextFile } from '@kavka/kernel'
 import { UsageError } from '../usage-error.ts'
 
 export const SECRETS = '/etc/kafka/secrets'
@@ -82,7 +82,7 @@ function passwordIn(path: string): string {
   try {
     return readTextFile(path).trim()
   } catch (error) {
-    throw new UsageError(`kavka: cannot read password file ${path}: ${(error as Error).message}`)
+    throw new UsageError(`kavka: cannot read password file ${path}: ${readFailureOf(error)}`)
   }
 }
 

@@ -1,5 +1,5 @@
 /** Reads properties files and detects mistakes that Java silently accepts. */
-import { parseProperties, readPropertiesText, swallowedLinesOf } from '@kavka/kernel'
+import { parseProperties, readFailureOf, readPropertiesText, swallowedLinesOf } from '@kavka/kernel'
 import { UsageError } from '../usage-error.ts'
 
 /**
@@ -28,6 +28,6 @@ function textOf(path: string): string {
   try {
     return readPropertiesText(path)
   } catch (error) {
-    throw new UsageError(`kavka: cannot read ${path}: ${(error as Error).message}`)
+    throw new UsageError(`kavka: cannot read ${path}: ${readFailureOf(error)}`)
   }
 }

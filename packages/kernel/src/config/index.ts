@@ -42,6 +42,7 @@ export type { SwallowedLine } from './swallowed-lines.ts'
 export { recordTextOf } from './record-text.ts'
 export {
   decodeText,
+  readFailureOf,
   readPemText,
   readPropertiesText,
   readTextFile,

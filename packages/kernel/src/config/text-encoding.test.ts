@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { recordTextOf } from './record-text.ts'
-import { decodeText, readPemText, readPropertiesText } from './text-encoding.ts'
+import { decodeText, readFailureOf, readPemText, readPropertiesText, TextEncodingError } from './text-encoding.ts'
 
 const TEXT = 'log.dirs=/données\r\n'
 const little = (text: string): Buffer => Buffer.from(text, 'utf16le')
@@ -32,6 +32,27 @@ describe('a text file', () => {
     ['a zero byte in line 3', Buffer.concat([Buffer.from(TEXT + TEXT), little('a.b=1')])],
   ])('is rejected if it has %s', (problem, bytes) => {
     expect(() => decodeText(bytes, 'a.txt')).toThrow(`a.txt has ${problem}; save it as UTF-8`)
+  })
+
+  test('is rejected if UTF-8 lines were appended to its UTF-16 properties', () => {
+    using directory = mkdtempDisposableSync(join(tmpdir(), 'kavka-text-'))
+    const file = join(directory.path, 'a')
+    const valid = '\uFEFF# 注释\r\na=值\\\r\n  值\r\nclé=1\r\n'
+    for (const bytes of [little(valid), little(valid).swap16()]) {
+      writeFileSync(file, bytes)
+      expect(readPropertiesText(file)).toBe(valid.slice(1))
+      writeFileSync(file, Buffer.concat([bytes, Buffer.from('node.id=1\n')]))
+      expect(() => readPropertiesText(file)).toThrow(`${file} is UTF-16 and has an invalid key in line 5`)
+    }
+    writeFileSync(file, '密码=1\n')
+    expect(readPropertiesText(file)).toBe('密码=1\n')
+  })
+
+  test('is not named again in the reason for a failed read', () => {
+    expect(readFailureOf(new TextEncodingError('a.txt', 'has a zero byte'))).toBe(
+      'it has a zero byte; save it as UTF-8',
+    )
+    expect(readFailureOf(new Error('EACCES'))).toBe('EACCES')
   })
 
   test('may have an invalid byte only in a comment', () => {

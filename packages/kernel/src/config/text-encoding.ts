@@ -7,9 +7,17 @@ import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js'
 export class TextEncodingError extends Error {
   override readonly name = 'TextEncodingError'
 
+  readonly problem: string
+
   constructor(source: string, problem: string) {
     super(`${source} ${problem}; save it as UTF-8`)
+    this.problem = problem
   }
+}
+
+/** Why a read has failed, for a message that already names the file. */
+export function readFailureOf(error: unknown): string {
+  return error instanceof TextEncodingError ? `it ${error.problem}; save it as UTF-8` : (error as Error).message
 }
 
 /** Removes the comments of a file format, and keeps its line breaks. */
@@ -17,6 +25,8 @@ type WithoutComments = (text: string) => string
 
 /** The group is a logical line with a value. After a number or a boolean, Kavka also accepts a trailing comment. */
 const PROPERTY_OR_COMMENT = /^[ \t\f]*(?:[#!]|[\w.]+ *= *(?:-?[\d.]+|true|false)[ \t]+#).*|((?:\\\r?\n|\\.|.)+)/gm
+/** In UTF-16, any two ASCII characters decode as one character above U+00FF, and no line break remains. */
+const NON_LATIN_KEY = /(?<!\\\r?\n)^[ \t\f]*[\w.-]*[\u0100-\uFFFF]/m
 const STRING_OR_COMMENT = /("[^"\\]*(?:\\.[^"\\]*)*"|'[^'\\\n]*(?:\\.[^'\\\n]*)*')|\/\/.*|\/\*[^]*?\*\//g
 
 /** Drops the BOM. Throws a `TextEncodingError` for an invalid byte outside the comments. */
@@ -28,9 +38,8 @@ export function decodeText(bytes: Uint8Array, source: string, withoutComments: W
   const values = invalid.test(text) ? withoutComments(text) : ''
   const found = invalid.exec(values)
   if (found === null) return text
-  const line = values.slice(0, found.index).split(/\r\n|\r|\n/).length
   const byte = found[0] === '\0' ? 'a zero byte' : 'a byte that is not valid UTF-8'
-  throw new TextEncodingError(source, `has ${byte} in line ${line}`)
+  throw new TextEncodingError(source, `has ${byte} in line ${lineOf(found)}`)
 }
 
 /** Throws the error of the file system, or a `TextEncodingError`. */
@@ -39,7 +48,15 @@ export function readTextFile(path: string, withoutComments?: WithoutComments): s
 }
 
 export function readPropertiesText(path: string): string {
-  return readTextFile(path, (text) => text.replace(PROPERTY_OR_COMMENT, '$1'))
+  const bytes = readFileSync(path)
+  const withoutComments: WithoutComments = (text) => text.replace(PROPERTY_OR_COMMENT, '$1')
+  const text = decodeText(bytes, path, withoutComments)
+  const key = getBOMEncoding(bytes)?.startsWith('utf-16') ? NON_LATIN_KEY.exec(withoutComments(text)) : null
+  if (key === null) return text
+  throw new TextEncodingError(
+    path,
+    `is UTF-16 and has an invalid key in line ${lineOf(key)}, as after appending UTF-8 text`,
+  )
 }
 
 export function readPemText(path: string): string {
@@ -54,4 +71,8 @@ export function withoutPemComments(text: string): string {
 /** For JAAS files and schemas. */
 export function withoutJavaComments(text: string): string {
   return text.replace(STRING_OR_COMMENT, (all, string?: string) => string ?? all.replaceAll(/.+/g, ' '))
+}
+
+function lineOf({ input, index }: RegExpExecArray): number {
+  return input.slice(0, index).split(/\r\n|\r|\n/).length
 }

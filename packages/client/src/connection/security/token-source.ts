@@ -1,7 +1,7 @@
 /** Obtains OAuth tokens from an externally refreshed file or from a token endpoint. */
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { readTextFile, systemScheduler } from '@kavka/kernel'
+import { readFailureOf, readTextFile, systemScheduler } from '@kavka/kernel'
 import type { Clock } from '@kavka/kernel'
 import { fetchText, HttpStatusError, issuerFailureText, issuerTlsOf } from '@kavka/security'
 import type { FetchOptions } from '@kavka/security'
@@ -55,7 +55,7 @@ function tokenInFile(url: string): string {
   try {
     return readTextFile(fileURLToPath(url)).trim()
   } catch (error) {
-    throw new ClientConfigError(`Failed to read the OAuth token from ${url}: ${(error as Error).message}`)
+    throw new ClientConfigError(`Failed to read the OAuth token from ${url}: ${readFailureOf(error)}`)
   }
 }
 

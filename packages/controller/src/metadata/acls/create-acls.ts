@@ -40,11 +40,10 @@ export function decideCreateAcls(
   const results = creations.map((creation) => {
     const error = checkCreation(creation)
     if (error !== null) return error
-    const { resourcePatternType: patternType, unknownTags: _, ...binding } = creation
-    const entry = { ...binding, id: newId(context), patternType }
-    const marks = isAddressRange(entry.host)
-      ? [{ kind: 'acl-address-range', id: entry.id, isRemoved: false } as const]
-      : []
+    const { resourceType, resourceName, principal, host, operation, permissionType } = creation
+    const [id, patternType] = [newId(context), creation.resourcePatternType]
+    const entry = { id, resourceType, resourceName, patternType, principal, host, operation, permissionType }
+    const marks = isAddressRange(host) ? [{ kind: 'acl-address-range', id, isRemoved: false } as const] : []
     if (!hasEntry(context.image.acls, entry))
       fresh.set(entryKey(entry), [...marks, { kind: 'access-control-entry', ...entry }])
     return apiError(ErrorCode.NONE)

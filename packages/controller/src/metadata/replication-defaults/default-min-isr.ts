@@ -3,6 +3,7 @@
  * must agree on the value (KIP-966), so it is stored as an ordinary cluster-wide config. A topic with fewer than three
  * replicas could not lose one at that minimum, so it has an override of 1 for as long as it needs one.
  */
+import type { LogEvent } from '@kavka/kernel'
 import { ConfigResourceType } from '@kavka/protocol'
 import type { ControllerSettings, DecisionContext } from '../decision.ts'
 import {
@@ -13,9 +14,9 @@ import {
 } from '../effective-configs.ts'
 import { hostCount } from '../hosts.ts'
 import type { MetadataImage, TopicImage } from '../image.ts'
-import type { ConfigRecord } from '../records.ts'
+import type { ConfigRecord, MetadataRecord } from '../records.ts'
 import { minIsrCap } from '../started-moves.ts'
-import { noteOf, noteRecord, OF_CLUSTER } from './topic-notes.ts'
+import { noteOf, noteRecord, OF_CLUSTER, subjectOf } from './topic-notes.ts'
 
 type Context = Pick<DecisionContext, 'image' | 'settings'>
 
@@ -59,6 +60,18 @@ export function* minIsrChanges({ image, settings }: Context): Generator<ConfigRe
     }
   }
   if (mayRaise) yield raisingRecords()
+}
+
+/** The raise changes when writes are rejected, and no operator has asked for it. */
+export function* minIsrEvents(records: readonly MetadataRecord[], before: MetadataImage): Iterable<LogEvent> {
+  const isRaised = records.some(
+    (one) => one.kind === 'config' && subjectOf(one, 'min.isr.source') && one.value === 'default',
+  )
+  if (!isRaised || !clusterOverrides(before).has(MIN_INSYNC_REPLICAS)) return
+  const message =
+    `Raised the cluster-wide ${MIN_INSYNC_REPLICAS} from 1 to ${DEFAULT_MIN_ISR}, because it is not set and the cluster has at least ${REPLICAS_MIN} hosts. ` +
+    `Topics with fewer than ${REPLICAS_MIN} replicas keep 1. To go back, set it to 1 as a dynamic cluster-wide setting`
+  yield { level: 'info', event: 'min-isr-raised', message, fields: { minIsr: DEFAULT_MIN_ISR } }
 }
 
 function isLeftToCluster(image: MetadataImage, settings: ControllerSettings): boolean {

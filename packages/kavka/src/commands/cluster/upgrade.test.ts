@@ -9,7 +9,7 @@ test('a node that reports no version is not shown as the first release of its fo
   const text = upgradeText({ ...finalized, nodes: [running, stopped] })
   expect(text).toMatch(/^ *1 +broker +0\.7\.0 +5$/m)
   expect(text).toMatch(/^ *2 +broker +0\.5 or later \(not reported\) +5$/m)
-  expect(text).toContain('A rollback to a release before 0.5 is not possible.')
+  expect(text).toContain('A rollback is supported only to 0.7.0.')
 })
 
 test('an older format level identifies the release', () => {

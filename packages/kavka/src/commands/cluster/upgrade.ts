@@ -1,7 +1,6 @@
 import type { Command } from 'commander'
 import { describeUpgrade, finalizeUpgradeChange } from '@kavka/operations'
 import type { UpgradeState } from '@kavka/operations'
-import { releaseOfFormatLevel } from '@kavka/protocol'
 import { table } from '../../output/table.ts'
 import { changeCommand, runChange } from '../../session/run-change.ts'
 import type { ChangeOptions } from '../../session/run-change.ts'
@@ -36,8 +35,7 @@ export function upgradeText(state: UpgradeState): string {
 }
 
 function summary({ formatLevel, rollbackTo, outdatedNodes }: UpgradeState): string {
-  if (rollbackTo === null)
-    return `Format level ${formatLevel} is finalized. A rollback to a release before ${releaseOfFormatLevel(formatLevel)} is not possible.`
+  if (rollbackTo === null) return `Format level ${formatLevel} is finalized. A rollback is supported only to 0.7.0.`
   const next =
     outdatedNodes.length > 0
       ? `Nodes left to upgrade: ${outdatedNodes.join(', ')}.`

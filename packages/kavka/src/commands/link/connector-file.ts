@@ -1,5 +1,5 @@
 /** Reads the request body with which Kafka Connect creates a MirrorSourceConnector. */
-import { readTextFile } from '@kavka/kernel'
+import { readFailureOf, readTextFile } from '@kavka/kernel'
 import { UsageError } from '../../usage-error.ts'
 
 interface Connector {
@@ -71,7 +71,7 @@ function configIn(file: string): Readonly<Record<string, unknown>> {
     return (JSON.parse(readTextFile(file)) as { readonly config?: Record<string, unknown> } | null)?.config ?? {}
   } catch (error) {
     // The message of a syntax error quotes the file, which can contain passwords.
-    const cause = error instanceof SyntaxError ? 'it is not valid JSON' : (error as Error).message
+    const cause = error instanceof SyntaxError ? 'it is not valid JSON' : readFailureOf(error)
     throw new UsageError(`kavka: cannot read ${file}: ${cause}`)
   }
 }

@@ -1,6 +1,6 @@
 /** Converts a static JAAS file into `sasl.jaas.config` settings. `-Djava.security.auth.login.config` names the file. */
 import { fileURLToPath } from 'node:url'
-import { listenerKeyName, readTextFile, withoutJavaComments } from '@kavka/kernel'
+import { listenerKeyName, readFailureOf, readTextFile, withoutJavaComments } from '@kavka/kernel'
 import { formatLoginModule, parseJaasFile } from '@kavka/security'
 import type { LoginModule } from '@kavka/security'
 import { UsageError } from '../../usage-error.ts'
@@ -43,7 +43,7 @@ export function withJaasFile(
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT'
     if (isMissing && hasUserVariables && GENERATED_BY_BITNAMI.test(location)) return { properties: given, warnings: [] }
-    const problem = `cannot read the JAAS file ${location} (java.security.auth.login.config): ${(error as Error).message}`
+    const problem = `cannot read the JAAS file ${location} (java.security.auth.login.config): ${readFailureOf(error)}`
     // Kafka does not open the file when the settings define the users.
     if (given.keys().some((key) => key.endsWith(JAAS_CONFIG))) return { properties: given, warnings: [problem] }
     throw new UsageError(`kavka: ${problem}`)

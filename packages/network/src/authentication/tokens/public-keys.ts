@@ -110,7 +110,7 @@ export class PublicKeys {
 
   async #read(): Promise<string> {
     const { url, loginOptions } = this.#options
-    if (url.startsWith('file:')) return decodeText(this.#deps.fs.readFile(fileURLToPath(url)), url)
+    if (url.startsWith('file:')) return decodeText(this.#deps.fs.readFile(fileURLToPath(url)), 'the file')
     const { fetchText } = this.#deps.net
     if (fetchText === undefined) throw new Error('this network does not support HTTP requests')
     if (!url.startsWith('https:')) return fetchText(url)
