@@ -66,7 +66,7 @@ export class DegradationWatch implements TimerHandle {
     const id = brokerId as NodeId
     const image = this.#deps.committedImage()
     if (image.brokers.get(id)?.epoch !== brokerEpoch) return
-    this.#brokers.report(image, id, vitals ?? null, this.#nowMs)
+    this.#brokers.report(image, id, vitals?.work ? { ...vitals, work: vitals.work } : null, this.#nowMs)
     this.#leaseOffsets.set(id, Math.max(currentMetadataOffset, leaseOffset ?? -1))
   }
 

@@ -43,7 +43,7 @@ export class DirectoryMeters {
 }
 
 interface DiskVitals extends Pick<Vitals, 'diskStallMs' | 'diskDelayMs' | 'diskPauseMs' | 'diskBytesPerSecond'> {
-  readonly work: Pick<NonNullable<Vitals['work']>, 'diskBytesPerSecond' | 'syncsPerSecond'>
+  readonly work: Pick<Vitals['work'], 'diskBytesPerSecond' | 'syncsPerSecond'>
 }
 
 export class DiskMeter {

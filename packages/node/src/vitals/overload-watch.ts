@@ -88,7 +88,7 @@ function strainOf(vitals: Vitals, utilizationPercent: number, before: Strain | n
     return isOverloaded(vitals, { ...measure, threshold: share * measure.threshold })
   }
   if (isSlowAt('disk', SLOW_DISK)) {
-    const { diskBytesPerSecond: bytesPerSecond, syncsPerSecond } = work!
+    const { diskBytesPerSecond: bytesPerSecond, syncsPerSecond } = work
     return { resource: 'disk', isSlow: true, delayMs: diskDelayMs, bytesPerSecond, syncsPerSecond }
   }
   const isSlow = isSlowAt('cpu', LATE_LOOP)

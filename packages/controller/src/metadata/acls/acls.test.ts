@@ -163,5 +163,6 @@ test('address ranges and nodes that would ignore them exclude each other', () =>
   const features = older.map(({ name, min, max }) => ({ name, minSupportedVersion: min, maxSupportedVersion: max }))
   const listeners = [{ name: 'CONTROLLER', host: 'old', port: 9093, securityProtocol: 0 }]
   cluster.request(ApiKey.ControllerRegistration, 0, { controllerId: 9, incarnationId: ZERO_UUID, listeners, features })
-  expect(create(cluster, { host: '10.9.0.0/16' }, { host: '10.9.0.1' })).toEqual([ErrorCode.UNSUPPORTED_VERSION, 0])
+  expect(create(cluster, { host: '10.9.0.0/16' })).toEqual([ErrorCode.UNSUPPORTED_VERSION])
+  expect(create(cluster, { host: '10.9.0.1' })).toEqual([ErrorCode.NONE])
 })

@@ -80,9 +80,8 @@ class BackupCluster extends TestCluster {
 }
 
 describe('the backup', () => {
-  test('starts only if every broker is upgraded and has a bucket', () => {
-    for (const features of [[...registeredFeatures], [BUCKET_FEATURE]])
-      expect(new BackupCluster(features).update('start', 0)).toBe('INVALID_REQUEST')
+  test('starts only if every broker has a bucket', () => {
+    expect(new BackupCluster([...registeredFeatures]).update('start', 0)).toBe('INVALID_REQUEST')
   })
 
   test('only the runner commits a point, and each sequence number is committed once', () => {

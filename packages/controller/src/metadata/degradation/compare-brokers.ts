@@ -45,7 +45,7 @@ export function isLateFromLoad(broker: ObservedBroker, all: readonly ObservedBro
   const diskShare = isOverloaded(own, SLOW_DISK) ? SAME_WORK.disk : 0
   const carriesLoad = (peer: Vitals): boolean =>
     peer.cpuMsPerSecond >= cpuShare * own.cpuMsPerSecond &&
-    DISK_RATES.every((rate) => (peer.work?.[rate] ?? 0) >= diskShare * (own.work?.[rate] ?? 0))
+    DISK_RATES.every((rate) => peer.work[rate] >= diskShare * own.work[rate])
   return !peersOf(broker, all).some((peer) => OUTLIER_RATIO * delayMs(peer) <= delayMs(own) && carriesLoad(peer))
 }
 

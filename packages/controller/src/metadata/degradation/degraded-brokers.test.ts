@@ -146,9 +146,6 @@ test.each<[string, Reports, string]>([
   ['a shared drive', { 1: { diskDelayMs: 5 }, 2: { diskDelayMs: 120, ...IDLE }, 3: { diskDelayMs: 40 } }, ''],
   ['a saturated follower', { 3: stalls({ 1: 0, 2: 3_000 }), 2: work({ isSaturated: true }) }, ''],
   ['a saturated leader', { 2: { ...stalls({ 1: 3_000, 3: 3_000 }), ...work({ isSaturated: true }) } }, ''],
-  ['a busy follower of 0.5.0', { 3: stalls({ 1: 0, 2: 3_000 }), 2: { ...AT_QUOTA, work: null } }, ''],
-  ['a slow disk of 0.5.0', { 2: { ...SLOW, diskBytesPerSecond: 1e5, work: null } }, '2 disk-slow'],
-  ['a hung disk beside brokers of 0.5.0', { 1: { work: null }, 2: HUNG, 3: { work: null } }, '2 disk-hung demoted'],
   ['an unreachable leader', { 2: stalls({ 1: 3_000, 3: 1_500 }) }, '2 replication demoted'],
   [
     'a leader that lost its only follower',
@@ -325,14 +322,6 @@ test('a wrong clock does not prolong a demotion', () => {
   const { after } = watched()
   expect(after(1_000, { 2: { ...HUNG, clockOffsetMs: 1e6 } })).toBe('2 disk-hung demoted')
   expect(after(14_000, { 2: { clockOffsetMs: 1e6 } })).toBe('2 clock')
-})
-
-test('a demotion for a wrong clock by a controller of 0.5.0 is lifted', () => {
-  const { cluster, after } = watched()
-  const { id: brokerId, epoch: brokerEpoch } = cluster.image.brokers.get(2 as NodeId)!
-  const symptom = { cause: 'clock', value: 1e6, peers: [], isDemoted: true }
-  cluster.commit([{ ...symptom, kind: 'broker-degradation', brokerId, brokerEpoch }])
-  expect(after(4_000, { 2: { clockOffsetMs: 1e6 } })).toBe('2 clock')
 })
 
 test.each([

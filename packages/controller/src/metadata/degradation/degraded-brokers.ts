@@ -48,7 +48,7 @@ export class DegradedBrokers {
 
   report(image: MetadataImage, id: NodeId, vitals: Vitals | null, nowMs: number): void {
     const watched = Object.assign(this.#watchedOf(image, id, nowMs), { vitals, reportedMs: nowMs })
-    if (vitals?.work?.isSaturated === true) watched.saturatedMs = nowMs
+    if (vitals?.work.isSaturated === true) watched.saturatedMs = nowMs
   }
 
   /** A silent host is fenced before its streams count as stalled, and would be waited for again after each return. */

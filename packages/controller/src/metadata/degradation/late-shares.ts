@@ -57,5 +57,5 @@ export function* lateShares(brokers: readonly ObservedBroker[], stallMsMin: numb
 function isBusy({ vitals }: ObservedBroker): boolean {
   if (vitals === null) return false
   const waitsForDisk = Math.max(vitals.diskStallMs, vitals.diskDelayMs) >= SUSPECT_STALL_MS
-  return waitsForDisk || vitals.work?.isSaturated === true || hasSymptom(LATE_LOOP, vitals)
+  return waitsForDisk || vitals.work.isSaturated || hasSymptom(LATE_LOOP, vitals)
 }

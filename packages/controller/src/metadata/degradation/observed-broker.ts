@@ -1,7 +1,8 @@
 /** The input and the result of a comparison of the brokers. */
 import type { BrokerHeartbeatRequest, NodeId, Symptom } from '@kavka/protocol'
 
-export type Vitals = NonNullable<BrokerHeartbeatRequest['vitals']>
+type SentVitals = NonNullable<BrokerHeartbeatRequest['vitals']>
+export type Vitals = SentVitals & { readonly work: NonNullable<SentVitals['work']> }
 
 export interface ObservedBroker {
   readonly id: NodeId

@@ -20,7 +20,7 @@ export const SLOW_DISK: Meter = {
   of: ({ diskDelayMs, loopDelayMs }) =>
     diskDelayMs < SLOW_SYNC_MS || diskDelayMs >= TICKS_PER_SYNC * loopDelayMs ? diskDelayMs : -1,
   threshold: SLOW_SYNC_MS,
-  isBusy: (vitals) => movesBytes(vitals) || (vitals.work?.syncsPerSecond ?? 0) > 25,
+  isBusy: (vitals) => movesBytes(vitals) || vitals.work.syncsPerSecond > 25,
 }
 
 export const LATE_LOOP: Meter = {

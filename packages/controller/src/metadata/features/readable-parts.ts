@@ -18,7 +18,7 @@ import { supportedFeatures } from './supported-features.ts'
 const partNames = Object.keys(imageParts) as PartName[]
 
 /** A node of 0.7.0 takes a node without these features for an older one, and falls back or rejects it. */
-export const BASELINE_FEATURES: readonly SupportedFeature[] = [
+const BASELINE_FEATURES: readonly SupportedFeature[] = [
   'kavka.schema.validation',
   'kavka.unclean.recovery',
   'kavka.replica.rebuild',

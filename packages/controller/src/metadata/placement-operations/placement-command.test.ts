@@ -1,5 +1,5 @@
 import { ApiKey, ConfigResourceType, ErrorCode, placementIntent, placementRequest } from '@kavka/protocol'
-import type { NodeId, PlacementCommand, PlacementIntent, PlacementStep } from '@kavka/protocol'
+import type { PlacementCommand, PlacementIntent, PlacementStep } from '@kavka/protocol'
 import { TestCluster, testUuid } from '../../testing/test-cluster.ts'
 import { replayBatch } from '../delta.ts'
 import { clusterOverrides, topicOverrides } from '../effective-configs.ts'
@@ -150,8 +150,7 @@ test('changing the replication factor of all topics also needs AlterConfigs on t
 })
 
 test('nothing is written while a node cannot read it', () => {
-  const { id: brokerId, epoch: brokerEpoch, ...broker } = cluster.image.brokers.get(4 as NodeId)!
-  cluster.commit([{ kind: 'register-broker', ...broker, brokerId, brokerEpoch, features: [] }])
+  cluster.registerController(9, 'kavka.metadata.placement')
   expect([start({ type: 'rebalance' }), maintenance(1, true)].map(({ errorCode }) => errorCode)).toEqual(
     Array(2).fill(ErrorCode.UNSUPPORTED_VERSION),
   )

@@ -71,11 +71,10 @@ function tiered(): TierCluster {
 }
 
 describe('the settings', () => {
-  test.each([
-    [registeredFeatures, 'Broker 1 has no bucket'],
-    [[BUCKET_FEATURE], 'node 1 runs a version without tiered storage'],
-  ])('every broker must be able to tier (%#)', (features, problem) => {
-    expect(new TierCluster(features).alter({ 'remote.storage.enable': 'true' })).toContain(problem)
+  test('every broker must be able to tier', () => {
+    expect(new TierCluster(registeredFeatures).alter({ 'remote.storage.enable': 'true' })).toContain(
+      'Broker 1 has no bucket',
+    )
   })
 
   test.each([

@@ -120,13 +120,11 @@ describe('deletion', () => {
     expect(new TrashCluster({ 'kavka.topic.trash.retention.ms': '0' }).delete().image.trash.size).toBe(0)
   })
 
-  test('no trash record is written while a node of an earlier version is registered', () => {
+  test('the registration that a controller of an early release has left behind does not disable the trash', () => {
     const cluster = new TrashCluster()
-    const { id, epoch, ...broker } = cluster.image.brokers.get(3 as never)!
-    const features = registeredFeatures.filter(({ name }) => !name.endsWith('.trash'))
-    cluster.commit([{ ...broker, kind: 'register-broker', brokerId: id, brokerEpoch: epoch, features }])
-    expect(cluster.delete().image.trash.size).toBe(0)
-    expect(cluster.list()).toMatchObject({ retentionMs: 0, outdatedNodeId: 3 })
+    const controller = { controllerId: 9 as never, incarnationId: testUuid(9), endpoints: [], features: [] }
+    cluster.commit([{ kind: 'register-controller', ...controller }])
+    expect(cluster.delete().image.trash.size).toBe(1)
   })
 
   test('a purged topic stays in the metadata until an offline broker has erased it too', () => {
@@ -313,17 +311,6 @@ describe('restore', () => {
     cluster.report({ 1: null, 2: null, 3: null })
     cluster.tend()
     expect(cluster.image.restoredTopics.byFormerId.size).toBe(0)
-  })
-
-  test('is rejected while a node of version 0.3.0 is registered, also if it has already begun', () => {
-    const cluster = new TrashCluster().delete()
-    cluster.restore()
-    const { id, epoch, ...broker } = cluster.image.brokers.get(3 as never)!
-    const features = registeredFeatures.filter(({ name }) => !name.endsWith('.restoredTopics'))
-    cluster.commit([{ ...broker, kind: 'register-broker', brokerId: id, brokerEpoch: epoch, features }])
-    cluster.report({ 1: {}, 2: {}, 3: {} })
-    expect(cluster.list().topics[0]!.problem).toContain('Node 3 runs an earlier version')
-    expect(cluster.restore()).toBe('UNSUPPORTED_VERSION')
   })
 
   test('cancels a reassignment and replaces an unregistered broker', () => {
