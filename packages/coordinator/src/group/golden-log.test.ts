@@ -10,7 +10,7 @@ import type { LogRecord, Uuid } from '@kavka/protocol'
 import { replayBatches } from '../runtime/testing/replay-batches.ts'
 import { emptyImage } from '@kavka/controller'
 import { defaultGroupOptions } from './group-options.ts'
-import { changeOf, recordOf } from './core/consumer/consumer-records.ts'
+import { consumerRecords, recordOf } from './core/consumer/consumer-records.ts'
 import { GroupPartitionCore } from './core/group-partition-core.ts'
 import {
   decodeGroupValue,
@@ -26,12 +26,12 @@ import { GroupTable } from './core/group-table.ts'
 import { describeConsumerGroup } from './core/operations/describe-consumer-group.ts'
 import { describeGroup } from './core/operations/describe-group.ts'
 import { describeStreamsGroup } from './core/operations/describe-streams-group.ts'
-import { streamsChangeOf, streamsRecordOf } from './core/streams/streams-records.ts'
+import { streamsRecords } from './core/streams/streams-records.ts'
 import { describeShareGroup } from './core/operations/describe-share-group.ts'
 import { fetchOffsets } from './core/operations/fetch-offsets.ts'
 import { joinGroup } from './core/operations/join-group.ts'
 import { keptShareState } from './core/operations/kept-share-state.ts'
-import { shareChangeOf, shareRecordOf } from './core/share/share-records.ts'
+import { shareRecords } from './core/share/share-records.ts'
 import { defaultGroupDefaults } from './testing/default-settings.ts'
 import { topic } from './testing/topics-image.ts'
 import { RebalanceHistory } from './rebalance-history.ts'
@@ -181,18 +181,17 @@ test('records are written byte for byte as Kafka writes them', () => {
       expect(written).toEqual({ key, value })
       compared++
     } else if (decoded.kind === 'consumer') {
-      const change = changeOf(key, value)
+      const change = consumerRecords.changeOf(key, value)
       if (change === null) continue
       expect(recordOf(decoded.groupId, change)).toEqual({ key, value })
       compared++
     } else if (decoded.kind === 'streams') {
-      expect(streamsRecordOf(decoded.groupId, streamsChangeOf(key, value)!)).toEqual({ key, value })
+      expect(streamsRecords.recordOf(decoded.groupId, streamsRecords.changeOf(key, value)!)).toEqual({ key, value })
       compared++
     } else if (decoded.kind === 'share') {
-      expect(shareRecordOf(decoded.groupId, assertPresent(shareChangeOf(key, value), 'it is known'))).toEqual({
-        key,
-        value,
-      })
+      expect(
+        shareRecords.recordOf(decoded.groupId, assertPresent(shareRecords.changeOf(key, value), 'it is known')),
+      ).toEqual({ key, value })
       compared++
     } else if (decoded.kind === 'group') {
       const stored = value === null ? null : decodeGroupValue(value)

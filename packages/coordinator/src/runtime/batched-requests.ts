@@ -29,9 +29,7 @@ export class BatchedRequests<Item, Answer, Target = NodeId> {
   /** Resolves with null if there was no response. The request may still have taken effect. */
   ask(target: Target, item: Item): Promise<Answer | null> {
     return new Promise((answer) => {
-      const queue = this.#queues.get(target) ?? []
-      queue.push({ item, answer })
-      this.#queues.set(target, queue)
+      this.#queues.getOrInsert(target, []).push({ item, answer })
       if (!this.#busy.has(target)) void this.#run(target)
     })
   }

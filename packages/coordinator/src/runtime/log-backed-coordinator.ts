@@ -77,9 +77,7 @@ export class LogBackedCoordinator<Core extends CoordinatorCore> {
 
   /** Notifies when appends to the partition have completed or failed, and when its core is loaded or unloaded. */
   changesOf(partition: number): Signal {
-    let changes = this.#changes.get(partition)
-    if (changes === undefined) this.#changes.set(partition, (changes = new Signal()))
-    return changes
+    return this.#changes.getOrInsertComputed(partition, () => new Signal())
   }
 
   /** Runs an operation on every loaded core. */

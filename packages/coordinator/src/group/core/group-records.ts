@@ -32,14 +32,10 @@ export interface StoredOffset {
 export type GroupRecordKey =
   | { readonly kind: 'offset'; readonly groupId: string; readonly topic: string; readonly partition: number }
   | { readonly kind: 'group'; readonly groupId: string }
-  /** A part of a consumer group (KIP-848): `consumer/consumer-records.ts` reads it. */
-  | { readonly kind: 'consumer'; readonly groupId: string }
-  /** A part of a streams group (KIP-1071): `streams/streams-records.ts` reads it. */
-  | { readonly kind: 'streams'; readonly groupId: string }
-  /** A part of a share group (KIP-932): `share/share-records.ts` reads it. */
-  | { readonly kind: 'share'; readonly groupId: string }
+  /** A part of a group of that type. See `assigned/change-records.ts`. */
+  | { readonly kind: 'consumer' | 'streams' | 'share'; readonly groupId: string }
   /** A record type from a Kafka version that is newer than this code. */
-  | { readonly kind: 'unknown'; readonly recordType: number }
+  | { readonly kind: 'unknown' }
 
 const OFFSET_KEY_TYPES: readonly number[] = [0, 1]
 const GROUP_KEY_TYPE = 2
@@ -62,7 +58,7 @@ export function decodeRecordKey(key: Buffer): GroupRecordKey {
   if (CONSUMER_RECORD_TYPES.includes(recordType)) return { kind: 'consumer', groupId: reader.string() }
   if (STREAMS_RECORD_TYPES.includes(recordType)) return { kind: 'streams', groupId: reader.string() }
   if (SHARE_RECORD_TYPES.includes(recordType)) return { kind: 'share', groupId: reader.string() }
-  return { kind: 'unknown', recordType }
+  return { kind: 'unknown' }
 }
 
 /** Throws DecodeError for a malformed value or an unknown version. */

@@ -1,15 +1,15 @@
 import { DecodeError } from '@kavka/protocol'
 import type { ReplayedMarker, ReplayedRecord } from '../../runtime/coordinator-core.ts'
 import { ConsumerGroup } from './consumer/consumer-group.ts'
-import { changeOf } from './consumer/consumer-records.ts'
+import { consumerRecords } from './consumer/consumer-records.ts'
 import { decodeGroupValue, decodeOffsetValue, decodeRecordKey } from './group-records.ts'
 import type { GroupTable } from './group-table.ts'
 import type { Group } from './group.ts'
 import { committedOffset } from './offsets/committed-offsets.ts'
 import { ShareGroup } from './share/share-group.ts'
-import { shareChangeOf } from './share/share-records.ts'
+import { shareRecords } from './share/share-records.ts'
 import { StreamsGroup } from './streams/streams-group.ts'
-import { streamsChangeOf } from './streams/streams-records.ts'
+import { streamsRecords } from './streams/streams-records.ts'
 
 /** A change to one part of a group. A null value deletes that part. */
 interface GroupChange {
@@ -55,13 +55,13 @@ export class GroupReplay {
         else this.#table.restore(key.groupId, decodeGroupValue(record.value))
         return
       case 'consumer':
-        this.#put(ConsumerGroup, key.groupId, changeOf(record.key, record.value))
+        this.#put(ConsumerGroup, key.groupId, consumerRecords.changeOf(record.key, record.value))
         return
       case 'streams':
-        this.#put(StreamsGroup, key.groupId, streamsChangeOf(record.key, record.value))
+        this.#put(StreamsGroup, key.groupId, streamsRecords.changeOf(record.key, record.value))
         return
       case 'share':
-        this.#put(ShareGroup, key.groupId, shareChangeOf(record.key, record.value))
+        this.#put(ShareGroup, key.groupId, shareRecords.changeOf(record.key, record.value))
         return
       case 'unknown':
         // Ignore record types of a newer Kafka. They stay in the log.

@@ -64,9 +64,7 @@ export class GroupTable {
   }
 
   offsetsToWrite(groupId: string): GroupOffsets {
-    let offsets = this.#offsets.get(groupId)
-    if (offsets === undefined) this.#offsets.set(groupId, (offsets = new GroupOffsets()))
-    return offsets
+    return this.#offsets.getOrInsertComputed(groupId, () => new GroupOffsets())
   }
 
   forgetUnusedOffsets(groupId: string): void {
@@ -85,9 +83,7 @@ export class GroupTable {
   ): void {
     this.#needGroup(at.groupId)
     this.offsetsToWrite(at.groupId).putPending(producerId, at.topic, at.partition, committed)
-    const groups = this.#transactions.get(producerId)
-    if (groups === undefined) this.#transactions.set(producerId, new Set([at.groupId]))
-    else groups.add(at.groupId)
+    this.#transactions.getOrInsertComputed(producerId, () => new Set()).add(at.groupId)
   }
 
   deleteOffset(groupId: string, topic: string, partition: number): void {
@@ -130,8 +126,7 @@ export class GroupTable {
 
   /** Removes the group. Any remaining offsets move to a new simple group. */
   erase(groupId: string): void {
-    this.#groups.delete(groupId)
-    this.forgetUnusedOffsets(groupId)
+    this.remove(groupId)
     if (this.#offsets.has(groupId)) this.create(groupId, null)
   }
 

@@ -20,7 +20,7 @@ import type {
   SyncGroupResult,
 } from '../group-coordinator-api.ts'
 import { decodeAssignment } from '../core/classic/consumer-protocol.ts'
-import { changeOf } from '../core/consumer/consumer-records.ts'
+import { consumerRecords } from '../core/consumer/consumer-records.ts'
 import type { ConsumerGroupChange } from '../core/consumer/consumer-records.ts'
 import { decodeRecordKey } from '../core/group-records.ts'
 import * as operations from '../core/operations/index.ts'
@@ -212,10 +212,8 @@ export class ConsumerScript extends CoreScript {
   protected renderRecord({ key, value }: ScriptRecord): string {
     const { kind } = decodeRecordKey(key)
     if (kind !== 'consumer') return `append ${kind}${value === null ? ' tombstone' : ''}`
-    const change = changeOf(key, value)
-    return change === null || change.kind === 'partition-metadata'
-      ? 'append tombstone of old metadata'
-      : shownChange(change, contentOf)
+    const change = consumerRecords.changeOf(key, value)
+    return change === null ? 'append tombstone of old metadata' : shownChange(change, contentOf)
   }
 
   #answer(consumer: Consumer, call: string, body: ErrorCodeResult): string {

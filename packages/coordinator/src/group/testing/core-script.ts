@@ -127,7 +127,7 @@ function nameOf(topicId: Uuid): string {
 interface Change {
   readonly kind: string
   readonly memberId?: string
-  readonly regex?: string
+  readonly regularExpression?: string
   readonly value: unknown
 }
 
@@ -139,6 +139,6 @@ export function shownChange<Changed extends Change>(
   change: Changed,
   describe: (change: Stored<Changed>) => string,
 ): string {
-  const what = [change.kind, change.memberId, change.regex].filter((word) => word !== undefined).join(' ')
+  const what = [change.kind, change.memberId, change.regularExpression].filter((word) => word !== undefined).join(' ')
   return `append ${what} ${change.value === null ? 'tombstone' : describe(change as Stored<Changed>)}`.trimEnd()
 }

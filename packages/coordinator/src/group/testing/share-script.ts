@@ -6,7 +6,7 @@ import { ErrorCode, errorName } from '@kavka/protocol'
 import type { ScriptCommand } from '@kavka/testkit'
 import { decodeRecordKey } from '../core/group-records.ts'
 import * as operations from '../core/operations/index.ts'
-import { shareChangeOf } from '../core/share/share-records.ts'
+import { shareRecords } from '../core/share/share-records.ts'
 import type { ShareGroupChange } from '../core/share/share-records.ts'
 import type { PartitionsOfTopics } from '../core/share/state-partitions.ts'
 import type { ErrorCodeResult } from '../group-coordinator-api.ts'
@@ -93,7 +93,7 @@ export class ShareScript extends CoreScript {
   }
 
   protected renderRecord({ key, value }: ScriptRecord): string {
-    const change = decodeRecordKey(key).kind === 'share' ? shareChangeOf(key, value) : null
+    const change = decodeRecordKey(key).kind === 'share' ? shareRecords.changeOf(key, value) : null
     return change === null ? 'append of another kind' : shownChange(change, contentOf)
   }
 

@@ -8,7 +8,7 @@ import type { OffsetCommitResult } from '../group-coordinator-api.ts'
 import type { StreamsGroupHeartbeatResult, StreamsGroupHeartbeatInput } from '../streams-groups-api.ts'
 import { decodeRecordKey } from '../core/group-records.ts'
 import * as operations from '../core/operations/index.ts'
-import { streamsChangeOf } from '../core/streams/streams-records.ts'
+import { streamsRecords } from '../core/streams/streams-records.ts'
 import type { StreamsGroupChange } from '../core/streams/streams-records.ts'
 import { namedTasks, partsOf, tasksOf } from '../core/streams/tasks.ts'
 import type { TaskId, TaskRole } from '../core/streams/tasks.ts'
@@ -189,7 +189,7 @@ export class StreamsScript extends CoreScript {
 
   protected renderRecord({ key, value }: ScriptRecord): string {
     const { kind } = decodeRecordKey(key)
-    const change = kind === 'streams' ? streamsChangeOf(key, value) : null
+    const change = kind === 'streams' ? streamsRecords.changeOf(key, value) : null
     return change === null ? `append ${kind}${value === null ? ' tombstone' : ''}` : shownChange(change, contentOf)
   }
 

@@ -12,13 +12,10 @@ export class MemberClocks {
   }
 
   set(timers: DeadlineQueue<GroupTimer>, memberId: string, what: MemberDeadline, atMs: number): void {
-    let deadlines = this.#deadlines.get(memberId)
-    if (deadlines === undefined) this.#deadlines.set(memberId, (deadlines = new Map()))
-    let deadline = deadlines.get(what)
-    if (deadline === undefined)
-      deadlines.set(
-        what,
-        (deadline = newDeadline({ kind: 'member', groupId: this.#groupId, memberId, what, clocks: this })),
+    const deadline = this.#deadlines
+      .getOrInsertComputed(memberId, () => new Map())
+      .getOrInsertComputed(what, () =>
+        newDeadline({ kind: 'member', groupId: this.#groupId, memberId, what, clocks: this }),
       )
     timers.schedule(deadline, atMs)
   }

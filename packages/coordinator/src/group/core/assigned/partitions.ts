@@ -33,6 +33,14 @@ export function sameHeld(one: HeldPartitions, other: HeldPartitions): boolean {
   return true
 }
 
+export function listedPartitions(set: PartitionSet): { topicId: Uuid; partitions: number[] }[] {
+  return Array.from(set, ([topicId, partitions]) => ({ topicId, partitions: [...partitions] }))
+}
+
+export function partitionSet(listed: TopicPartitions): PartitionSet {
+  return new Map(listed.map(({ topicId, partitions }) => [topicId, partitions]))
+}
+
 export function toTopicPartitions(held: HeldPartitions): { topicId: Uuid; partitions: number[] }[] {
   return Array.from(held, ([topicId, partitions]) => ({
     topicId,

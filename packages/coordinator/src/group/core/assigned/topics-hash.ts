@@ -1,6 +1,17 @@
-import type { TopicImage } from '@kavka/controller'
+import type { MetadataImage, TopicImage } from '@kavka/controller'
+import type { Uuid } from '@kavka/protocol'
 
 export const NO_TOPICS_HASH = '0'
+
+export function existingTopics(names: Iterable<string>, { topics }: MetadataImage): TopicImage[] {
+  return [...names].flatMap((name) => topics.byName.get(name) ?? [])
+}
+
+export function sortedTopicIds(names: Iterable<string>, image: MetadataImage): Uuid[] {
+  return existingTopics(new Set(names), image)
+    .map(({ id }) => id)
+    .toSorted()
+}
 
 /** A 53-bit hash of the inputs of an assignment: the topics and their partition counts. */
 export function topicsHash(topics: readonly TopicImage[]): string {

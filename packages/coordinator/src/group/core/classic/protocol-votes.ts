@@ -1,5 +1,6 @@
-import { assert } from '@kavka/kernel'
+import { assert, assertPresent } from '@kavka/kernel'
 import type { GroupProtocol } from '../../group-coordinator-api.ts'
+import { mostVoted } from '../most-voted.ts'
 
 /** Counts the supporters of each protocol, so that a join does not need to scan all members. */
 export class ProtocolVotes {
@@ -24,16 +25,12 @@ export class ProtocolVotes {
 
   /** Each member votes for the first protocol in its own list that all members support. */
   select(members: Iterable<{ readonly protocols: readonly GroupProtocol[] }>, memberCount: number): string {
-    const votes = new Map<string, number>()
-    for (const { protocols } of members) {
+    const votes = Array.from(members, ({ protocols }) => {
       const choice = protocols.find(({ name }) => this.#supporters.get(name) === memberCount)
       assert(choice !== undefined, 'members of a group have a protocol in common')
-      votes.set(choice.name, (votes.get(choice.name) ?? 0) + 1)
-    }
-    let winner: string | null = null
-    for (const [name, count] of votes) if (winner === null || count > votes.get(winner)!) winner = name
-    assert(winner !== null, 'a protocol is selected among members')
-    return winner
+      return choice.name
+    })
+    return assertPresent(mostVoted(votes), 'a protocol is selected among members')
   }
 }
 

@@ -4,6 +4,7 @@ import type { Now } from '../../../runtime/coordinator-core.ts'
 import { sameSet } from '../assigned/partitions.ts'
 import type { PartitionSet } from '../assigned/partitions.ts'
 import type { WriteBatch } from '../../../runtime/write-batch.ts'
+import { mostVoted } from '../most-voted.ts'
 import type { Assignor } from './assignors/assignor.ts'
 import { rangeAssignor } from './assignors/range.ts'
 import { uniformAssignor } from './assignors/uniform.ts'
@@ -69,10 +70,5 @@ function withinRecord(share: PartitionSet): PartitionSet {
 
 /** Returns the assignor that most members request, or null if none requests one. */
 export function preferredAssignor(group: ConsumerGroup): string | null {
-  const votes = new Map<string, number>()
-  for (const { serverAssignor } of group.members.values())
-    if (serverAssignor !== null) votes.set(serverAssignor, (votes.get(serverAssignor) ?? 0) + 1)
-  let winner: string | null = null
-  for (const [name, count] of votes) if (winner === null || count > votes.get(winner)!) winner = name
-  return winner
+  return mostVoted(Array.from(group.members.values(), ({ serverAssignor }) => serverAssignor ?? []).flat())
 }

@@ -77,7 +77,7 @@ export class ConsumerGroup
 
   put(change: ConsumerGroupChange): ConsumerGroupChange {
     if (change.kind === 'regex') {
-      const value = replaced(this.#regexes, change.regex, change.value)
+      const value = replaced(this.#regexes, change.regularExpression, change.value)
       this.#names.remove(value?.topics ?? [])
       this.#names.add(change.value?.topics ?? [])
       return { ...change, value }
@@ -91,7 +91,10 @@ export class ConsumerGroup
 
   protected ownEnd(): OwnConsumerChange[] {
     return [
-      ...Array.from(this.#regexes.keys(), (regex) => ({ kind: 'regex', regex, value: null }) as const),
+      ...Array.from(
+        this.#regexes.keys(),
+        (regex) => ({ kind: 'regex', regularExpression: regex, value: null }) as const,
+      ),
       { kind: 'partition-metadata', value: null },
     ]
   }

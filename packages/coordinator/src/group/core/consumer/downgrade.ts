@@ -1,5 +1,5 @@
 import type { Now } from '../../../runtime/coordinator-core.ts'
-import { topicsHash } from '../assigned/topics-hash.ts'
+import { existingTopics, topicsHash } from '../assigned/topics-hash.ts'
 import { restartSession } from '../classic/classic-context.ts'
 import { ClassicGroup } from '../classic/classic-group.ts'
 import { encodeAssignment } from '../classic/consumer-protocol.ts'
@@ -42,8 +42,7 @@ export function downgradeWhenClassic(
 /** See `ClassicGroup.inheritedTopicsHash`. */
 export function rebalanceWhenTopicsChanged(context: GroupContext, group: ClassicGroup, now: Now): void {
   if (group.inheritedTopicsHash === null || group.state.kind !== 'Stable') return
-  const { byName: topics } = context.image().topics
-  const subscribed = [...(group.subscribedTopics ?? [])].flatMap((name) => topics.get(name) ?? [])
+  const subscribed = existingTopics(group.subscribedTopics ?? [], context.image())
   if (topicsHash(subscribed) !== group.inheritedTopicsHash)
     prepareRebalance(context, group, { reason: 'topics-changed' }, now)
 }

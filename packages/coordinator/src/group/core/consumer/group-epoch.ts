@@ -1,11 +1,10 @@
 import type { Now } from '../../../runtime/coordinator-core.ts'
 import { isAssignmentDue } from '../assigned/deadlines.ts'
-import { topicsHash } from '../assigned/topics-hash.ts'
+import { existingTopics, topicsHash } from '../assigned/topics-hash.ts'
 import type { GroupContext } from '../group-context.ts'
 import type { WriteBatch } from '../../../runtime/write-batch.ts'
 import { assign } from './assign.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
-import { subscribedTopics } from './subscriptions.ts'
 import type { RebalanceCause } from '../rebalance-cause.ts'
 
 /**
@@ -18,7 +17,7 @@ export function renewEpoch(
   group: ConsumerGroup,
   cause: RebalanceCause | null,
 ): void {
-  const hash = topicsHash(subscribedTopics(group, context.image()))
+  const hash = topicsHash(existingTopics(group.subscribedNames, context.image()))
   const isRenewed = cause !== null || hash !== group.topicsHash
   if (isRenewed || group.isNew)
     group.change(batch, { kind: 'epoch', value: { epoch: group.epoch + Number(isRenewed), topicsHash: hash } })

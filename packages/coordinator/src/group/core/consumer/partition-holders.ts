@@ -20,8 +20,7 @@ export class PartitionHolders {
 
   take(memberId: string, held: HeldPartitions): void {
     for (const [topicId, partitions] of held) {
-      let topic = this.#topics.get(topicId)
-      if (topic === undefined) this.#topics.set(topicId, (topic = { members: [], count: 0 }))
+      const topic = this.#topics.getOrInsertComputed(topicId, () => ({ members: [], count: 0 }))
       const { members } = topic
       for (const partition of partitions.keys()) {
         if (members[partition] === undefined) topic.count++

@@ -56,7 +56,7 @@ function matchSlice(context: GroupContext, batch: WriteBatch, group: ConsumerGro
   for (const [regex, resolved] of matching.result(now.wallMs)) {
     const before = group.regexes.get(regex)
     if (!wanted.has(regex) || before?.topics.join('\n') === resolved.topics.join('\n')) continue
-    group.change(batch, { kind: 'regex', regex, value: resolved })
+    group.change(batch, { kind: 'regex', regularExpression: regex, value: resolved })
     if (resolved.topics.length > 0 || before !== undefined || hasTopics(group, regex)) isNew = true
   }
   return isNew
@@ -81,6 +81,6 @@ export function forgetUnused(batch: WriteBatch, group: ConsumerGroup): boolean {
   if (group.regexes.size === 0) return false
   const wanted = group.wantedRegexes
   const unused = [...group.regexes.keys()].filter((regex) => !wanted.has(regex))
-  group.change(batch, ...unused.map((regex) => ({ kind: 'regex', regex, value: null }) as const))
+  group.change(batch, ...unused.map((regex) => ({ kind: 'regex', regularExpression: regex, value: null }) as const))
   return unused.length > 0
 }

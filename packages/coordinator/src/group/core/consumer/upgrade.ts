@@ -1,5 +1,6 @@
 import type { MetadataImage } from '@kavka/controller'
 import type { ConsumerProtocolSubscription, Uuid } from '@kavka/protocol'
+import { partitionSet, toTopicPartitions } from '../assigned/partitions.ts'
 import type { ClassicGroup } from '../classic/classic-group.ts'
 import type { ClassicMember } from '../classic/classic-member.ts'
 import { decodeAssignment, decodeSubscription, hasUserData } from '../classic/consumer-protocol.ts'
@@ -8,7 +9,7 @@ import type { MemberMetadata } from './consumer-member.ts'
 import type { ConsumerGroupChange } from './consumer-records.ts'
 import { byId } from './named-partitions.ts'
 import type { PartitionHolders } from './partition-holders.ts'
-import type { HeldPartitions, PartitionSet, TopicPartitions } from '../assigned/partitions.ts'
+import type { HeldPartitions, TopicPartitions } from '../assigned/partitions.ts'
 
 /** The result of migrating a classic group: the consumer group and the changes to write. */
 export interface Upgrade {
@@ -37,7 +38,8 @@ export function upgraded(classic: ClassicGroup, image: MetadataImage): Upgrade |
     ),
     { kind: 'epoch', value: { epoch, topicsHash: group.topicsHash } },
     ...holdings.map(
-      ({ member: { memberId }, assigned }) => ({ kind: 'target', memberId, value: setOf(assigned) }) as const,
+      ({ member: { memberId }, assigned }) =>
+        ({ kind: 'target', memberId, value: partitionSet(toTopicPartitions(assigned)) }) as const,
     ),
     { kind: 'target-epoch', value: { epoch, assignedAtMs: 0 } },
     ...holdings.map(({ member: { memberId }, assigned, pendingRevocation }): ConsumerGroupChange => {
@@ -138,13 +140,4 @@ function free(owned: TopicPartitions, epoch: number, holders: PartitionHolders):
     if (ofTopic.size > 0) found.set(topicId, ofTopic)
   }
   return found
-}
-
-function setOf(assigned: HeldPartitions): PartitionSet {
-  return new Map(
-    Array.from(assigned, ([topicId, partitions]) => [
-      topicId,
-      [...partitions.keys()].toSorted((one, other) => one - other),
-    ]),
-  )
 }

@@ -95,8 +95,7 @@ export class GroupOffsets {
   }
 
   putPending(producerId: number, topic: string, partition: number, committed: CommittedOffset): void {
-    let topics = this.#pending.get(producerId)
-    if (topics === undefined) this.#pending.set(producerId, (topics = new Map()))
+    const topics = this.#pending.getOrInsertComputed(producerId, () => new Map())
     const earlier = topics.get(topic)?.get(partition)
     // The topic was recreated during the transaction. The earlier offset still belongs to the deleted topic.
     if (earlier !== undefined && earlier.topicId !== committed.topicId && earlier.topicId !== ZERO_UUID)
@@ -167,9 +166,9 @@ export class GroupOffsets {
 
   /** Whether more than `count` partitions are known. Stops counting early. */
   knowsMoreThan(count: number): boolean {
-    let left = count
-    for (const _ of this.known()) if (left-- === 0) return true
-    return false
+    return Iterator.from(this.known())
+      .drop(count)
+      .some(() => true)
   }
 
   #bytesOf(topic: string, partition: number): number {
@@ -215,9 +214,7 @@ class PartitionCounts {
 }
 
 function putNested<V>(topics: Map<string, Map<number, V>>, topic: string, partition: number, value: V): void {
-  let partitions = topics.get(topic)
-  if (partitions === undefined) topics.set(topic, (partitions = new Map()))
-  partitions.set(partition, value)
+  topics.getOrInsertComputed(topic, () => new Map()).set(partition, value)
 }
 
 function deleteNested<V>(topics: Map<string, Map<number, V>>, topic: string, partition: number): void {

@@ -3,7 +3,6 @@ import type { Now } from '../../../runtime/coordinator-core.ts'
 import type { ConsumerGroupHeartbeatResult, ConsumerGroupHeartbeatInput } from '../../group-coordinator-api.ts'
 import { AWAY_EPOCH, JOIN_EPOCH } from '../assigned/member-epochs.ts'
 import { identityError } from '../assigned/membership.ts'
-import type { ConsumerGroup } from '../consumer/consumer-group.ts'
 import { beat } from '../consumer/heartbeat.ts'
 import { leaveResponse, refusal } from '../consumer/heartbeat-responses.ts'
 import { groupToJoin } from '../consumer/joined-group.ts'
@@ -77,19 +76,9 @@ function leave(
   if (group?.type !== 'consumer') return notFound(groupId)
   const memberError = identityError(group, memberId, instanceId)
   if (memberError !== null) return refusal(memberError.errorCode, memberError.errorMessage)
-  part(context, batch, group, request, now)
-  return leaveResponse(memberId, memberEpoch)
-}
-
-function part(
-  context: GroupContext,
-  batch: WriteBatch,
-  group: ConsumerGroup,
-  { memberId, memberEpoch }: ConsumerGroupHeartbeatInput,
-  now: Now,
-): void {
   if (memberEpoch === AWAY_EPOCH) group.markTemporarilyLeft(batch, memberId)
   else removeMembers(context, batch, group, new Map([[memberId, causedBy(group, memberId, 'member-left')]]), now)
+  return leaveResponse(memberId, memberEpoch)
 }
 
 function notFound(groupId: string): ConsumerGroupHeartbeatResult {

@@ -1,5 +1,6 @@
 import type { Now } from '../../../runtime/coordinator-core.ts'
 import { restartSession } from '../classic/classic-context.ts'
+import { consumerUpkeep } from '../consumer/deadlines.ts'
 import type { GroupContext } from '../group-context.ts'
 import type { Group } from '../group.ts'
 
@@ -29,9 +30,7 @@ function sessionTimeoutMsOf(
 ): number {
   switch (group.type) {
     case 'consumer':
-      return (
-        group.members.get(memberId)?.classic?.sessionTimeoutMs ?? context.settingsOf(group.groupId).sessionTimeoutMs
-      )
+      return consumerUpkeep.timeoutMs(context, group, memberId, 'session')
     case 'share':
       return context.shareSettingsOf(group.groupId).sessionTimeoutMs
     case 'streams':

@@ -4,6 +4,7 @@ import { found } from '../assigned/found-group.ts'
 import { JOIN_EPOCH } from '../assigned/member-epochs.ts'
 import { unknownMember } from '../assigned/membership.ts'
 import { joiningBytes, subscribingBytes } from '../added-bytes.ts'
+import type { Refusal } from '../assigned/membership.ts'
 import type { GroupContext } from '../group-context.ts'
 import { ShareGroup } from '../share/share-group.ts'
 import { beatOfShareMember } from '../share/share-heartbeat.ts'
@@ -69,24 +70,10 @@ function leave(context: GroupContext, { request, batch, now }: Call): ShareGroup
   }
 }
 
-function notShare(groupId: string): { readonly errorCode: number; readonly errorMessage: string } {
+function notShare(groupId: string): Refusal {
   return { errorCode: ErrorCode.GROUP_ID_NOT_FOUND, errorMessage: `Group ${groupId} is not a share group.` }
 }
 
-function refusal({
-  errorCode,
-  errorMessage,
-}: {
-  readonly errorCode: number
-  readonly errorMessage: string | null
-}): ShareGroupHeartbeatResult {
-  return {
-    errorCode,
-    errorMessage,
-    memberId: null,
-    memberEpoch: 0,
-    heartbeatIntervalMs: 0,
-    assignment: null,
-    stateToInitialize: null,
-  }
+function refusal(error: Pick<ShareGroupHeartbeatResult, 'errorCode' | 'errorMessage'>): ShareGroupHeartbeatResult {
+  return { ...error, memberId: null, memberEpoch: 0, heartbeatIntervalMs: 0, assignment: null, stateToInitialize: null }
 }

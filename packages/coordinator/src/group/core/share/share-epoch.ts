@@ -1,9 +1,8 @@
-import type { MetadataImage, TopicImage } from '@kavka/controller'
-import type { Uuid } from '@kavka/protocol'
+import type { MetadataImage } from '@kavka/controller'
 import type { Now } from '../../../runtime/coordinator-core.ts'
 import { isAssignmentDue } from '../assigned/deadlines.ts'
 import { sameSet } from '../assigned/partitions.ts'
-import { topicsHash } from '../assigned/topics-hash.ts'
+import { existingTopics, sortedTopicIds, topicsHash } from '../assigned/topics-hash.ts'
 import type { GroupContext } from '../group-context.ts'
 import type { WriteBatch } from '../../../runtime/write-batch.ts'
 import type { ShareGroup } from './share-group.ts'
@@ -16,11 +15,6 @@ import { continueAssignment } from '../assigned/sliced-assignment.ts'
 
 const ENTRIES_PER_SLICE = 5_000
 
-/** The topics of the group that exist. */
-export function shareTopics(group: ShareGroup, { topics }: MetadataImage): TopicImage[] {
-  return [...group.subscribedNames].flatMap((name) => topics.byName.get(name) ?? [])
-}
-
 /** Bumps the group epoch if subscriptions or subscribed topics changed, which triggers a new assignment. */
 export function renewShareEpoch(
   context: GroupContext,
@@ -28,7 +22,7 @@ export function renewShareEpoch(
   group: ShareGroup,
   cause: RebalanceCause | null,
 ): void {
-  const hash = topicsHash(shareTopics(group, context.image()))
+  const hash = topicsHash(existingTopics(group.subscribedNames, context.image()))
   const { mayHaveNewTopics } = group
   group.mayHaveNewTopics = false
   batch.onRollback(() => {
@@ -73,12 +67,8 @@ function* targetOf(group: ShareGroup, image: MetadataImage): AssignmentSteps<Rea
   })
   const members = []
   for (const { memberId, topicNames, before } of subscribers) {
-    members.push({ memberId, instanceId: null, topics: idsOf(topicNames, image), before })
+    members.push({ memberId, instanceId: null, topics: sortedTopicIds(topicNames, image), before })
     yield topicNames.length
   }
   return yield* assignShares(members, assignable)
-}
-
-function idsOf(names: readonly string[], { topics }: MetadataImage): Uuid[] {
-  return [...new Set(names)].flatMap((name) => topics.byName.get(name)?.id ?? []).toSorted()
 }

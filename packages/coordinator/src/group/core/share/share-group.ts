@@ -9,7 +9,7 @@ import { NO_TOPICS_HASH } from '../assigned/topics-hash.ts'
 import type { GroupRules } from '../group-rules.ts'
 import { NOTHING_ASSIGNED } from './share-member.ts'
 import type { ShareMember } from './share-member.ts'
-import { shareRecordOf } from './share-records.ts'
+import { shareRecords } from './share-records.ts'
 import type { OwnShareChange, ShareGroupChange, ShareParts } from './share-records.ts'
 import { NO_STATE } from './state-partitions.ts'
 import type { PartitionsOfTopics, StatePartitions } from './state-partitions.ts'
@@ -88,7 +88,7 @@ export class ShareGroup extends AssignedGroup<ShareParts, OwnShareChange> implem
   }
 
   protected recordOf(change: ShareGroupChange): CoordinatorRecord {
-    return shareRecordOf(this.groupId, change)
+    return shareRecords.recordOf(this.groupId, change)
   }
 
   protected ownEnd(): OwnShareChange[] {

@@ -3,7 +3,7 @@ import type { Now } from '../../../runtime/coordinator-core.ts'
 import type { GroupRequestContext } from '../../group-coordinator-api.ts'
 import type { ShareGroupHeartbeatResult, ShareGroupHeartbeatInput } from '../../share-groups-api.ts'
 import { JOIN_EPOCH } from '../assigned/member-epochs.ts'
-import { sameSet } from '../assigned/partitions.ts'
+import { listedPartitions, sameSet } from '../assigned/partitions.ts'
 import { sameNames } from '../assigned/subscribed-names.ts'
 import { nextHeartbeatMs } from '../assigned/waiting-heartbeat.ts'
 import type { GroupContext } from '../group-context.ts'
@@ -47,14 +47,7 @@ export function beatOfShareMember(
     memberId,
     memberEpoch: current.memberEpoch,
     heartbeatIntervalMs: nextHeartbeatMs(settings, isWaiting),
-    assignment: needsFullResponse
-      ? {
-          topicPartitions: Array.from(current.assigned, ([topicId, partitions]) => ({
-            topicId,
-            partitions: [...partitions],
-          })),
-        }
-      : null,
+    assignment: needsFullResponse ? { topicPartitions: listedPartitions(current.assigned) } : null,
     stateToInitialize: toInitialize,
   }
 }

@@ -3,9 +3,9 @@ import type { MetadataImage, TopicImage } from '@kavka/controller'
 import type { Uuid } from '@kavka/protocol'
 import type { Now } from '../../../runtime/coordinator-core.ts'
 import type { ShareStateToInitialize, TopicPartitionSet } from '../../share-groups-api.ts'
+import { existingTopics } from '../assigned/topics-hash.ts'
 import type { GroupContext } from '../group-context.ts'
 import type { WriteBatch } from '../../../runtime/write-batch.ts'
-import { shareTopics } from './share-epoch.ts'
 import type { ShareGroup } from './share-group.ts'
 import { addedTo, NO_STATE, partitionSetOf, union, without, withoutTopics } from './state-partitions.ts'
 import type { PartitionsOfTopics } from './state-partitions.ts'
@@ -178,7 +178,7 @@ function isInitialized({ state }: ShareGroup, { id, partitions: { length } }: To
 
 function wantedBy(context: GroupContext, group: ShareGroup): PartitionsOfTopics {
   return new Map(
-    shareTopics(group, context.image())
+    existingTopics(group.subscribedNames, context.image())
       .filter((topic) => !isInitialized(group, topic))
       .map(({ id, name, partitions }) => {
         return [id, { name, partitions: partitions.map(({ partition }) => partition) }]

@@ -4,8 +4,7 @@ import type { GroupContext } from '../group-context.ts'
 import { configuredTopologyOf } from './group-topology.ts'
 import { namedOffsets } from './reported-offsets.ts'
 import type { StreamsGroup } from './streams-group.ts'
-import { namedTasks } from './tasks.ts'
-import type { TaskId, TaskRole } from './tasks.ts'
+import { namedByRole } from './tasks.ts'
 import type { InternalTopicInfo, Subtopology } from './topology/topology.ts'
 
 export function describeStreams(context: GroupContext, group: StreamsGroup): DescribedStreamsGroup {
@@ -64,16 +63,8 @@ function describeMember(group: StreamsGroup, memberId: string) {
     clientTags: [...clientTags],
     taskOffsets: namedOffsets(restored),
     taskEndOffsets: namedOffsets(ends),
-    assignment: assignmentOf(assigned),
-    targetAssignment: assignmentOf(group.targetOf(memberId)),
+    assignment: namedByRole(assigned),
+    targetAssignment: namedByRole(group.targetOf(memberId)),
     isClassic: false,
-  }
-}
-
-function assignmentOf(tasks: Readonly<Record<TaskRole, { keys(): IterableIterator<TaskId> }>>) {
-  return {
-    activeTasks: namedTasks(tasks.active.keys()),
-    standbyTasks: namedTasks(tasks.standby.keys()),
-    warmupTasks: namedTasks(tasks.warmup.keys()),
   }
 }

@@ -7,7 +7,7 @@ import { StreamsStatus } from './group-status.ts'
 import type { GroupStatus } from './group-status.ts'
 import { configuredTopologyOf } from './group-topology.ts'
 import type { StreamsGroup } from './streams-group.ts'
-import { namedTasks } from './tasks.ts'
+import { namedByRole } from './tasks.ts'
 
 export function streamsErrorResponse(
   errorCode: number,
@@ -43,14 +43,6 @@ export function streamsHeartbeatResponse(
   const { problem, missingInternalTopics } = configuredTopologyOf(context, group)
   const isWaiting =
     state === 'unreleased' || (state === 'stable' && memberEpoch < group.epoch) || missingInternalTopics.length > 0
-  const assignment =
-    tasks === 'unchanged'
-      ? {}
-      : {
-          activeTasks: namedTasks(assigned.active.keys()),
-          standbyTasks: namedTasks(assigned.standby.keys()),
-          warmupTasks: namedTasks(assigned.warmup.keys()),
-        }
   const status = statusOf(group, memberId, delay, problem)
   const { acceptableRecoveryLag, taskOffsetIntervalMs } = context.streamsSettingsOf(group.groupId)
   return {
@@ -64,7 +56,7 @@ export function streamsHeartbeatResponse(
       acceptableRecoveryLagLong: acceptableRecoveryLag,
       taskOffsetIntervalMs,
       status,
-      ...assignment,
+      ...(tasks === 'unchanged' ? {} : namedByRole(assigned)),
       ...(fields.wantsDescription ? { topologyDescriptionRequired: true } : {}),
       endpointInformationEpoch: group.endpointEpoch,
       partitionsByUserEndpoint:

@@ -7,7 +7,7 @@ import type { GroupRules } from '../group-rules.ts'
 import { ReportedOffsets } from './reported-offsets.ts'
 import type { CurrentTasks } from './streams-member.ts'
 import { NO_CURRENT_TASKS } from './streams-member.ts'
-import { streamsRecordOf } from './streams-records.ts'
+import { streamsRecords } from './streams-records.ts'
 import type { OwnStreamsChange, StreamsGroupChange, StreamsParts } from './streams-records.ts'
 import { TaskHolders } from './task-holders.ts'
 import { NO_TASKS, NOTHING_HELD, taskIdOf } from './tasks.ts'
@@ -113,7 +113,7 @@ export class StreamsGroup extends CommittingGroup<HeldTasks, StreamsParts, OwnSt
   }
 
   protected recordOf(change: StreamsGroupChange): CoordinatorRecord {
-    return streamsRecordOf(this.groupId, change)
+    return streamsRecords.recordOf(this.groupId, change)
   }
 
   protected ownEnd(): OwnStreamsChange[] {

@@ -81,3 +81,12 @@ export function namedTasks(tasks: Iterable<TaskId>): { subtopologyId: string; pa
     partitions: numbers.toSorted((one, other) => one - other),
   }))
 }
+
+/** The tasks of each role, in the format of messages and records. */
+export function namedByRole(tasks: Readonly<Record<TaskRole, { keys(): Iterable<TaskId> }>>) {
+  return {
+    activeTasks: namedTasks(tasks.active.keys()),
+    standbyTasks: namedTasks(tasks.standby.keys()),
+    warmupTasks: namedTasks(tasks.warmup.keys()),
+  }
+}

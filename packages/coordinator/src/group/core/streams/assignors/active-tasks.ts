@@ -82,11 +82,9 @@ class Shares {
       loadOf(worker),
       worker.place,
     ]
-    const first = pools.flatMap((pool) => {
-      let queue = this.#queues.get(pool)
-      if (queue === undefined) this.#queues.set(pool, (queue = new GrowingQueue(pool, numbersOf)))
-      return queue.first() ?? []
-    })
+    const first = pools.flatMap(
+      (pool) => this.#queues.getOrInsertComputed(pool, () => new GrowingQueue(pool, numbersOf)).first() ?? [],
+    )
     return least(first, numbersOf)
   }
 
@@ -95,8 +93,6 @@ class Shares {
   }
 
   #countsOf(subtopologyId: string): Int32Array {
-    let counts = this.#counts.get(subtopologyId)
-    if (counts === undefined) this.#counts.set(subtopologyId, (counts = new Int32Array(this.#workerCount)))
-    return counts
+    return this.#counts.getOrInsertComputed(subtopologyId, () => new Int32Array(this.#workerCount))
   }
 }

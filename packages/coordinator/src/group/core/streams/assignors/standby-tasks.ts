@@ -62,12 +62,9 @@ class Zones {
     for (const worker of workers) {
       const tags = tagsOf(worker).filter((tag) => shared.has(tag))
       const name = JSON.stringify(tags)
-      let zone = zones.get(name)
-      if (zone === undefined) zones.set(name, (zone = { common: null, place: zones.size, tags, processes: new Map() }))
+      const zone = zones.getOrInsert(name, { common: null, place: zones.size, tags, processes: new Map() })
       this.#zoneOf.set(worker, zone)
-      const threads = zone.processes.get(worker.process)
-      if (threads === undefined) zone.processes.set(worker.process, [worker])
-      else threads.push(worker)
+      zone.processes.getOrInsert(worker.process, []).push(worker)
     }
     this.#zones = [...zones.values()]
     this.#queues = this.#zones.map(({ processes }) => {
