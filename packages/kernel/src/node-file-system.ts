@@ -1,8 +1,9 @@
 import fs from 'node:fs'
+import { promisify } from 'node:util'
 import { checkDirectorySync } from './directory-sync.ts'
 import { PRIVATE_DIRECTORY_MODE, PRIVATE_FILE_MODE, restrictDirectory } from './file-modes.ts'
 import { linuxDirectReads } from './linux-direct-reads.ts'
-import { makeDirectory } from './make-directory.ts'
+import { isDirectory, makeDirectory } from './make-directory.ts'
 import { isDiskError, isSharingError } from './file-system.ts'
 import type { File, FileMode, FileSystem, RenameMode } from './file-system.ts'
 import { namingErrors } from './system-errors.ts'
@@ -27,7 +28,7 @@ export const nodeFileSystem = namingErrors<FileSystem>({
   writeFile: (path, content) => fs.writeFileSync(path, content, { mode: PRIVATE_FILE_MODE }),
   exists: (path) => fs.existsSync(path),
   list: (path) => fs.readdirSync(path).toSorted(),
-  isDirectory: (path) => fs.statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false,
+  isDirectory,
   realPath: (path) => fs.realpathSync(path),
   identityOf,
   makeDirectory: (path) => makeDirectory(path, PRIVATE_DIRECTORY_MODE),
@@ -36,13 +37,7 @@ export const nodeFileSystem = namingErrors<FileSystem>({
   rename,
   removeFile: (path) => fs.unlinkSync(path),
   removeDirectory: (path) => fs.rmSync(path, { recursive: true, force: true }),
-  removeInBackground: (path) =>
-    new Promise((resolve, reject) => {
-      fs.rm(path, { recursive: true, force: true }, (error) => {
-        if (error) reject(error)
-        else resolve()
-      })
-    }),
+  removeInBackground: (path) => promisify(fs.rm)(path, { recursive: true, force: true }),
   sizeBytes: (path) => fs.statSync(path).size,
   sizeBytesInBackground: async (path) => (await fs.promises.stat(path)).size,
   modifiedMs: (path) => Math.floor(fs.statSync(path).mtimeMs),
@@ -137,12 +132,7 @@ function openFile(path: string, mode: FileMode): File {
     writevSync: (buffers, position) => writeFully(descriptor, buffers, position),
     truncateSync: (sizeBytes) => fs.ftruncateSync(descriptor, sizeBytes),
     sync: () =>
-      new Promise((resolve, reject) => {
-        fs.fdatasync(descriptor, (error) => {
-          if (error) reject(error)
-          else resolve()
-        })
-      }),
+      new Promise((resolve, reject) => fs.fdatasync(descriptor, (error) => (error ? reject(error) : resolve()))),
     syncSync: () => fs.fdatasyncSync(descriptor),
     close: () => {
       openPaths.delete(descriptor)

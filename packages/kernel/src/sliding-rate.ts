@@ -9,6 +9,7 @@ export interface SlidingRateOptions {
 interface Window {
   readonly startMs: number
   total: number
+  max: number
 }
 
 /**
@@ -28,13 +29,21 @@ export class SlidingRate {
   record(amount: number, nowMs: number): void {
     this.#forgetOld(nowMs)
     const last = this.#windows.at(-1)
-    if (last !== undefined && nowMs - last.startMs < this.#options.windowMs) last.total += amount
-    else this.#windows.push({ startMs: nowMs, total: amount })
+    if (last !== undefined && nowMs - last.startMs < this.#options.windowMs) {
+      last.total += amount
+      last.max = Math.max(last.max, amount)
+    } else this.#windows.push({ startMs: nowMs, total: amount, max: amount })
   }
 
   total(nowMs: number): number {
     this.#forgetOld(nowMs)
     return this.#windows.reduce((sum, { total }) => sum + total, 0)
+  }
+
+  /** The largest single amount, or 0. */
+  max(nowMs: number): number {
+    this.#forgetOld(nowMs)
+    return Math.max(0, ...this.#windows.map(({ max }) => max))
   }
 
   perSecond(nowMs: number): number {

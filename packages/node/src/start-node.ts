@@ -27,7 +27,6 @@ import { createBrokerSide, openLogs } from './assembly/broker-side.ts'
 import { settingsErrors } from './assembly/check-node.ts'
 import { clocksOf, withClusterTime } from './assembly/cluster-time.ts'
 import { DATA_ENTRY_NAMES } from './assembly/data-entry-names.ts'
-import { Fatality } from './assembly/fatality.ts'
 import { watchKeptLogs } from './assembly/kept-metadata-logs.ts'
 import { findCluster } from './assembly/find-cluster.ts'
 import { followMetadata } from './assembly/follow-metadata.ts'
@@ -205,7 +204,8 @@ async function openState(
   const loggers = new LoggerLevels(world.logger)
   const audit = new AuditTrail({ logger: loggers.get(AUDIT_LOGGER), clock: world.scheduler })
   const schemaRegistry: SchemaRegistrySlot = { current: null }
-  const { failed, fail } = new Fatality()
+  // Any part of the node can report a fatal error. The first one is kept.
+  const { promise: failed, resolve: fail } = Promise.withResolvers<Error>()
   const { unboundFs, ...storage } = storageOf(configured, world, fail, stops)
   const quorumFile = readQuorumFile(layout, world.fs)
   const deps = {

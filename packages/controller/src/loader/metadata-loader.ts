@@ -26,6 +26,8 @@ export interface MetadataLoaderDependencies {
   readonly codec: RecordCodec
   readonly scheduler: Scheduler
   readonly log: Logger
+  /** Called after the observer. */
+  readonly onRoleChange?: (role: RoleState) => void
 }
 
 /** Implemented by this node's quorum controller, which is notified of role changes and commits before any publisher. */
@@ -45,6 +47,7 @@ export class MetadataLoader implements QuorumStateMachine {
   readonly #codec: RecordCodec
   readonly #scheduler: Scheduler
   readonly #log: Logger
+  readonly #onRoleChange: MetadataLoaderDependencies['onRoleChange']
   readonly #subscriptions: Subscription[] = []
   #observer: ReplayObserver | null = null
   #image: IndexedImage = emptyIndexedImage
@@ -54,10 +57,11 @@ export class MetadataLoader implements QuorumStateMachine {
   #publishing: 'idle' | 'scheduled' = 'idle'
   #publisherErrors = 0
 
-  constructor({ codec, scheduler, log }: MetadataLoaderDependencies) {
+  constructor({ codec, scheduler, log, onRoleChange }: MetadataLoaderDependencies) {
     this.#codec = codec
     this.#scheduler = scheduler
     this.#log = log
+    this.#onRoleChange = onRoleChange
   }
 
   /** The image at the last committed entry. Publishers may be one event-loop tick behind. */
@@ -92,6 +96,7 @@ export class MetadataLoader implements QuorumStateMachine {
 
   onRoleChange(role: RoleState): void {
     this.#observer?.onRoleChange(role)
+    this.#onRoleChange?.(role)
   }
 
   onCommitted(entries: readonly Entry[]): void {

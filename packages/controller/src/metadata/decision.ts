@@ -143,3 +143,7 @@ export interface PartOutcome {
   readonly records: readonly MetadataRecord[]
   readonly error: ApiError
 }
+
+export function failedPart(error: ApiError): PartOutcome {
+  return { records: [], error }
+}

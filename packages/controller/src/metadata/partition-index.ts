@@ -62,7 +62,7 @@ export interface LocatedPartition {
 }
 
 /** Partitions that have a replica on the broker, topic by topic. */
-export function partitionsOn(image: IndexedImage, brokerId: NodeId): Iterable<LocatedPartition> {
+export function partitionsOn(image: IndexedImage, brokerId: NodeId): Generator<LocatedPartition> {
   return partitionsIn(image, image.index.byReplica.get(brokerId) ?? emptyPartitionSet)
 }
 

@@ -13,16 +13,7 @@ import { formatMigration } from '../metadata/features/format-migration.ts'
 import { KRAFT_VERSION } from '../metadata/features/supported-features.ts'
 import { bootstrapRecords } from '../metadata/bootstrap.ts'
 import { logIdRecord } from '../metadata/log-id.ts'
-import {
-  ELECTIONS_PER_PASS_MAX,
-  fullDiskElections,
-  maintenanceElections,
-  overdueElections,
-  preferredElections,
-} from '../metadata/partitions/maintenance.ts'
-import type { MetadataRecord } from '../metadata/records.ts'
 import type { MetadataImage } from '../metadata/image.ts'
-import type { UncleanRecovery } from '../metadata/unclean-recovery/unclean-recovery.ts'
 import { optionalFeatures } from '../metadata/optional-features.ts'
 import { replicationUpkeepRecords } from '../metadata/replication-defaults/upkeep.ts'
 import type { Operation } from './operation.ts'
@@ -86,41 +77,6 @@ export function silenceDuty(evidence: SilenceEvidence, sessions: BrokerSessions,
   })
 }
 
-/** `again` is called if the pass reached its limit and another one is needed. */
-export function preferredElectionDuty(mayHave: (brokerId: NodeId) => boolean, again: () => void): Operation {
-  const cause = {
-    reason: 'preferred-election',
-    description: 'the preferred replica is in sync (auto.leader.rebalance.enable)',
-  }
-  return duty(cause, (context) => passOf(preferredElections(context, mayHave), again))
-}
-
-export function maintenanceElectionDuty(again: () => void): Operation {
-  const cause = {
-    reason: 'maintenance',
-    description: 'a successor of a leader that is demoted or in maintenance has become reachable',
-  }
-  return duty(cause, (context) => passOf(maintenanceElections(context), again))
-}
-
-export function fullDiskElectionDuty(brokerId: NodeId, again: () => void): Operation {
-  const cause = { reason: 'disk-full', description: `a log directory of broker ${brokerId} is full` }
-  return duty(cause, (context) => passOf(fullDiskElections(context, brokerId), again))
-}
-
-export function overdueElectionDuty(again: () => void): Operation {
-  const cause = {
-    reason: 'overdue-election',
-    description: 'an eligible replica is online, and no better one has returned',
-  }
-  return duty(cause, (context) => passOf(overdueElections(context), again))
-}
-
-export function uncleanRecoveryDuty(recovery: UncleanRecovery, again: () => void): Operation {
-  const cause = { reason: 'unclean-recovery', description: 'the logs of the replicas were compared' }
-  return duty(cause, (context) => passOf(recovery.elections(context), again))
-}
-
 export function replicationDefaultsDuty(): Operation {
   const cause = { reason: 'replication-defaults', description: 'min.insync.replicas follows the number of replicas' }
   return duty(cause, (context) => {
@@ -137,13 +93,4 @@ export function topicDuties(image: MetadataImage, clock: Clock): Operation[] {
       ? [duty(upkeep.cause, (context) => decided(upkeep.records(context, nowMs, expiryMs), null))]
       : [],
   )
-}
-
-function passOf(records: readonly MetadataRecord[], again: () => void): Decision<unknown> {
-  return {
-    records,
-    respond: () => {
-      if (records.length >= ELECTIONS_PER_PASS_MAX) again()
-    },
-  }
 }

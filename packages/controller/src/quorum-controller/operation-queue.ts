@@ -35,11 +35,11 @@ export interface OperationQueueDependencies {
   readonly codec: RecordCodec
   readonly scheduler: Scheduler
   readonly random: Random
-  readonly yieldsTo: NonNullable<DecisionContext['yieldsTo']>
-  readonly isUnconfirmed: NonNullable<DecisionContext['isUnconfirmed']>
-  readonly reachability: NonNullable<DecisionContext['reachability']>
-  readonly isNearlyFull: NonNullable<DecisionContext['isNearlyFull']>
-  readonly fullLogDirs: NonNullable<DecisionContext['fullLogDirs']>
+  /** What this controller has observed of the brokers. */
+  readonly evidence: Pick<
+    DecisionContext,
+    'yieldsTo' | 'isUnconfirmed' | 'reachability' | 'isNearlyFull' | 'fullLogDirs'
+  >
   /** Called with the appended records and the speculative images before and after them. */
   readonly onProposed: (
     records: readonly MetadataRecord[],
@@ -90,11 +90,6 @@ export class OperationQueue {
 
   get speculativeImage(): IndexedImage {
     return this.#speculative
-  }
-
-  /** Operations that are decided but not completed. */
-  get pendingCount(): number {
-    return this.#answers.length
   }
 
   /** Operations that are accepted but not completed. */
@@ -169,23 +164,13 @@ export class OperationQueue {
   }
 
   #decideAll(operations: readonly Operation[]): { answers: PendingResponse[]; batches: Batch[] } {
-    const { settings, random, quorum, isUnconfirmed, yieldsTo, reachability, isNearlyFull, fullLogDirs } = this.#deps
+    const { settings, random, quorum, evidence } = this.#deps
     const nextOffset = quorum.logEndOffset
     const answers: PendingResponse[] = []
     const batches: Batch[] = []
     for (const operation of operations) {
       const decidedOn = this.#speculative
-      const outcome = operation.decide({
-        image: this.#speculative,
-        settings,
-        random,
-        rules: optionalFeatures,
-        isUnconfirmed,
-        yieldsTo,
-        reachability,
-        isNearlyFull,
-        fullLogDirs,
-      })
+      const outcome = operation.decide({ image: decidedOn, settings, random, rules: optionalFeatures, ...evidence })
       const parts = partsOf(outcome)
       const decision = parts === null ? decided([], tooLarge(outcome)) : outcome
       for (const part of parts ?? []) if (part.length > 0) this.#extend(batches, nextOffset, part)

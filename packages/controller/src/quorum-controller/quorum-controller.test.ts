@@ -384,7 +384,6 @@ test('unclean election begins as soon as the topic allows it, and is counted', a
     fencedBrokerCount: 1,
     globalTopicCount: 1,
     globalPartitionCount: 1,
-    operationsPending: 0,
     metadataErrorCount: 0,
   })
 })

@@ -66,7 +66,6 @@ type Activity =
     }
 
 export class QuorumController implements ControllerService, ReplayObserver {
-  readonly metrics: ControllerMetricsView
   readonly mutations: MutationQuotas
   readonly #replicationUpkeep = new ReplicationUpkeepCheck()
   readonly #settings: ControllerSettings
@@ -134,14 +133,11 @@ export class QuorumController implements ControllerService, ReplayObserver {
       image: () => this.#queue()?.speculativeImage ?? null,
       onDead: (brokerId, brokerEpoch) => this.#run(fenceDuty(brokerId, brokerEpoch, this.#sessions, PROCESS_GONE)),
     })
-    this.metrics = metricsView({
-      image: () => loader.image,
-      counters: this.#counters,
-      isActive: () => this.isActive,
-      pending: () => this.#queue()?.pendingCount ?? 0,
-      publisherErrors: () => loader.publisherErrors,
-    })
     loader.observe(this)
+  }
+
+  get metrics(): ControllerMetricsView {
+    return metricsView(this.#deps.loader, this.#counters, this.isActive)
   }
 
   get isActive(): boolean {
@@ -173,7 +169,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
 
   fenceSilent(evidence: SilenceEvidence): void {
     const onFencing = (): void => {
-      this.#counters.silentBrokersFenced++
+      this.#counters.silentBrokersFencedTotal++
       if (this.#activity.kind === 'active') this.#activity.degradation.fencedAsSilent(evidence)
     }
     this.#run(silenceDuty(evidence, this.#sessions, onFencing))
@@ -213,12 +209,14 @@ export class QuorumController implements ControllerService, ReplayObserver {
       codec,
       scheduler,
       random,
-      isUnconfirmed: (brokerId) => this.#isUnconfirmed(brokerId),
-      yieldsTo: (brokerId, lastLeader) =>
-        this.#sessions.yieldsTo(queue.speculativeImage.brokers.get(brokerId), lastLeader, scheduler.monotonicMs()),
-      reachability: this.#reachability,
-      isNearlyFull: (brokerId) => this.#sessions.isNearlyFull(brokerId),
-      fullLogDirs: (brokerId) => this.#sessions.fullLogDirs(brokerId),
+      evidence: {
+        isUnconfirmed: (brokerId) => this.#isUnconfirmed(brokerId),
+        yieldsTo: (brokerId, lastLeader) =>
+          this.#sessions.yieldsTo(queue.speculativeImage.brokers.get(brokerId), lastLeader, scheduler.monotonicMs()),
+        reachability: this.#reachability,
+        isNearlyFull: (brokerId) => this.#sessions.isNearlyFull(brokerId),
+        fullLogDirs: (brokerId) => this.#sessions.fullLogDirs(brokerId),
+      },
       onProposed: (records, { before, after }) => this.#onProposed(records, before, after),
       onCommitted: ({ cause }, records, before) => {
         const events = metadataEvents(records, before, cause, (election) =>
@@ -240,7 +238,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
     const degradation = this.#watchDegradation()
     const timers = [...this.#startTimers(), degradation, handovers]
     this.#activity = { kind: 'active', queue, voters, degradation, handovers, timers }
-    this.#counters.newActiveControllers++
+    this.#counters.newActiveControllersTotal++
     log.info(
       { event: 'controller-active', epoch: role.epoch, offset: image.offset },
       `Becoming the active controller at epoch ${role.epoch}`,
@@ -273,7 +271,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
     return startPeriodicDuties(config, this.#deps.scheduler, {
       expiredBrokers: () => this.#expiredBrokers(),
       fence: ({ id: brokerId, epoch: brokerEpoch }) => {
-        this.#counters.timedOutBrokerHeartbeats++
+        this.#counters.timedOutBrokerHeartbeatTotal++
         const description = `it sent no heartbeat for broker.session.timeout.ms=${config.brokerSessionTimeoutMs}`
         this.#run(fenceDuty(brokerId, brokerEpoch, this.#sessions, { reason: 'session-timeout', description }))
       },
@@ -335,7 +333,6 @@ export class QuorumController implements ControllerService, ReplayObserver {
   #run(operation: Operation): void {
     const queue = this.#queue()
     if (queue === null) return operation.dropped('not-done')
-    this.#counters.operationsStarted++
     queue.add({
       ...operation,
       completed: (body) => {

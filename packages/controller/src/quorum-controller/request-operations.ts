@@ -35,7 +35,7 @@ import { decideRegisterController } from '../metadata/brokers/register-controlle
 import { decideUnregisterBroker } from '../metadata/brokers/unregister-broker.ts'
 import { decideUnregisterController } from '../metadata/brokers/unregister-controller.ts'
 import { decideAlterConfigs, decideIncrementalAlterConfigs } from '../metadata/configs/alter-configs.ts'
-import { alterConfigsAccess, incrementalAlterConfigsAccess } from '../metadata/configs/configs-access.ts'
+import { alterConfigsAccess } from '../metadata/configs/configs-access.ts'
 import type { ControllerFeature } from '../metadata/controller-feature.ts'
 import type { Decision, DecisionContext } from '../metadata/decision.ts'
 import { decided } from '../metadata/decision.ts'
@@ -124,7 +124,7 @@ const table: ReadonlyMap<number, ControllerApi> = new Map<number, ControllerApi>
   [ApiKey.DeleteTopics, withPinnedTopicIds(api(deleteTopicsAccess, decideDeleteTopicsNow))],
   [ApiKey.CreatePartitions, api(createPartitionsAccess, decideCreatePartitions)],
   [ApiKey.AlterConfigs, api(alterConfigsAccess, decideAlterConfigs)],
-  [ApiKey.IncrementalAlterConfigs, api(incrementalAlterConfigsAccess, decideIncrementalAlterConfigs)],
+  [ApiKey.IncrementalAlterConfigs, api(alterConfigsAccess, decideIncrementalAlterConfigs)],
   [ApiKey.UpdateFeatures, api(onCluster('Alter'), decideFeaturesOfQuorum)],
   [ApiKey.AlterClientQuotas, api(onCluster('AlterConfigs'), decideAlterClientQuotas)],
   [ApiKey.AlterUserScramCredentials, api(onCluster('Alter'), decideAlterScramWithKeys)],

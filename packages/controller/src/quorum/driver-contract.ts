@@ -88,12 +88,6 @@ export interface Quorum {
   /** Like `append`, for a change of at most one voter. The new set takes effect immediately. */
   appendVoters(epoch: LeaderEpoch, record: VotersRecord): Result<AcceptedProposals, VoterChangeError>
   /**
-   * Appends in the current epoch. Resolves when the entry is committed or its outcome becomes unknown. Never rejects.
-   */
-  propose(payload: Uint8Array): Promise<Result<{ readonly offset: Offset }, ProposalError>>
-  /** Like `propose` for several pipelined payloads. Resolves with the last offset. */
-  proposeAll(payloads: readonly Uint8Array[]): Promise<Result<{ readonly offset: Offset }, ProposalError>>
-  /**
    * Resolves when all responsive nodes know the current high watermark, or after `withinMs`. Resolves immediately if
    * this node is not the leader.
    */

@@ -1,7 +1,7 @@
 import type { NodeId } from '@kavka/protocol'
 import { BACKLOG_BYTES_PER_SLICE } from './log-applier.ts'
 import { keys } from './storage-codec.ts'
-import { DriverCluster } from './testing/driver-cluster.ts'
+import { DriverCluster, propose } from './testing/driver-cluster.ts'
 import type { DriverNode } from './testing/driver-cluster.ts'
 
 const SNAPSHOT_AFTER_BYTES = 10 * BACKLOG_BYTES_PER_SLICE
@@ -16,7 +16,7 @@ async function until(condition: () => boolean): Promise<void> {
 
 async function commit(text: string): Promise<void> {
   const { driver, state } = cluster.leader!
-  void driver.propose(Buffer.from(text))
+  void propose(driver, text)
   await until(() => state.applied === driver.logEndOffset)
 }
 

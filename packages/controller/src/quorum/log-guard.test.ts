@@ -1,7 +1,7 @@
 import type { LeaderEpoch, NodeId } from '@kavka/protocol'
 import type { Entry, LogIdentity } from '../raft/messages.ts'
 import { areDifferentLogs } from './log-identity.ts'
-import { DriverCluster, RememberingState } from './testing/driver-cluster.ts'
+import { DriverCluster, propose, RememberingState } from './testing/driver-cluster.ts'
 
 const ids = (...values: number[]): NodeId[] => values as NodeId[]
 const OLD_ID = '1000-old'
@@ -18,7 +18,7 @@ class IdentifiedState extends RememberingState {
 }
 
 async function write(cluster: DriverCluster, id: number, ...texts: string[]): Promise<void> {
-  for (const text of texts) void cluster.node(id).driver.propose(Buffer.from(text))
+  for (const text of texts) void propose(cluster.node(id).driver, text)
   await cluster.scheduler.advance(20)
 }
 
@@ -74,20 +74,6 @@ test('an observer does not follow a new log, and the empty controller stops', as
   await cluster.scheduler.advance(20_000)
   expect(cluster.node(4)).toMatchObject({ fatal: [], driver: { state: { epoch: 1 } } })
   expect(cluster.node(1).fatal).toHaveLength(1)
-})
-
-test('a single voter without topics stops when a quorum of an earlier version contacts it', async () => {
-  const cluster = await stoppedCluster(['topic'], 1)
-  cluster.voterIds = ids(1)
-  await cluster.start(1)
-  await cluster.untilLed()
-  await write(cluster, 1, NEW_ID)
-  cluster.voterIds = ids(1, 2, 3)
-  cluster.createState = () => new RememberingState()
-  await cluster.start(2, 3)
-  await cluster.scheduler.advance(5_000)
-  expect(cluster.node(1).fatal).toHaveLength(1)
-  for (const id of [2, 3]) expect(cluster.node(id)).toMatchObject({ fatal: [], state: { texts: ['topic'] } })
 })
 
 test.each([

@@ -1,6 +1,6 @@
 import type { LeaderEpoch, NodeId } from '@kavka/protocol'
 import { MemoryKeyValueStore } from '@kavka/testkit'
-import { DriverCluster } from './testing/driver-cluster.ts'
+import { DriverCluster, propose } from './testing/driver-cluster.ts'
 import type { DriverNode } from './testing/driver-cluster.ts'
 import { openStoredLog, recoverQuorum } from './recovery.ts'
 
@@ -19,7 +19,7 @@ async function startedCluster(
 /** Advances virtual time until the proposal settles, and returns its outcome. */
 async function proposed(cluster: DriverCluster, node: DriverNode, text: string): Promise<unknown> {
   let outcome: unknown = null
-  void node.driver.propose(bytes(text)).then((result) => (outcome = result))
+  void propose(node.driver, text).then((result) => (outcome = result))
   expect(await cluster.scheduler.runUntil(() => outcome !== null, 10_000)).toBe(true)
   return outcome
 }
@@ -57,7 +57,7 @@ test('concurrent proposals are pipelined into few writes', async () => {
   const leader = cluster.leader!
   const startMs = cluster.scheduler.monotonicMs()
   const texts = Array.from({ length: 200 }, (_, i) => `t${i}`)
-  const outcomes = Promise.all(texts.map((text) => leader.driver.propose(bytes(text))))
+  const outcomes = Promise.all(texts.map((text) => propose(leader.driver, text)))
   await cluster.scheduler.runUntil(() => leader.state.texts.length === 200)
   expect(cluster.scheduler.monotonicMs() - startMs).toBeLessThan(10)
   expect((await outcomes).every(({ ok }) => ok)).toBe(true)
@@ -103,7 +103,7 @@ test('append returns offsets synchronously and rejects a wrong epoch', async () 
 test('a follower rejects proposals', async () => {
   const cluster = await startedCluster()
   const follower = [...cluster.nodes.values()].find((node) => node !== cluster.leader)!
-  expect(await follower.driver.propose(bytes('no'))).toEqual({ ok: false, error: 'not-leader' })
+  expect(await propose(follower.driver, 'no')).toEqual({ ok: false, error: 'not-leader' })
 })
 
 test('uncommitted proposals are bounded', async () => {
@@ -146,7 +146,7 @@ test('a stopping leader hands over immediately', async () => {
   await stopped
   old.alive = false
   expect(await cluster.untilLed()).toBeLessThan(150)
-  expect(await old.driver.propose(bytes('no'))).toEqual({ ok: false, error: 'not-leader' })
+  expect(await propose(old.driver, 'no')).toEqual({ ok: false, error: 'not-leader' })
 })
 
 test('acknowledged entries survive a simultaneous crash of all nodes', async () => {
@@ -154,7 +154,7 @@ test('acknowledged entries survive a simultaneous crash of all nodes', async () 
   const leader = cluster.leader!
   const acknowledged: string[] = []
   for (let i = 0; i < 20; i++) {
-    void leader.driver.propose(bytes(`n${i}`)).then(({ ok }) => ok && acknowledged.push(`n${i}`))
+    void propose(leader.driver, `n${i}`).then(({ ok }) => ok && acknowledged.push(`n${i}`))
     await cluster.scheduler.advance(0.7)
   }
   for (const id of [1, 2, 3]) cluster.kill(id, { reported: false })
@@ -170,7 +170,7 @@ test('a deposed leader settles its pending proposals as not-leader, once', async
   const others = [1, 2, 3].filter((id) => id !== old.id)
   cluster.network.partition([1, 2, 3], [others])
   const outcomes: unknown[] = []
-  void old.driver.propose(bytes('lost')).then((outcome) => outcomes.push(outcome))
+  void propose(old.driver, 'lost').then((outcome) => outcomes.push(outcome))
   await cluster.scheduler.advance(8000)
   expect(outcomes).toEqual([{ ok: false, error: 'not-leader' }])
   expect(old.driver.state.kind).not.toBe('leader')
@@ -184,7 +184,7 @@ test('a failed write is fatal, is reported once, and stops all messages', async 
   const cluster = await startedCluster()
   const broken = cluster.leader!
   broken.store.failNext('write', new Error('EIO'))
-  const outcome = broken.driver.propose(bytes('lost'))
+  const outcome = propose(broken.driver, 'lost')
   await cluster.scheduler.advance(10)
   expect(broken.fatal).toEqual([new Error('EIO')])
   expect(await outcome).toEqual({ ok: false, error: 'not-leader' })
@@ -210,7 +210,7 @@ test('an exception in the state machine stops the node and is reported', async (
   leader.state.onCommitted = () => {
     throw new Error('a bug')
   }
-  void leader.driver.propose(bytes('x'))
+  void propose(leader.driver, 'x')
   await cluster.scheduler.advance(20)
   expect(leader.fatal).toEqual([new Error('a bug')])
 })

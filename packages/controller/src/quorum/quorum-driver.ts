@@ -3,10 +3,9 @@
  * order: send, write, apply. Only one write is in flight at a time. Output that is produced during a write is added to
  * the next write, so a busy leader fsyncs in batches.
  */
-import { assert, DeadlineTimer, failure, success } from '@kavka/kernel'
+import { assert, DeadlineTimer, failure, Signal, success } from '@kavka/kernel'
 import type { Logger, Result } from '@kavka/kernel'
 import type { LeaderEpoch, NodeId, Offset, Uuid } from '@kavka/protocol'
-import { describeRole } from '../raft/describe.ts'
 import type { RaftMessage } from '../raft/messages.ts'
 import { fetchTimesWithin, RAFT_DEFAULTS } from '../raft/options.ts'
 import type { RaftOptions } from '../raft/options.ts'
@@ -20,7 +19,6 @@ import type { VotersRecord } from '../raft/voters-record.ts'
 import type { AcceptedProposals, ProposalError, Quorum, QuorumState } from './driver-contract.ts'
 import { DRIVER_DEFAULTS } from './driver-options.ts'
 import type { QuorumDriverDependencies, QuorumDriverOptions } from './driver-options.ts'
-import { KnownEverywhereWaits } from './known-everywhere-waits.ts'
 import { LogApplier } from './log-applier.ts'
 import { LogGuard } from './log-guard.ts'
 import { Proposals } from './proposals.ts'
@@ -38,7 +36,9 @@ export class QuorumDriver implements Quorum {
   readonly #dependencies: QuorumDriverDependencies
   readonly #logger: Logger
   readonly #proposals: Proposals
-  readonly #waits: KnownEverywhereWaits
+  /** The offset that all responsive nodes know to be committed. Infinity once the driver has stopped. */
+  #knownUpTo = 0
+  readonly #knownChanges = new Signal()
   readonly #rejectedNodes = new Set<NodeId>()
   #core: RaftCore | null = null
   #applier: LogApplier | null = null
@@ -64,7 +64,6 @@ export class QuorumDriver implements Quorum {
     this.#timer = new DeadlineTimer(dependencies.scheduler, () => this.#pump())
     this.#logger = dependencies.logger.child({ logger: LOGGER_NAME })
     this.#proposals = new Proposals(this.#options)
-    this.#waits = new KnownEverywhereWaits(dependencies.scheduler)
   }
 
   /** Rejects if the store is corrupt or belongs to another cluster, node or voter set. */
@@ -123,7 +122,7 @@ export class QuorumDriver implements Quorum {
     await this.#writing
     this.#phase = 'stopped'
     this.#proposals.failAll()
-    this.#waits.known(Infinity)
+    this.#noteKnown(Infinity)
   }
 
   get state(): QuorumState {
@@ -185,21 +184,18 @@ export class QuorumDriver implements Quorum {
     return { baseOffset, epoch, committed: this.#proposals.add(lastOffset, epoch, payloads, nowMs) }
   }
 
-  propose(payload: Uint8Array): Promise<Result<{ readonly offset: Offset }, ProposalError>> {
-    return this.proposeAll([payload])
-  }
-
-  async proposeAll(payloads: readonly Uint8Array[]): Promise<Result<{ readonly offset: Offset }, ProposalError>> {
-    if (this.#core === null) return failure('not-leader')
-    const appended = this.append(this.#core.role.epoch, payloads)
-    return appended.ok ? await appended.value.committed : appended
-  }
-
-  knownEverywhere(withinMs: number): Promise<void> {
+  async knownEverywhere(withinMs: number): Promise<void> {
     const core = this.#core
-    if (core === null || this.#phase !== 'running' || core.knownEverywhereUpTo >= core.highWatermark)
-      return Promise.resolve()
-    return this.#waits.wait(core.highWatermark, withinMs)
+    if (core === null || this.#phase !== 'running') return
+    const { highWatermark } = core
+    this.#noteKnown(core.knownEverywhereUpTo)
+    await this.#knownChanges.until(() => this.#knownUpTo >= highWatermark, this.#dependencies.scheduler, withinMs)
+  }
+
+  #noteKnown(upTo: number): void {
+    if (upTo === this.#knownUpTo) return
+    this.#knownUpTo = upTo
+    this.#knownChanges.notify()
   }
 
   receive(message: RaftMessage): void {
@@ -267,7 +263,7 @@ export class QuorumDriver implements Quorum {
       while (this.#perform(core, core.ready({ withholdsCommitted: this.#applier!.isLoading })));
       if (!this.#applier!.isLoading) this.#guard!.refresh()
       this.#directory.log = this.#guard!.identity
-      if (!this.#waits.isEmpty) this.#waits.known(core.knownEverywhereUpTo)
+      this.#noteKnown(core.knownEverywhereUpTo)
       this.#armTimer(core)
     })
   }
@@ -309,7 +305,8 @@ export class QuorumDriver implements Quorum {
   }
 
   #changeRole(role: RoleState): void {
-    this.#logger.info({ role: role.kind, epoch: role.epoch, leaderId: role.leaderId }, `Now ${describeRole(role)}`)
+    const { kind, epoch, leaderId } = role
+    this.#logger.info({ role: kind, epoch, leaderId }, `Now ${kind} epoch=${epoch} leader=${leaderId ?? '-'}`)
     this.#dependencies.stateMachine.onRoleChange(role)
   }
 
@@ -329,7 +326,7 @@ export class QuorumDriver implements Quorum {
     this.#timer.cancel()
     this.#logger.fatal({ err: error }, 'Fatal error in the metadata quorum driver; this node has left the quorum')
     this.#proposals.failAll()
-    this.#waits.known(Infinity)
+    this.#noteKnown(Infinity)
     this.#dependencies.onFatal(error)
   }
 

@@ -9,17 +9,13 @@ import type { PersistedState, Snapshot, Write } from '../raft/ready.ts'
 import {
   SNAPSHOT_VALUE_BYTES,
   decodeEntry,
-  decodeHardState,
-  decodeIdentity,
-  decodeLogStart,
-  decodeSnapshotHeader,
   encodeEntry,
   encodeObject,
   keys,
   sealed,
   unsealed,
 } from './storage-codec.ts'
-import type { Identity } from './storage-codec.ts'
+import type { Identity, SnapshotHeader } from './storage-codec.ts'
 
 /** Each value of a snapshot is copied and checksummed. */
 const SNAPSHOT_VALUES_PER_SLICE = 4
@@ -63,7 +59,7 @@ export class RaftStorage {
     if (value === null) return success(null)
     const content = unsealed(keys.identity, value)
     if (content === null) return failure({ kind: 'corrupt', key: keys.identity })
-    return success(new RaftStorage(store, decodeIdentity(content)))
+    return success(new RaftStorage(store, JSON.parse(content.toString()) as Identity))
   }
 
   get identity(): Identity {
@@ -93,9 +89,9 @@ export class RaftStorage {
   }
 
   async load(): Promise<Result<PersistedState, StorageProblem>> {
-    const hardState = await this.#read(keys.hardState, decodeHardState, BLANK_STATE.hardState)
+    const hardState = await this.#read(keys.hardState, BLANK_STATE.hardState)
     if (!hardState.ok) return hardState
-    const logStart = await this.#read(keys.logStart, decodeLogStart, BLANK_STATE.logStart)
+    const logStart = await this.#read(keys.logStart, BLANK_STATE.logStart)
     if (!logStart.ok) return logStart
     const snapshot = await this.#loadSnapshot()
     if (!snapshot.ok) return snapshot
@@ -155,15 +151,15 @@ export class RaftStorage {
     return writes
   }
 
-  async #read<T>(key: string, decode: (content: Buffer) => T, fallback: T): Promise<Result<T, StorageProblem>> {
+  async #read<T>(key: string, fallback: T): Promise<Result<T, StorageProblem>> {
     const value = await this.#store.get(key)
     if (value === null) return success(fallback)
     const content = unsealed(key, value)
-    return content === null ? failure({ kind: 'corrupt', key }) : success(decode(content))
+    return content === null ? failure({ kind: 'corrupt', key }) : success(JSON.parse(content.toString()) as T)
   }
 
   async #loadSnapshot(): Promise<Result<Snapshot | null, StorageProblem>> {
-    const header = await this.#read(keys.snapshot, decodeSnapshotHeader, null)
+    const header = await this.#read<SnapshotHeader | null>(keys.snapshot, null)
     if (!header.ok) return header
     if (header.value === null) return success(null)
     const { offset, epoch, totalBytes, voters } = header.value

@@ -1,7 +1,7 @@
 /** Offline recovery of a quorum that has lost its majority for good: a surviving log becomes the only voter. */
 import { assertPresent, success } from '@kavka/kernel'
 import type { KeyValueStore, Result } from '@kavka/kernel'
-import type { BrokerEpoch, LeaderEpoch, NodeId, Offset } from '@kavka/protocol'
+import type { LeaderEpoch, Offset } from '@kavka/protocol'
 import { MetadataDelta } from '../metadata/delta.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { RecordCodec } from '../metadata/record-codec.ts'
@@ -12,7 +12,7 @@ import type { PersistedState } from '../raft/ready.ts'
 import { decodeVotersRecord, encodeVotersRecord } from '../raft/voters-record.ts'
 import type { Voter, VotersRecord } from '../raft/voters-record.ts'
 import { RaftStorage } from './raft-storage.ts'
-import { PRODUCER_ID_GAP } from '../metadata/producer-ids/allocate-producer-ids.ts'
+import { PRODUCER_ID_GAP, producerIdsFrom } from '../metadata/producer-ids/allocate-producer-ids.ts'
 import type { StorageProblem } from './raft-storage.ts'
 import type { Identity } from './storage-codec.ts'
 
@@ -99,8 +99,7 @@ export async function recoverQuorum(
 export function recoveryRecords(image: MetadataImage): MetadataRecord[] {
   if (image.topics.byId.size === 0) return []
   const nextProducerId = image.nextProducerId + PRODUCER_ID_GAP
-  const allocation = { brokerId: 0 as NodeId, brokerEpoch: 0 as BrokerEpoch, nextProducerId }
-  return [{ kind: 'producer-ids', ...allocation }, ...distrustAllReplicas(image)]
+  return [producerIdsFrom(nextProducerId), ...distrustAllReplicas(image)]
 }
 
 function imageIn({ state: { snapshot, entries }, endOffset, lastEpoch }: StoredLog, codec: RecordCodec): MetadataImage {

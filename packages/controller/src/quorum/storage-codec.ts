@@ -70,26 +70,6 @@ export function encodeObject(value: Identity | HardState | LogStart | SnapshotHe
   return Buffer.from(JSON.stringify(value))
 }
 
-export function decodeIdentity(content: Buffer): Identity {
-  const { clusterId, nodeId, voterIds, directoryId } = JSON.parse(content.toString()) as Identity
-  return { clusterId, nodeId, voterIds, ...(directoryId && { directoryId }) }
-}
-
-export function decodeHardState(content: Buffer): HardState {
-  const { epoch, votedFor, leaderId } = JSON.parse(content.toString()) as HardState
-  return { epoch, votedFor, leaderId }
-}
-
-export function decodeLogStart(content: Buffer): LogStart {
-  const { offset, previousEpoch } = JSON.parse(content.toString()) as LogStart
-  return { offset, previousEpoch }
-}
-
-export function decodeSnapshotHeader(content: Buffer): SnapshotHeader {
-  const { offset, epoch, totalBytes, voters } = JSON.parse(content.toString()) as SnapshotHeader
-  return { offset, epoch, totalBytes, ...(voters && { voters }) }
-}
-
 const kindCodes: Record<EntryKind, number> = { 'leader-change': 1, data: 2, voters: 3 }
 const ENTRY_HEADER_BYTES = 5
 

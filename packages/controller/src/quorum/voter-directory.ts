@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import { Signal } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
 import type { LogIdentity } from '../raft/messages.ts'
 import { VoterSet } from '../raft/quorum.ts'
@@ -31,7 +32,7 @@ export class VoterDirectory<Address> {
   log: LogIdentity | undefined
   /** This node's place in the quorum, for nodes whose log is corrupt. The quorum driver sets it. */
   progress: () => QuorumProgress | null = () => null
-  readonly #listeners = new Set<() => void>()
+  readonly #changes = new Signal()
   readonly #addressIn: VoterDirectoryOptions<Address>['addressIn']
   readonly #configured: readonly Address[]
   readonly #hasBootstrap: boolean
@@ -121,7 +122,7 @@ export class VoterDirectory<Address> {
   noteReached(id: NodeId, address: Address): void {
     this.#reached.set(id, address)
     this.#addContact(id)
-    this.#notify()
+    this.#changes.notify()
   }
 
   /** Records that the address did not respond as the node that was reached there before. */
@@ -130,7 +131,7 @@ export class VoterDirectory<Address> {
       if (!isDeepStrictEqual(reached, address)) continue
       this.#reached.delete(id)
       this.#reported.getOrInsert(id, reached)
-      this.#notify()
+      this.#changes.notify()
     }
   }
 
@@ -142,8 +143,7 @@ export class VoterDirectory<Address> {
 
   /** Calls `listener` after each change. Returns a function that unsubscribes. */
   onChange(listener: () => void): () => void {
-    this.#listeners.add(listener)
-    return () => void this.#listeners.delete(listener)
+    return this.#changes.subscribe(listener)
   }
 
   #addContact(id: NodeId): void {
@@ -159,10 +159,6 @@ export class VoterDirectory<Address> {
     }
     this.#addresses = addresses
     this.#set = set
-    this.#notify()
-  }
-
-  #notify(): void {
-    for (const listener of this.#listeners) listener()
+    this.#changes.notify()
   }
 }

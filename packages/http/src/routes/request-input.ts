@@ -48,19 +48,12 @@ export function declaredJson(request: HttpRequest, bytes: Buffer): unknown {
 }
 
 export async function readBytes(request: HttpRequest, limit: BodyLimit, scheduler: Scheduler): Promise<Buffer> {
-  const bytes = await new Promise<Buffer | null>((resolve, reject) => {
-    const timer = scheduler.after(BODY_TIMEOUT_MS, () =>
-      reject(
-        new HttpError(408, 'REQUEST_TIMED_OUT', `The body did not arrive within ${BODY_TIMEOUT_MS} ms`, {
-          connection: 'close',
-        }),
-      ),
-    )
-    request
-      .readBody(limit.bytesMax)
-      .finally(() => timer.cancel())
-      .then(resolve, reject)
-  })
+  const late = Promise.withResolvers<never>()
+  const message = `The body did not arrive within ${BODY_TIMEOUT_MS} ms`
+  const timer = scheduler.after(BODY_TIMEOUT_MS, () =>
+    late.reject(new HttpError(408, 'REQUEST_TIMED_OUT', message, { connection: 'close' })),
+  )
+  const bytes = await Promise.race([request.readBody(limit.bytesMax), late.promise]).finally(() => timer.cancel())
   if (bytes === null)
     throw new HttpError(413, 'REQUEST_TOO_LARGE', `The body exceeds ${limit.bytesMax} bytes (${limit.name})`)
   return bytes

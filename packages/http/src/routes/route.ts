@@ -18,19 +18,23 @@ export interface KafkaAccess {
   readonly openConsumer: (properties?: ClientProperties) => Consumer
 }
 
-export interface RouteContext<Params = unknown, Query = unknown, Body = unknown> extends KafkaAccess {
-  readonly params: Params
-  readonly query: Query
-  readonly body: Body
+/** What the routes of all HTTP APIs receive. */
+export interface CallerContext extends KafkaAccess {
   readonly principal: Principal
   /** The client's IP address. */
   readonly clientHost: string
-  /** The path that a reverse proxy removed from the request, or ''. Every path in a response starts with it. */
-  readonly pathPrefix: string
   /** Aborts when the response is complete, the client disconnects, or the client's credentials are no longer valid. */
   readonly signal: AbortSignal
   /** The request's part of the node's read budget, until `signal` aborts. Pass it to a `RecordScan`. */
   readonly memory: ReadMemory
+}
+
+export interface RouteContext<Params = unknown, Query = unknown, Body = unknown> extends CallerContext {
+  readonly params: Params
+  readonly query: Query
+  readonly body: Body
+  /** The path that a reverse proxy removed from the request, or ''. Every path in a response starts with it. */
+  readonly pathPrefix: string
 }
 
 export interface RouteDeclaration<Params = unknown, Query = unknown, Body = unknown> {

@@ -1,22 +1,14 @@
 /** An API with its own paths, media types and error bodies: the console, the schema registry or the REST Proxy. */
-import type { HttpAnswer, HttpRequest, Principal } from '@kavka/network'
+import type { HttpAnswer, HttpRequest } from '@kavka/network'
 import type { SessionRoute } from '../access/session-routes.ts'
 import type { HttpError } from '../http-error.ts'
-import type { KafkaAccess, Method } from '../routes/route.ts'
-import type { ReadMemory } from '../serving/read-budget.ts'
+import type { CallerContext, RouteDeclaration } from '../routes/route.ts'
 
-export interface ServiceContext extends KafkaAccess {
+export interface ServiceContext extends CallerContext {
   /** The path parameters, percent-decoded. */
   readonly params: Readonly<Record<string, string>>
   readonly query: URLSearchParams
   readonly request: HttpRequest
-  readonly principal: Principal
-  /** The client's IP address. */
-  readonly clientHost: string
-  /** Aborts when the response is complete, the client disconnects, or the client's credentials are no longer valid. */
-  readonly signal: AbortSignal
-  /** The request's part of the node's read budget, until `signal` aborts. */
-  readonly memory: ReadMemory
   /** Throws a 413 error for a body above the service's limit, and a 408 error for a body that arrives too slowly. */
   readBody(): Promise<Buffer>
   /** Undefined for an empty body. Limits nesting and the number of values, but does not check `Content-Type`. */
@@ -25,14 +17,9 @@ export interface ServiceContext extends KafkaAccess {
   readonly errorOf: (error: unknown) => HttpError
 }
 
-export interface ServiceRoute {
-  readonly method: Method
+export interface ServiceRoute extends Pick<RouteDeclaration, 'method' | 'writes' | 'scansRecords'> {
   /** The whole path, as in `/subjects/:subject`. A trailing slash in a request is ignored. */
   readonly path: string
-  /** Read-only mode rejects routes that write. By default, every method except GET counts as a write. */
-  readonly writes?: boolean
-  /** The route starts only when `memory` has room for a scan, so that even a stream can respond with status 429. */
-  readonly scansRecords?: boolean
   /** The request counts toward the service's limit of open streams. */
   readonly isStream?: boolean | ((request: HttpRequest) => boolean)
   /** A browser's `EventSource` cannot set headers, so the route also accepts a bearer token as `?access_token=`. */

@@ -34,11 +34,10 @@ export class HttpShares {
   }
 
   async #nextSlice({ connection, method, signal }: HttpRequest): Promise<void> {
-    const share = this.#byConnection.get(connection) ?? {
+    const share = this.#byConnection.getOrInsertComputed(connection, () => ({
       budget: this.#shares.asyncBudget(),
       admitted: Promise.resolve(),
-    }
-    this.#byConnection.set(connection, share)
+    }))
     await (share.admitted = share.admitted.then(() => untilAdmitted(share.budget, method, signal)))
     signal.throwIfAborted()
   }

@@ -50,19 +50,16 @@ export class ReadBudget {
     metrics.gauge({
       name: 'kavka_http_read_memory_bytes',
       help: 'Memory for records that the console and the REST Proxy are reading.',
-      labels: [],
       collect: (): GaugeSample[] => [[this.#usedBytes]],
     })
     metrics.gauge({
       name: 'kavka_http_read_memory_max_bytes',
       help: 'The limit of that memory: a quarter of the heap limit.',
-      labels: [],
       collect: (): GaugeSample[] => (Number.isFinite(this.#bytesMax) ? [[this.#bytesMax]] : []),
     })
     metrics.observedCounter({
       name: 'kavka_http_read_memory_rejections_total',
       help: 'Reads that were rejected at that limit.',
-      labels: [],
       collect: (): GaugeSample[] => [[this.#rejections]],
     })
   }

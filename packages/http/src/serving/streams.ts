@@ -2,6 +2,7 @@
  * Turns a route's values into a response body. The body is sent as fast as the client reads it, and stops when the
  * request ends.
  */
+import { addAbortListener } from 'node:events'
 import { inSlices, stringifyInSteps } from '@kavka/kernel'
 import type { Scheduler } from '@kavka/kernel'
 import type { HttpAnswer } from '@kavka/network'
@@ -40,12 +41,10 @@ export async function textEventStream<Value>(
   deps: StreamDeps,
   format: { readonly value: (value: Value) => string; readonly failure: (error: HttpError) => string },
 ): Promise<AsyncIterable<string>> {
-  const puller = new Puller(source, deps)
-  const first = await puller.next(FIRST_VALUE_MS)
+  const values = await withHeartbeats(source, deps)
   return (async function* () {
     try {
-      for (let pulled = first; pulled === PENDING || pulled.done !== true; pulled = await puller.next(HEARTBEAT_MS))
-        yield pulled === PENDING ? ':\n\n' : format.value(pulled.value)
+      for await (const value of values) yield value === PENDING ? ':\n\n' : format.value(value)
       yield 'event: end\ndata: {}\n\n'
     } catch (error) {
       yield format.failure(deps.errorOf(error))
@@ -58,12 +57,10 @@ export async function chunkStream<Chunk>(
   source: AsyncIterable<Chunk>,
   deps: StreamDeps,
 ): Promise<AsyncIterable<Chunk>> {
-  const puller = new Puller(source, deps)
-  const first = await puller.next(FIRST_VALUE_MS)
+  const values = await withHeartbeats(source, deps)
   return (async function* () {
     try {
-      for (let pulled = first; pulled === PENDING || pulled.done !== true; pulled = await puller.next(HEARTBEAT_MS))
-        if (pulled !== PENDING) yield pulled.value
+      for await (const chunk of values) if (chunk !== PENDING) yield chunk
     } catch (error) {
       throw deps.errorOf(error)
     }
@@ -89,41 +86,31 @@ function jsonText(value: unknown): string {
   }
 }
 
-class Puller<Value> {
-  readonly #iterator: AsyncIterator<Value>
-  readonly #deps: StreamDeps
-  #pending: Promise<IteratorResult<Value>> | null = null
-
-  constructor(source: AsyncIterable<Value>, deps: StreamDeps) {
-    deps.signal.throwIfAborted()
-    this.#iterator = source[Symbol.asyncIterator]()
-    this.#deps = deps
-    deps.signal.addEventListener('abort', () => void this.#iterator.return?.().catch(() => {}))
-  }
-
-  /** Yields to the event loop first: a source that never waits would otherwise block the node. */
-  async next(timeoutMs: number): Promise<Pulled<Value>> {
-    const { scheduler, signal } = this.#deps
+/** Waits for the first value. The result has PENDING after each period without a value. */
+async function withHeartbeats<Value>(
+  source: AsyncIterable<Value>,
+  { scheduler, signal }: StreamDeps,
+): Promise<AsyncIterable<Value | typeof PENDING>> {
+  signal.throwIfAborted()
+  const iterator = source[Symbol.asyncIterator]()
+  signal.addEventListener('abort', () => void iterator.return?.().catch(() => {}))
+  let pending: Promise<IteratorResult<Value>> | null = null
+  async function next(timeoutMs: number): Promise<Pulled<Value>> {
+    // A source that never waits would otherwise block the node.
     await new Promise<void>((resolve) => scheduler.soon(resolve))
     signal.throwIfAborted()
-    const pending = (this.#pending ??= this.#iterator.next())
-    let cancel = (): void => {}
-    try {
-      const pulled = await new Promise<Pulled<Value>>((resolve, reject) => {
-        const timer = scheduler.after(timeoutMs, () => resolve(PENDING))
-        const abort = (): void => reject(signal.reason as Error)
-        signal.addEventListener('abort', abort)
-        cancel = () => {
-          timer.cancel()
-          signal.removeEventListener('abort', abort)
-        }
-        pending.then(resolve, reject)
-        if (signal.aborted) abort()
-      })
-      if (pulled !== PENDING) this.#pending = null
-      return pulled
-    } finally {
-      cancel()
-    }
+    const { promise, resolve, reject } = Promise.withResolvers<Pulled<Value>>()
+    using _listener = addAbortListener(signal, () => reject(signal.reason))
+    pending ??= iterator.next()
+    pending.then(resolve, reject)
+    const timer = scheduler.after(timeoutMs, () => resolve(PENDING))
+    const pulled = await promise.finally(() => timer.cancel())
+    if (pulled !== PENDING) pending = null
+    return pulled
   }
+  const first = await next(FIRST_VALUE_MS)
+  return (async function* () {
+    for (let pulled = first; pulled === PENDING || pulled.done !== true; pulled = await next(HEARTBEAT_MS))
+      yield pulled === PENDING ? PENDING : pulled.value
+  })()
 }

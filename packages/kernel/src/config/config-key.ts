@@ -1,5 +1,6 @@
 import { failure, success } from '../result.ts'
 import type { Result } from '../result.ts'
+import { commaList } from './comma-list.ts'
 
 /** Value types as reported by DescribeConfigs. */
 export type ConfigType = 'BOOLEAN' | 'STRING' | 'INT' | 'SHORT' | 'LONG' | 'DOUBLE' | 'LIST' | 'CLASS' | 'PASSWORD'
@@ -106,25 +107,11 @@ export function optionalBoolean(name: string, spec: ConfigKeySpec<boolean | null
 }
 
 export function string(name: string, spec: ConfigKeySpec<string>): ConfigKey<string> {
-  return key(
-    name,
-    'STRING',
-    spec,
-    '',
-    (value) => value,
-    (text) => success(text.trim()),
-  )
+  return key(name, 'STRING', spec, '', asIs, (text) => success(text.trim()))
 }
 
 export function optionalString(name: string, spec: ConfigKeySpec<string | null>): ConfigKey<string | null> {
-  return key(
-    name,
-    'STRING',
-    spec,
-    '',
-    (value) => value,
-    (text) => success(text.trim() === '' ? null : text.trim()),
-  )
+  return key(name, 'STRING', spec, '', asIs, (text) => success(text.trim() === '' ? null : text.trim()))
 }
 
 /** A Java class name. The class is never loaded, but its name can select a built-in implementation. */
@@ -134,13 +121,8 @@ export function className(name: string, spec: ConfigKeySpec<string | null>): Con
 
 /** A secret that is never displayed. It can contain any character, and whitespace is significant. */
 export function password(name: string, spec: ConfigKeySpec<string | null>): ConfigKey<string | null> {
-  return key(
-    name,
-    'PASSWORD',
-    { default: null, holds: 'words', ...spec },
-    '',
-    (value) => value,
-    (text) => success(text === '' ? null : text),
+  return key(name, 'PASSWORD', { default: null, holds: 'words', ...spec }, '', asIs, (text) =>
+    success(text === '' ? null : text),
   )
 }
 
@@ -149,17 +131,10 @@ export function oneOf<T extends string>(name: string, words: readonly T[], spec:
   const allowed = `one of ${words.join(', ')}`
   const refusal = (text: string): string | null =>
     (words as readonly string[]).includes(text.trim()) ? null : `String must be one of: ${words.join(', ')}`
-  return key(
-    name,
-    'STRING',
-    { ...spec, refusal },
-    allowed,
-    (value) => value,
-    (text) => {
-      const found = words.find((word) => word.toLowerCase() === text.trim().toLowerCase())
-      return found === undefined ? failure(`String must be one of: ${words.join(', ')}`) : success(found)
-    },
-  )
+  return key(name, 'STRING', { ...spec, refusal }, allowed, asIs, (text) => {
+    const found = words.find((word) => word.toLowerCase() === text.trim().toLowerCase())
+    return found === undefined ? failure(`String must be one of: ${words.join(', ')}`) : success(found)
+  })
 }
 
 interface ListSpec<T extends string> extends ConfigKeySpec<readonly T[]> {
@@ -173,26 +148,16 @@ interface ListSpec<T extends string> extends ConfigKeySpec<readonly T[]> {
 /** A comma-separated list. */
 export function list<T extends string = string>(name: string, spec: ListSpec<T>): ConfigKey<readonly T[]> {
   const allowed = spec.of === undefined ? '' : `a list of ${spec.of.join(', ')}`
-  return key(
-    name,
-    'LIST',
-    spec,
-    allowed,
-    (value) => value.join(','),
-    (text) => {
-      const items = text
-        .split(',')
-        .map((item) => item.trim())
-        .filter((item) => item !== '')
-      const invalidItem = items.find((item) => spec.of !== undefined && !spec.of.includes(item as T))
-      if (invalidItem !== undefined) return failure(`String must be one of: ${spec.of?.join(', ') ?? ''}`)
-      if (spec.repeated === 'dropped') return success([...new Set(items)] as T[])
-      if (spec.repeated === undefined && new Set(items).size !== items.length)
-        return failure('Configuration contains a duplicate value')
-      if (items.length === 0 && spec.nonEmpty === true) return failure('Configuration must not be empty')
-      return success(items as T[])
-    },
-  )
+  return key(name, 'LIST', spec, allowed, String, (text) => {
+    const items = commaList(text)
+    const invalidItem = items.find((item) => spec.of !== undefined && !spec.of.includes(item as T))
+    if (invalidItem !== undefined) return failure(`String must be one of: ${spec.of?.join(', ') ?? ''}`)
+    if (spec.repeated === 'dropped') return success([...new Set(items)] as T[])
+    if (spec.repeated === undefined && new Set(items).size !== items.length)
+      return failure('Configuration contains a duplicate value')
+    if (items.length === 0 && spec.nonEmpty === true) return failure('Configuration must not be empty')
+    return success(items as T[])
+  })
 }
 
 function integerKey(
@@ -238,6 +203,10 @@ export function key<T>(
 ): ConfigKey<T> {
   const { importance = 'MEDIUM', scope = 'read-only', holds = 'value', doc, refusal = () => null } = spec
   return { name, type, default: spec.default, allowed, importance, scope, doc, holds, refusal, parse, format }
+}
+
+function asIs(value: string | null): string | null {
+  return value
 }
 
 function formatInteger(value: number): string {

@@ -6,6 +6,7 @@
 import { join, resolve, sep } from 'node:path'
 import { failure, success } from '../result.ts'
 import type { Result } from '../result.ts'
+import { commaList } from './comma-list.ts'
 import type { ConfigError } from './config-error.ts'
 import { parseProperties } from './properties-file.ts'
 import { readPropertiesText, readTextFile } from './text-encoding.ts'
@@ -40,11 +41,8 @@ export function withProvidedValues(
   properties: ReadonlyMap<string, string>,
   environment: Environment,
 ): Result<ReadonlyMap<string, string>, readonly ConfigError[]> {
-  const names = properties
-    .get(PREFIX)
-    ?.split(',')
-    .map((name) => name.trim())
-  if (names === undefined) return success(properties)
+  if (!properties.has(PREFIX)) return success(properties)
+  const names = commaList(properties.get(PREFIX))
   const lookUps = new Map(names.map((name) => [name, lookUpOf(name, properties, environment)]))
   const errors: ConfigError[] = []
   const provided = Array.from(properties, ([key, text]) => {

@@ -12,8 +12,3 @@ export type AnyConfigKey = ConfigKey<unknown>
 export function rowsOf(table: object): ReadonlyArray<readonly [string, AnyConfigKey]> {
   return Object.entries(table) as ReadonlyArray<readonly [string, AnyConfigKey]>
 }
-
-/** `log.segment.bytes` → `logSegmentBytes`. */
-export function propertyNameOf(key: string): string {
-  return key.replaceAll(/\.(\w)/g, (_, letter: string) => letter.toUpperCase())
-}

@@ -8,7 +8,6 @@ import {
   LONG_MAX,
   parseProperties,
   propertiesOfEnvironment,
-  propertyNameOf,
   propertyNameOfVariable,
   resolveTopicConfig,
   rowsOf,
@@ -40,7 +39,8 @@ function problems(...changes: ReadonlyArray<readonly [string, string]>): string[
 
 test('the property name of every declaration is its key in camel case', () => {
   for (const table of [brokerConfigKeys, topicConfigKeys]) {
-    for (const [property, row] of rowsOf(table)) expect(property).toBe(propertyNameOf(row.name))
+    for (const [property, row] of rowsOf(table))
+      expect(property).toBe(row.name.replaceAll(/\.(\w)/g, (_, letter: string) => letter.toUpperCase()))
   }
 })
 

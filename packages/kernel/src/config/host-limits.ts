@@ -1,5 +1,6 @@
 import { failure, success } from '../result.ts'
 import type { Result } from '../result.ts'
+import { commaList } from './comma-list.ts'
 import { key } from './config-key.ts'
 import type { ConfigKey, ConfigKeySpec } from './config-key.ts'
 
@@ -18,10 +19,7 @@ export function hostLimits(name: string, spec: ConfigKeySpec<readonly HostLimit[
 
 function parseHostLimits(text: string): Result<readonly HostLimit[], string> {
   const limits: HostLimit[] = []
-  for (const entry of text
-    .split(',')
-    .map((part) => part.trim())
-    .filter((part) => part !== '')) {
+  for (const entry of commaList(text)) {
     const match = /^\[?([\w%.:-]+?)\]?:(\d+)$/.exec(entry)
     if (match === null) return failure(`'${entry}' must look like HOST:COUNT`)
     limits.push({ host: match[1]!, count: Number(match[2]) })

@@ -1,5 +1,6 @@
 import { failure, success } from '../result.ts'
 import type { Result } from '../result.ts'
+import { commaList } from './comma-list.ts'
 
 export type SecurityProtocol = 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL'
 
@@ -22,6 +23,8 @@ export interface QuorumVoter {
   readonly port: number
 }
 
+/** These bind hosts select every interface. */
+export const ANY_HOSTS: ReadonlySet<string> = new Set(['', '0.0.0.0', '::'])
 export const LOOPBACK_HOST = /^(localhost|127\.[\d.]+|::1)$/i
 
 /** An IPv6 address may have a zone. As in Kafka, its brackets are optional. */
@@ -79,10 +82,7 @@ export function addressText({ host, port }: HostAndPort): string {
 /** Parses `NAME:PROTOCOL,…` of `listener.security.protocol.map`. */
 export function parseProtocolMap(text: string): Result<ReadonlyMap<string, SecurityProtocol>, string> {
   const protocols = new Map<string, SecurityProtocol>()
-  for (const entry of text
-    .split(',')
-    .map((part) => part.trim())
-    .filter((part) => part !== '')) {
+  for (const entry of commaList(text)) {
     const match = /^([^:]+):(PLAINTEXT|SSL|SASL_PLAINTEXT|SASL_SSL)$/i.exec(entry)
     if (match === null) {
       return failure(`'${entry}' must look like NAME:PROTOCOL with PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL`)

@@ -3,7 +3,7 @@ import type { Result } from '../result.ts'
 import type { BrokerConfig } from './broker-keys.ts'
 import { dataDirectoriesOf, problemOfCordons, withoutTrailingSlash } from './log-dirs.ts'
 import type { ConfigError } from './config-error.ts'
-import { LOOPBACK_HOST, parseAddress, parseListener, parseProtocolMap, parseVoter } from './listeners.ts'
+import { ANY_HOSTS, LOOPBACK_HOST, parseAddress, parseListener, parseProtocolMap, parseVoter } from './listeners.ts'
 import type { HostAndPort, ListenerAddress, QuorumVoter, SecurityProtocol } from './listeners.ts'
 
 /** One listener of this node: its bind address, advertised address and role. */
@@ -49,7 +49,6 @@ export interface NodeLayout {
 /** The cluster ID of a new node that joins through bootstrap servers, until a controller has responded. */
 export const UNKNOWN_CLUSTER_ID = ''
 
-const ANY_HOSTS = new Set(['', '0.0.0.0', '::'])
 const HTTP_PORTS_BELOW = 1000
 
 /**

@@ -3,11 +3,19 @@
  * tutorials omit the roles, the controllers and the controller listener. A node with such a file runs as a single-node
  * cluster.
  */
+import { commaList } from './comma-list.ts'
 import type { Completed } from './earlier-names.ts'
-import { DEFAULT_BIND_HOST, DEFAULT_LISTENER, LOOPBACK_HOST, parseListener, parseVoter } from './listeners.ts'
+import {
+  addressText,
+  ANY_HOSTS,
+  DEFAULT_BIND_HOST,
+  DEFAULT_LISTENER,
+  LOOPBACK_HOST,
+  parseListener,
+  parseVoter,
+} from './listeners.ts'
 import type { ListenerAddress, QuorumVoter } from './listeners.ts'
 
-const ANY_HOSTS = new Set(['', '0.0.0.0', '::'])
 const FIRST_NODE_ID = '1'
 /** Environments often define variables with empty values. For these keys, empty means unset. */
 const MAY_BE_LEFT_EMPTY = new Set(['process.roles', 'controller.quorum.voters', 'controller.quorum.bootstrap.servers'])
@@ -18,7 +26,7 @@ export function withLoneNodeFilledIn(given: ReadonlyMap<string, string>): Comple
   const isQuorumUnset =
     !properties.has('controller.quorum.voters') && !properties.has('controller.quorum.bootstrap.servers')
   if (isQuorumUnset && canRunStandalone(properties)) configureStandalone(properties, notes)
-  const [voter, ...others] = listOf(properties.get('controller.quorum.voters')).map(parseVoter)
+  const [voter, ...others] = commaList(properties.get('controller.quorum.voters')).map(parseVoter)
   if (voter === undefined || !voter.ok) return { properties, notes }
   const isVoter = [voter, ...others].some(
     (one) => one.ok && String(one.value.nodeId) === properties.get('node.id')?.trim(),
@@ -44,10 +52,7 @@ function configureStandalone(properties: Map<string, string>, notes: string[]): 
   const id = properties.get('node.id')!.trim()
   const controller = addressesOf(properties).find(({ name }) => controllerNamesOf(properties).includes(name))
   const host = controller === undefined || ANY_HOSTS.has(controller.host) ? 'localhost' : controller.host
-  properties.set(
-    'controller.quorum.voters',
-    `${id}@${host.includes(':') ? `[${host}]` : host}:${controller?.port ?? 0}`,
-  )
+  properties.set('controller.quorum.voters', `${id}@${addressText({ host, port: controller?.port ?? 0 })}`)
   notes.push(
     `node ${id} runs as a single-node cluster because no other controllers are configured. To add nodes, or if you have added voters already, see 'Grow from one node to three' in docs/start/three-machines.md`,
   )
@@ -73,10 +78,7 @@ function fillInListeners(properties: Map<string, string>, { host, port }: Quorum
   if (isToBeFound && !addresses.some(({ name }) => controllers.includes(name))) {
     const forRemoteName = properties.has('listeners') ? '' : DEFAULT_BIND_HOST
     const bound = LOOPBACK_HOST.test(host) ? host : forRemoteName
-    properties.set(
-      'listeners',
-      `${listenersOf(properties)},${controllers[0]}://${bound.includes(':') ? `[${bound}]` : bound}:${port}`,
-    )
+    properties.set('listeners', `${listenersOf(properties)},${controllers[0]}://${addressText({ host: bound, port })}`)
   }
   const forClients = addresses.filter(({ name }) => !controllers.includes(name))
   const isNamed = properties.has('inter.broker.listener.name') || properties.has('security.inter.broker.protocol')
@@ -90,19 +92,12 @@ function listenersOf(properties: ReadonlyMap<string, string>): string {
 }
 
 function addressesOf(properties: ReadonlyMap<string, string>): readonly ListenerAddress[] {
-  return listOf(listenersOf(properties))
+  return commaList(listenersOf(properties))
     .map(parseListener)
     .flatMap((parsed) => (parsed.ok ? [parsed.value] : []))
 }
 
 function controllerNamesOf(properties: ReadonlyMap<string, string>): readonly string[] {
-  const names = listOf(properties.get('controller.listener.names')).map((name) => name.toUpperCase())
+  const names = commaList(properties.get('controller.listener.names')).map((name) => name.toUpperCase())
   return names.length > 0 ? names : ['CONTROLLER']
-}
-
-function listOf(text = ''): readonly string[] {
-  return text
-    .split(',')
-    .map((item) => item.trim())
-    .filter((item) => item !== '')
 }

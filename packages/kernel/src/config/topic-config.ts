@@ -1,4 +1,5 @@
 import { assert } from '../assert.ts'
+import { UNIT_MS } from '../units.ts'
 import type { BrokerConfig } from './broker-keys.ts'
 import { brokerConfigKeys } from './broker-keys.ts'
 import type { AnyConfigKey, ConfigValues } from './config-table.ts'
@@ -22,64 +23,38 @@ export function withRetentionGrace<Config extends RetentionGrace & { readonly re
 }
 
 /**
- * Maps a topic key to the broker keys that supply its default. The first broker key that is set takes effect. The
- * factor converts the unit of the broker key to milliseconds.
+ * Maps a topic key to the broker keys that supply its default. The first broker key that is set takes effect.
  */
-const brokerSynonyms: ReadonlyMap<string, ReadonlyArray<readonly [key: string, factor: number]>> = new Map([
-  ['cleanup.policy', [['log.cleanup.policy', 1]]],
-  ['compression.type', [['compression.type', 1]]],
-  ['compression.gzip.level', [['compression.gzip.level', 1]]],
-  ['compression.lz4.level', [['compression.lz4.level', 1]]],
-  ['compression.zstd.level', [['compression.zstd.level', 1]]],
-  ['delete.retention.ms', [['log.cleaner.delete.retention.ms', 1]]],
-  ['file.delete.delay.ms', [['log.segment.delete.delay.ms', 1]]],
-  ['flush.messages', [['log.flush.interval.messages', 1]]],
-  [
-    'flush.ms',
-    [
-      ['log.flush.interval.ms', 1],
-      ['log.flush.scheduler.interval.ms', 1],
-    ],
-  ],
-  ['index.interval.bytes', [['log.index.interval.bytes', 1]]],
-  ['local.retention.bytes', [['log.local.retention.bytes', 1]]],
-  ['local.retention.ms', [['log.local.retention.ms', 1]]],
-  ['max.compaction.lag.ms', [['log.cleaner.max.compaction.lag.ms', 1]]],
-  ['max.message.bytes', [['message.max.bytes', 1]]],
-  ['message.timestamp.after.max.ms', [['log.message.timestamp.after.max.ms', 1]]],
-  ['message.timestamp.before.max.ms', [['log.message.timestamp.before.max.ms', 1]]],
-  ['message.timestamp.type', [['log.message.timestamp.type', 1]]],
-  ['min.cleanable.dirty.ratio', [['log.cleaner.min.cleanable.ratio', 1]]],
-  ['min.compaction.lag.ms', [['log.cleaner.min.compaction.lag.ms', 1]]],
-  ['min.insync.replicas', [['min.insync.replicas', 1]]],
-  ['preallocate', [['log.preallocate', 1]]],
-  ['retention.bytes', [['log.retention.bytes', 1]]],
-  [
-    'retention.ms',
-    [
-      ['log.retention.ms', 1],
-      ['log.retention.minutes', 60_000],
-      ['log.retention.hours', 3_600_000],
-    ],
-  ],
-  ['segment.bytes', [['log.segment.bytes', 1]]],
-  ['segment.index.bytes', [['log.index.size.max.bytes', 1]]],
-  [
-    'segment.jitter.ms',
-    [
-      ['log.roll.jitter.ms', 1],
-      ['log.roll.jitter.hours', 3_600_000],
-    ],
-  ],
-  [
-    'segment.ms',
-    [
-      ['log.roll.ms', 1],
-      ['log.roll.hours', 3_600_000],
-    ],
-  ],
-  ['unclean.leader.election.enable', [['unclean.leader.election.enable', 1]]],
-] as const)
+const brokerSynonyms: ReadonlyMap<string, readonly string[]> = new Map([
+  ['cleanup.policy', ['log.cleanup.policy']],
+  ['compression.type', ['compression.type']],
+  ['compression.gzip.level', ['compression.gzip.level']],
+  ['compression.lz4.level', ['compression.lz4.level']],
+  ['compression.zstd.level', ['compression.zstd.level']],
+  ['delete.retention.ms', ['log.cleaner.delete.retention.ms']],
+  ['file.delete.delay.ms', ['log.segment.delete.delay.ms']],
+  ['flush.messages', ['log.flush.interval.messages']],
+  ['flush.ms', ['log.flush.interval.ms', 'log.flush.scheduler.interval.ms']],
+  ['index.interval.bytes', ['log.index.interval.bytes']],
+  ['local.retention.bytes', ['log.local.retention.bytes']],
+  ['local.retention.ms', ['log.local.retention.ms']],
+  ['max.compaction.lag.ms', ['log.cleaner.max.compaction.lag.ms']],
+  ['max.message.bytes', ['message.max.bytes']],
+  ['message.timestamp.after.max.ms', ['log.message.timestamp.after.max.ms']],
+  ['message.timestamp.before.max.ms', ['log.message.timestamp.before.max.ms']],
+  ['message.timestamp.type', ['log.message.timestamp.type']],
+  ['min.cleanable.dirty.ratio', ['log.cleaner.min.cleanable.ratio']],
+  ['min.compaction.lag.ms', ['log.cleaner.min.compaction.lag.ms']],
+  ['min.insync.replicas', ['min.insync.replicas']],
+  ['preallocate', ['log.preallocate']],
+  ['retention.bytes', ['log.retention.bytes']],
+  ['retention.ms', ['log.retention.ms', 'log.retention.minutes', 'log.retention.hours']],
+  ['segment.bytes', ['log.segment.bytes']],
+  ['segment.index.bytes', ['log.index.size.max.bytes']],
+  ['segment.jitter.ms', ['log.roll.jitter.ms', 'log.roll.jitter.hours']],
+  ['segment.ms', ['log.roll.ms', 'log.roll.hours']],
+  ['unclean.leader.election.enable', ['unclean.leader.election.enable']],
+])
 
 const topicRows = rowsOf(topicConfigKeys)
 const topicRowByName: ReadonlyMap<string, readonly [string, AnyConfigKey]> = new Map(
@@ -96,7 +71,7 @@ export function topicConfigKey(name: string): AnyConfigKey | null {
 
 /** Returns the broker keys that supply the default of a topic key, starting with the most specific key. */
 export function brokerSynonymsOf(topicKey: string): readonly string[] {
-  return (brokerSynonyms.get(topicKey) ?? []).map(([key]) => key)
+  return brokerSynonyms.get(topicKey) ?? []
 }
 
 /** Returns an error message, or null if the value is valid for a topic. */
@@ -162,10 +137,11 @@ function overrideOf(row: AnyConfigKey, overrides: ReadonlyMap<string, string>): 
 }
 
 function brokerValueOf(row: AnyConfigKey, broker: BrokerConfig, dynamic: ReadonlyMap<string, string>): unknown {
-  for (const [key, factor] of brokerSynonyms.get(row.name) ?? []) {
+  for (const key of brokerSynonymsOf(row.name)) {
     const [property, brokerRow] = brokerRowByName.get(key)!
     const value = overrideOf(brokerRow, dynamic) ?? broker[property as keyof BrokerConfig]
     if (value === null || value === undefined) continue
+    const factor = key.endsWith('.hours') ? UNIT_MS.h : key.endsWith('.minutes') ? UNIT_MS.m : 1
     return factor === 1 ? value : (value as number) < 0 ? -1 : (value as number) * factor
   }
   return undefined

@@ -91,7 +91,5 @@ function lettersOf(key: string): string {
 }
 
 function hasListener({ listeners }: BrokerConfig, name: string): boolean {
-  return String(listeners)
-    .split(',')
-    .some((listener) => listener.trim().toUpperCase().startsWith(`${name}://`))
+  return listeners.some((listener) => listener.toUpperCase().startsWith(`${name}://`))
 }

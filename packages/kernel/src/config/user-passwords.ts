@@ -1,4 +1,5 @@
 import { failure, success } from '../result.ts'
+import { commaList } from './comma-list.ts'
 import type { ConfigKey, ConfigKeySpec } from './config-key.ts'
 import { key } from './config-key.ts'
 
@@ -15,10 +16,7 @@ export function userPasswords(
   const format = (users: readonly UserPassword[]): string =>
     users.map((user) => `${user.name}:${user.password}`).join(',')
   return key(name, 'PASSWORD', { holds: 'words', ...spec }, 'NAME:PASSWORD,…', format, (text) => {
-    const entries = text
-      .split(',')
-      .map((entry) => entry.trim())
-      .filter((entry) => entry !== '')
+    const entries = commaList(text)
     if (entries.some((entry) => entry.indexOf(':') < 1 || entry.endsWith(':')))
       return failure('each entry must look like NAME:PASSWORD')
     return success(

@@ -1,4 +1,5 @@
 /** Binds a listener, and explains how to fix a failure. */
+import { addressText } from '@kavka/kernel'
 import type { Listener, Net } from '@kavka/network'
 
 type Bindable = Pick<Listener, 'listen' | 'name'> & {
@@ -29,5 +30,5 @@ function refusalOf({ name, address: { host, port } }: Bindable, { code = '', mes
     ['ENOTFOUND', elsewhere],
     ['EAI_AGAIN', elsewhere],
   ])
-  return `${name}://${host.includes(':') ? `[${host}]` : host}:${port} of listeners cannot be bound (${code}): ${advice.get(code) ?? message}`
+  return `${name}://${addressText({ host, port })} of listeners cannot be bound (${code}): ${advice.get(code) ?? message}`
 }

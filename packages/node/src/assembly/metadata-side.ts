@@ -21,7 +21,6 @@ import type {
   LivenessProbe,
   QuorumDriverOptions,
   QuorumState,
-  QuorumStateMachine,
   QuorumTraffic,
   RoleState,
   VoterAddresses,
@@ -103,20 +102,20 @@ export async function createMetadataSide(
   const { scheduler, loggers, transport } = deps
   const { store, isNew } = await openStore(settings, deps)
   const loaderLog = loggers.get('org.apache.kafka.image.loader.MetadataLoader')
-  const loader = new MetadataLoader({ codec: protobufRecordCodec, scheduler, log: loaderLog })
-  deps.heapBudget.track('metadata', metadataCounter(loader, idOf(settings)))
-  const imageChanges = new Signal()
-  loader.addPublisher({ publish: () => imageChanges.notify() })
-  loader.addPublisher({ publish: aclSpellingCheck(settings, deps) })
   const roleChanges = new Signal()
-  const stateMachine = withRoleListener(loader, ({ leaderId, epoch }) => {
+  const onRoleChange = ({ leaderId, epoch }: RoleState): void => {
     remote.setLeader(leaderId, epoch)
     channel.setLeader(leaderId)
     peers.setLeader(leaderId)
     detector.setEpoch(epoch)
     roleChanges.notify()
-  })
-  const { peers, quorum, contacts } = createQuorum(settings, deps, { store, stateMachine, detector: () => detector })
+  }
+  const loader = new MetadataLoader({ codec: protobufRecordCodec, scheduler, log: loaderLog, onRoleChange })
+  deps.heapBudget.track('metadata', metadataCounter(loader, idOf(settings)))
+  const imageChanges = new Signal()
+  loader.addPublisher({ publish: () => imageChanges.notify() })
+  loader.addPublisher({ publish: aclSpellingCheck(settings, deps) })
+  const { peers, quorum, contacts } = createQuorum(settings, deps, { store, loader, detector: () => detector })
   let endpoints: readonly VoterEndpoint[] = []
   const addresses = voterAddressesOf(settings, { ...deps, ownEndpoints: () => endpoints })
   const controller = createController(settings, deps, { loader, probe: transport.probe, quorum, addresses })
@@ -228,11 +227,11 @@ function createQuorum(
   { scheduler, random, logger, transport, voters, fail, fs, incarnation }: MetadataSideDependencies,
   parts: {
     readonly store: KeyValueStore
-    readonly stateMachine: QuorumStateMachine
+    readonly loader: MetadataLoader
     readonly detector: () => SilentHostDetector
   },
 ): { readonly peers: QuorumTransport; readonly quorum: QuorumDriver; readonly contacts: VoterContacts } {
-  const { store, stateMachine, detector } = parts
+  const { store, loader, detector } = parts
   const { controllerQuorumFetchTimeoutMs: fetchMs, controllerQuorumElectionTimeoutMs: electionMs } = settings.config
   const contacts = new VoterContacts(idOf(settings), fetchMs + electionMs, scheduler)
   const peers: QuorumTransport = transport.quorumPeers({
@@ -262,7 +261,7 @@ function createQuorum(
   const past = keptLogsIn(settings.layout.metadataDirectory, fs).length > 0 ? 'member' : settings.past
   const quorum: QuorumDriver = new QuorumDriver(
     { ...raftOptions({ ...settings, past }), voters, directoryId },
-    { store, stateMachine, peers, scheduler, random, logger, onFatal },
+    { store, stateMachine: loader, peers, scheduler, random, logger, onFatal },
   )
   return { peers, quorum, contacts }
 }
@@ -367,19 +366,4 @@ function raftOptions({
 
 function asError(cause: unknown): Error {
   return cause instanceof Error ? cause : new Error(String(cause))
-}
-
-/** Forwards all events to the loader, and also reports role changes to `onRole`. */
-function withRoleListener(loader: MetadataLoader, onRole: (role: RoleState) => void): QuorumStateMachine {
-  return {
-    onCommitted: (entries) => loader.onCommitted(entries),
-    loadSnapshot: (bytes, offset, epoch) => loader.loadSnapshot(bytes, offset, epoch),
-    snapshotState: () => loader.snapshotState(),
-    canSnapshot: () => loader.canSnapshot(),
-    identify: (later) => loader.identify(later),
-    onRoleChange: (role) => {
-      loader.onRoleChange(role)
-      onRole(role)
-    },
-  }
 }

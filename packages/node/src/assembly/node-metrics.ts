@@ -66,7 +66,7 @@ export function registerNodeMetrics(
     committed: () => metadata.quorum.committed,
     traffic: () => metadata.quorumTraffic(),
   })
-  if (metadata.controller !== null) registerControllerMetrics(metrics, metadata.controller.metrics)
+  if (metadata.controller !== null) registerControllerMetrics(metrics, () => metadata.controller!.metrics)
   if (!settings.layout.isBroker) registerPartitions(settings, metrics, metadata, () => [])
   metrics.gauge({
     name: 'kavka_metadata_corrupt_logs',

@@ -43,9 +43,7 @@ function checkFor(scope: Scope): SchemaCheck {
     if (!framed.ok) return { reason: 'missing_schema_id', message: `Invalid record: ${framed.error}.` }
     const { schema } = framed.value
     const id = 'id' in schema ? schema.id : schema.guid
-    let check = checks.get(id)
-    if (check === undefined) checks.set(id, (check = checkOfSchema(scope, id)))
-    return check(framed.value)
+    return checks.getOrInsertComputed(id, () => checkOfSchema(scope, id))(framed.value)
   }
 }
 
@@ -91,12 +89,9 @@ function recordNameCheck(
 ): (indexes: readonly number[]) => boolean {
   const verdicts = new Map<string | null, boolean>()
   return (indexes) => {
-    const name = schema.recordName(indexes)
-    let verdict = verdicts.get(name)
-    if (verdict === undefined) {
+    return verdicts.getOrInsertComputed(schema.recordName(indexes), (name) => {
       const subject = subjectName(strategy, topic, part, name)
-      verdicts.set(name, (verdict = subject !== null && registry.isRegistered(id, subject)))
-    }
-    return verdict
+      return subject !== null && registry.isRegistered(id, subject)
+    })
   }
 }

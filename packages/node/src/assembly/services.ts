@@ -34,6 +34,7 @@ import type {
 } from '@kavka/broker'
 import type { BatchWorkers } from '@kavka/storage'
 import { registerClientTelemetryMetrics } from '../metrics/client-telemetry-metrics.ts'
+import { spaceOf } from '../metrics/disk-metrics.ts'
 import type { BrokerSide } from './broker-side.ts'
 import type { MetadataSide } from './metadata-side.ts'
 import type { World } from '../world/world.ts'
@@ -203,7 +204,7 @@ function brokerServices(
 function logDirectories({ logs, share }: BrokerSide, metadataDirectory: string, fs: World['fs']): LogDirectories {
   return {
     move: (topicPartition, path) => logs.moves.request(topicPartition, path),
-    metadata: () => ({ path: metadataDirectory, device: spaceOf(metadataDirectory, fs)?.device }),
+    metadata: () => ({ path: metadataDirectory, device: spaceOf(fs, metadataDirectory)?.device }),
     list: () => {
       const moving = logs.moves.futures
       const all = [...logs.logs()]
@@ -220,7 +221,7 @@ function logDirectories({ logs, share }: BrokerSide, metadataDirectory: string, 
           uncleanable: problems.get(topicPartitionName(log.topicPartition)) ?? null,
           blockedDeadLetters: blocked.get(topicPartitionName(log.topicPartition)) ?? [],
         }))
-        const space = state === 'online' ? spaceOf(path, fs) : null
+        const space = state === 'online' ? spaceOf(fs, path) : null
         const futures = moving
           .filter(({ target }) => target === path)
           .map(({ topicPartition, copiedBytes, offsetLag }) => ({ topicPartition, sizeBytes: copiedBytes, offsetLag }))
@@ -233,12 +234,3 @@ function logDirectories({ logs, share }: BrokerSide, metadataDirectory: string, 
 }
 
 const NO_SPACE = { totalBytes: -1, usableBytes: -1 }
-
-/** Returns null if the disk has failed but no write has detected that yet. */
-function spaceOf(path: string, fs: World['fs']): ReturnType<typeof fs.space> | null {
-  try {
-    return fs.space(path)
-  } catch {
-    return null
-  }
-}

@@ -1,5 +1,5 @@
 /** Formats the addresses that a node advertises. */
-import { servesHttps } from '@kavka/kernel'
+import { addressText, servesHttps } from '@kavka/kernel'
 import type { ListenerLayout, NodeLayout } from '@kavka/kernel'
 import type { NodeDependencies } from './node-parts.ts'
 import type { NodeSettings } from './node-settings.ts'
@@ -25,21 +25,16 @@ export function servingLine(settings: NodeSettings, version: string, listeners: 
 
 export function clientAddressOf(listeners: readonly ListenerLayout[]): string | null {
   const listener = listeners.find(({ role }) => role === 'broker')
-  return listener === undefined ? null : `${inUrl(listener.advertisedHost)}:${listener.advertisedPort}`
+  return listener === undefined ? null : addressText({ host: listener.advertisedHost, port: listener.advertisedPort })
 }
 
 export function httpUrlOf(settings: NodeSettings, port: number): string {
   const { http } = settings.layout
-  return `${servesHttps(settings) ? 'https' : 'http'}://${http.host === '' ? 'localhost' : inUrl(http.host)}:${port}`
+  return `${servesHttps(settings) ? 'https' : 'http'}://${addressText({ host: http.host || 'localhost', port })}`
 }
 
 /** A secured listener may have any name, even PLAINTEXT, so its security protocol follows the address. */
 function addressOf({ name, securityProtocol, advertisedHost, advertisedPort }: ListenerLayout): string {
   const protocol = securityProtocol === name || securityProtocol === 'PLAINTEXT' ? '' : ` (${securityProtocol})`
-  return `${name}://${inUrl(advertisedHost)}:${advertisedPort}${protocol}`
-}
-
-/** Brackets separate an IPv6 address from the port. */
-function inUrl(host: string): string {
-  return host.includes(':') ? `[${host}]` : host
+  return `${name}://${addressText({ host: advertisedHost, port: advertisedPort })}${protocol}`
 }

@@ -2,6 +2,7 @@
 import { VoterDirectory } from '@kavka/controller'
 import type { VoterEndpoint, VotersRecord } from '@kavka/controller'
 import {
+  ANY_HOSTS,
   formatQuorumFile,
   isLoopbackHost,
   makeDirectoryDurably,
@@ -16,8 +17,6 @@ import type { NodeId, Uuid } from '@kavka/protocol'
 import { noteOwner } from '@kavka/storage'
 import type { NodeAddress } from '@kavka/transport'
 import type { NodeSettings } from './node-settings.ts'
-
-const ANY_HOSTS = new Set(['', '0.0.0.0', '::'])
 
 type Settings = Pick<NodeSettings, 'layout' | 'config'>
 

@@ -1,9 +1,9 @@
 /** Kafka's metrics that the group, transaction and share coordinators have in common. */
 import { INTERNAL_TOPICS } from '@kavka/broker'
 import type { CoordinatorName } from '@kavka/broker'
+import { SlidingMean } from '@kavka/kernel'
 import type { Clock, Metrics } from '@kavka/kernel'
 import type { PartitionState } from '@kavka/coordinator'
-import { RecentTimes } from './recent-times.ts'
 
 export interface CoordinatorMetricsSource {
   isLoaded(partition: number): boolean
@@ -11,6 +11,8 @@ export interface CoordinatorMetricsSource {
   readonly partitionCount?: (state: PartitionState) => number
 }
 
+/** The window of Kafka's `-rate`, `-avg` and `-max` metrics. */
+export const LAST_30_S = { windowsMax: 30, windowMs: 1_000 }
 const states: readonly PartitionState[] = ['loading', 'active', 'failed']
 
 export function registerCoordinatorMetrics(
@@ -35,16 +37,16 @@ export function loadTimeMeter(
   coordinator: CoordinatorName,
 ): (elapsedMs: number) => void {
   const prefix = `kafka_server_${coordinator}_coordinator_metrics`
-  const loads = new RecentTimes(clock)
+  const loads = new SlidingMean(LAST_30_S)
   metrics.gauge({
     name: `${prefix}_partition_load_time_max`,
     help: 'Maximum time to load a state partition in the last 30 s, in milliseconds.',
-    collect: () => [[loads.max]],
+    collect: () => [[loads.sum.max(clock.monotonicMs())]],
   })
   metrics.gauge({
     name: `${prefix}_partition_load_time_avg`,
     help: 'Average time to load a state partition in the last 30 s, in milliseconds.',
-    collect: () => [[loads.mean]],
+    collect: () => [[loads.value(clock.monotonicMs())]],
   })
-  return (elapsedMs) => loads.add(elapsedMs)
+  return (elapsedMs) => loads.record(elapsedMs, clock.monotonicMs())
 }

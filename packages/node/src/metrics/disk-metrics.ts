@@ -30,13 +30,14 @@ export function registerSpace(
   fs: Pick<FileSystem, 'space'>,
   directories: readonly string[],
 ): void {
-  const spaces = oncePerScrape(clock, () => directories.flatMap((path) => spaceOf(fs, path)))
+  const spaces = oncePerScrape(clock, () => directories.map((path) => ({ path, space: spaceOf(fs, path) })))
   const gauge = (name: 'total' | 'usable', help: string): void =>
     metrics.gauge({
       name: `kavka_log_directory_${name}_bytes`,
       help,
       labels: ['directory'],
-      collect: () => spaces().map((space) => [space[`${name}Bytes`], space.path]),
+      collect: () =>
+        spaces().flatMap(({ path, space }): GaugeSample[] => (space ? [[space[`${name}Bytes`], path]] : [])),
     })
   gauge('total', 'Size of the file system of a log directory.')
   gauge('usable', 'Usable space on the file system of a log directory.')
@@ -58,15 +59,12 @@ export function registerSyncTimes(
   logs.onSynced((elapsedMs) => times.observe(elapsedMs, clock.monotonicMs()))
 }
 
-/** Returns nothing if the directory has failed. */
-export function spaceOf(
-  fs: Pick<FileSystem, 'space'>,
-  path: string,
-): (ReturnType<FileSystem['space']> & { readonly path: string })[] {
+/** Returns null if the disk has failed, which no write may have detected yet. */
+export function spaceOf(fs: Pick<FileSystem, 'space'>, path: string): ReturnType<FileSystem['space']> | null {
   try {
-    return [{ ...fs.space(path), path }]
+    return fs.space(path)
   } catch {
-    return []
+    return null
   }
 }
 

@@ -7,6 +7,7 @@ import type { GroupMemoryUse, GroupStateName, GroupView } from '@kavka/coordinat
 import { offsetsBetween } from '@kavka/protocol'
 import type { PartitionEnd, PartitionEnds } from './end-offset-cache.ts'
 import type { OffsetSnapshot } from './offset-snapshot.ts'
+import { countOf } from './partition-metrics.ts'
 
 export interface GroupMetricsSource {
   /** The iteration must not pause. */
@@ -114,7 +115,7 @@ function registerGroupCounts(metrics: Metrics, source: GroupMetricsSource): void
     metrics.gauge({
       name: `${name}${suffix}`,
       help: `Groups in state ${state}.`,
-      collect: () => [[countOf(Iterator.from(source.groups()).filter((group) => group.state === state))]],
+      collect: () => [[countOf(source.groups(), (group) => group.state === state)]],
     })
   }
 }
@@ -131,49 +132,23 @@ function registerCountsByProtocol(metrics: Metrics, source: GroupMetricsSource):
         ['classic', 'consumer', 'share', 'streams'],
       ),
   })
-  metrics.gauge({
-    name: 'kafka_server_group_coordinator_metrics_consumer_group_count',
-    help: 'Groups of the consumer protocol coordinated by this broker, by state.',
-    labels: ['state'],
-    collect: () =>
-      counted(
-        Iterator.from(source.groups())
-          .filter(({ type }) => type === 'consumer')
-          .map(({ state }) => state.toLowerCase()),
-        consumerGroupStates,
-      ),
-  })
-  metrics.gauge({
-    name: 'kafka_server_group_coordinator_metrics_share_group_count',
-    help: 'Share groups coordinated by this broker, by state.',
-    labels: ['state'],
-    collect: () =>
-      counted(
-        Iterator.from(source.groups())
-          .filter(({ type }) => type === 'share')
-          .map(({ state }) => state.toLowerCase()),
-        ['empty', 'stable', 'dead'],
-      ),
-  })
-  metrics.gauge({
-    name: 'kafka_server_group_coordinator_metrics_streams_group_count',
-    help: 'Groups of the streams protocol coordinated by this broker, by state.',
-    labels: ['state'],
-    collect: () =>
-      counted(
-        Iterator.from(source.groups())
-          .filter(({ type }) => type === 'streams')
-          .map(({ state }) => (state === 'NotReady' ? 'not_ready' : state.toLowerCase())),
-        streamsGroupStates,
-      ),
-  })
-}
-
-const streamsGroupStates = ['empty', 'not_ready', 'assigning', 'reconciling', 'stable', 'dead']
-const consumerGroupStates = ['empty', 'assigning', 'reconciling', 'stable', 'dead']
-
-function countOf(groups: Iterable<GroupView>): number {
-  return Iterator.from(groups).reduce((count) => count + 1, 0)
+  const byState = (protocol: GroupView['type'], groups: string, states: readonly string[]): void =>
+    metrics.gauge({
+      name: `kafka_server_group_coordinator_metrics_${protocol}_group_count`,
+      help: `${groups} coordinated by this broker, by state.`,
+      labels: ['state'],
+      collect: () => {
+        const ofProtocol = Iterator.from(source.groups()).filter(({ type }) => type === protocol)
+        return counted(
+          ofProtocol.map(({ state }) => (state === 'NotReady' ? 'not_ready' : state.toLowerCase())),
+          states,
+        )
+      },
+    })
+  const assigning = ['assigning', 'reconciling', 'stable', 'dead']
+  byState('consumer', 'Groups of the consumer protocol', ['empty', ...assigning])
+  byState('share', 'Share groups', ['empty', 'stable', 'dead'])
+  byState('streams', 'Groups of the streams protocol', ['empty', 'not_ready', ...assigning])
 }
 
 function counted(names: Iterable<string>, known: readonly string[]): GaugeSample[] {

@@ -102,13 +102,13 @@ export function isLed({ role }: PartitionView): boolean {
   return role === 'leader'
 }
 
-function countOf(views: Iterable<PartitionView>, matches: (view: PartitionView) => boolean): number {
+export function countOf<View>(views: Iterable<View>, matches: (view: View) => boolean = () => true): number {
   let count = 0
   for (const view of views) if (matches(view)) count++
   return count
 }
 
-function* samplesOf(
+export function* samplesOf(
   views: Iterable<PartitionView>,
   matches: (view: PartitionView) => boolean,
   valueOf: (view: PartitionView) => number,

@@ -40,30 +40,27 @@ export function shareFetchMetrics(
     'Percentage of the requested partitions from which a share fetch acquired records.',
   )
   const series = new Map<SharePartitionKey, PartitionSeries>()
-  const seriesOf = (key: SharePartitionKey): PartitionSeries => {
-    const known = series.get(key)
-    if (known !== undefined) return known
+  const newSeries = (key: SharePartitionKey): PartitionSeries => {
     const labels = [
       key.groupId,
       image().topics.byId.get(key.topicId)?.name ?? key.topicId,
       String(key.partition),
     ] as const
-    const created = {
+    return {
       labels,
       lockTimeMs: lockTimes.child(...labels),
       lockRatio: lockRatios.child(...labels),
       batchRecords: batchRecords.child(...labels),
     }
-    series.set(key, created)
-    return created
   }
   return {
     lockReleased: (key, heldMs, heldPercent) => {
-      const { lockTimeMs, lockRatio } = seriesOf(key)
+      const { lockTimeMs, lockRatio } = series.getOrInsertComputed(key, newSeries)
       lockTimeMs.observe(heldMs, clock.monotonicMs())
       lockRatio.observe(heldPercent, clock.monotonicMs())
     },
-    acquired: (key, recordCount) => seriesOf(key).batchRecords.observe(recordCount, clock.monotonicMs()),
+    acquired: (key, recordCount) =>
+      series.getOrInsertComputed(key, newSeries).batchRecords.observe(recordCount, clock.monotonicMs()),
     served: (groupId, elapsedMs, servedPercent) => {
       acquireTimes.child(groupId).observe(elapsedMs, clock.monotonicMs())
       fetchRatios.child(groupId).observe(servedPercent, clock.monotonicMs())

@@ -6,7 +6,7 @@ import type { GaugeSample, Metrics } from '@kavka/kernel'
 import type { MetadataImage } from '@kavka/controller'
 import type { NodeId } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
-import { isLed } from './partition-metrics.ts'
+import { isLed, samplesOf } from './partition-metrics.ts'
 
 export interface TopicPartitionMetricsSource {
   /** This node's replicas. Empty without the broker role. */
@@ -42,11 +42,7 @@ function registerLogs(metrics: Metrics, source: TopicPartitionMetricsSource): vo
       help,
       labels: LABELS,
       isPerPartition: true,
-      collect: function* (): Iterable<GaugeSample> {
-        for (const view of source.partitions()) {
-          if (isLed(view)) yield [valueOf(view), view.topicPartition.topic, String(view.topicPartition.partition)]
-        }
-      },
+      collect: () => samplesOf(source.partitions(), isLed, valueOf),
     })
   }
   gauge(

@@ -3,7 +3,7 @@ import type { Clock, Metrics } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
 import type { AnswerListener, Transaction } from '@kavka/coordinator'
-import { isLed } from './partition-metrics.ts'
+import { countOf, isLed } from './partition-metrics.ts'
 
 /** As in Kafka, a transaction counts as late once it has exceeded the maximum transaction timeout by this much. */
 const MARKERS_MS = 5 * 60_000
@@ -95,10 +95,7 @@ function producerCount(partitions: Iterable<PartitionView>): number {
 
 function lateCount(source: TransactionMetricsSource, nowMs: number): number {
   const oldestMs = nowMs - source.timeoutMsMax - MARKERS_MS
-  let count = 0
-  for (const view of source.partitions())
-    if (isLed(view) && (view.log.quietestTransactionMs ?? Infinity) < oldestMs) count++
-  return count
+  return countOf(source.partitions(), (view) => isLed(view) && (view.log.quietestTransactionMs ?? Infinity) < oldestMs)
 }
 
 function longestOpenMs(transactions: Iterable<Transaction>, nowMs: number): number {

@@ -11,31 +11,26 @@ export interface LoginModule {
   readonly options: ReadonlyMap<string, string>
 }
 
-type Token =
-  | { readonly kind: 'word' | 'quoted'; readonly text: string }
-  | { readonly kind: 'mark'; readonly text: string }
-
-const FLAGS = new Set(['required', 'requisite', 'sufficient', 'optional'])
-const WHITESPACE_OR_COMMENT = /(?:\s|\/\/[^\n]*|\/\*[\s\S]*?\*\/)*/y
-
-interface Syntax {
-  readonly marks: string
-  readonly word: RegExp
+interface Token {
+  readonly kind: 'word' | 'quoted' | 'mark'
+  readonly text: string
 }
 
-const SETTING_SYNTAX: Syntax = { marks: '=;', word: /[^\s"'=;]+/y }
-const FILE_SYNTAX: Syntax = { marks: '=;{}', word: /[^\s"'=;{}]+/y }
+const FLAGS = new Set(['required', 'requisite', 'sufficient', 'optional'])
+
+const SETTING_TOKEN = tokenPattern('=;')
+const FILE_TOKEN = tokenPattern('=;{}')
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b: '\b', f: '\f' }
 
 /** Parses one or more login modules. */
 export function parseLoginModules(text: string): Result<readonly LoginModule[], string> {
-  const tokens = tokensOf(text, SETTING_SYNTAX)
+  const tokens = tokensOf(text, SETTING_TOKEN)
   return tokens.ok ? modulesOf(tokens.value) : tokens
 }
 
 /** Parses a JAAS file, `SECTION { MODULE …; };`, into the login modules of each section. */
 export function parseJaasFile(text: string): Result<ReadonlyMap<string, readonly LoginModule[]>, string> {
-  const tokens = tokensOf(text, FILE_SYNTAX)
+  const tokens = tokensOf(text, FILE_TOKEN)
   if (!tokens.ok) return tokens
   const sections = new Map<string, readonly LoginModule[]>()
   for (let rest = tokens.value; rest.length > 0;) {
@@ -78,13 +73,7 @@ function moduleOf([name, flag, ...rest]: readonly Token[]): Result<LoginModule, 
   const options = new Map<string, string>()
   for (let at = 0; at < rest.length; at += 3) {
     const [key, equals, value] = rest.slice(at, at + 3)
-    if (
-      key?.kind !== 'word' ||
-      equals?.text !== '=' ||
-      equals.kind !== 'mark' ||
-      value === undefined ||
-      value.kind === 'mark'
-    ) {
+    if (key?.kind !== 'word' || !isMark(equals, '=') || value === undefined || value.kind === 'mark') {
       return failure(`option ${options.size + 1} of ${shown} must look like name="value"`)
     }
     options.set(key.text, value.text)
@@ -92,53 +81,33 @@ function moduleOf([name, flag, ...rest]: readonly Token[]): Result<LoginModule, 
   return success({ name: name.text, options })
 }
 
-function tokensOf(text: string, syntax: Syntax): Result<readonly Token[], string> {
+/** Matches whitespace, a comment, a token, or a quotation mark that is not closed. */
+function tokenPattern(marks: string): RegExp {
+  const blank = String.raw`\s+|//[^\n]*|/\*.*?\*/`
+  const quoted = String.raw`"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'`
+  return new RegExp(
+    String.raw`${blank}|(?<mark>[${marks}])|(?<quoted>${quoted})|(?<word>[^\s"'${marks}]+)|(?<open>.)`,
+    'gs',
+  )
+}
+
+function tokensOf(text: string, pattern: RegExp): Result<readonly Token[], string> {
   const tokens: Token[] = []
-  let at = skipBlanks(text, 0)
-  while (at < text.length) {
-    const character = text[at]!
-    if (syntax.marks.includes(character)) {
-      tokens.push({ kind: 'mark', text: character })
-      at++
-    } else if (character === '"' || character === "'") {
-      const quoted = quotedAt(text, at)
-      if (quoted === null) return failure('a quotation mark is not closed')
-      tokens.push({ kind: 'quoted', text: quoted.text })
-      at = quoted.end
-    } else {
-      syntax.word.lastIndex = at
-      const [word] = syntax.word.exec(text)!
-      tokens.push({ kind: 'word', text: word })
-      at += word.length
-    }
-    at = skipBlanks(text, at)
+  for (const { groups } of text.matchAll(pattern)) {
+    const { mark, quoted, word, open } = groups!
+    if (open !== undefined) return failure('a quotation mark is not closed')
+    if (mark !== undefined) tokens.push({ kind: 'mark', text: mark })
+    if (quoted !== undefined) tokens.push({ kind: 'quoted', text: unescaped(quoted.slice(1, -1)) })
+    if (word !== undefined) tokens.push({ kind: 'word', text: word })
   }
   return success(tokens)
 }
 
-function skipBlanks(text: string, at: number): number {
-  WHITESPACE_OR_COMMENT.lastIndex = at
-  return at + WHITESPACE_OR_COMMENT.exec(text)![0].length
-}
-
 /** Handles escapes as Java does, including octal. An unknown escape yields the character itself. */
-function quotedAt(text: string, start: number): { readonly text: string; readonly end: number } | null {
-  const quote = text[start]
-  let content = ''
-  for (let at = start + 1; at < text.length; at++) {
-    const character = text[at]!
-    if (character === quote) return { text: content, end: at + 1 }
-    if (character !== '\\') {
-      content += character
-      continue
-    }
-    const octal = /^[0-3]?[0-7]{1,2}/.exec(text.slice(at + 1, at + 4))?.[0]
-    const next = text[at + 1]
-    if (next === undefined) return null
-    content += octal === undefined ? (ESCAPES[next] ?? next) : String.fromCharCode(Number.parseInt(octal, 8))
-    at += octal?.length ?? 1
-  }
-  return null
+function unescaped(text: string): string {
+  return text.replaceAll(/\\(?:([0-3]?[0-7]{1,2})|(.))/gs, (_, octal: string | undefined, other: string) =>
+    octal === undefined ? (ESCAPES[other] ?? other) : String.fromCharCode(Number.parseInt(octal, 8)),
+  )
 }
 
 /** The inverse of `parseLoginModules` for one module. */

@@ -45,7 +45,7 @@ export function unfenceBroker(context: DecisionContext, broker: BrokerRegistrati
 
 /** Handles an unclean shutdown (KIP-966): the broker's previous process may have lost acknowledged records. */
 export function excludeAfterUncleanStop(context: DecisionContext, brokerId: NodeId): MetadataRecord[] {
-  const trusted = filtered(partitionsOn(context.image, brokerId), ({ registration }) => {
+  const trusted = partitionsOn(context.image, brokerId).filter(({ registration }) => {
     return registration.isr.includes(brokerId) || registration.elr.includes(brokerId)
   })
   return changesForBroker(context, trusted, { brokerId, transition: 'stopped-uncleanly' })
@@ -56,7 +56,7 @@ export function excludeAfterUncleanStop(context: DecisionContext, brokerId: Node
  * ELR status, because a disk that comes back still has its data.
  */
 export function loseDirectory(context: DecisionContext, broker: BrokerRegistration, directory: Uuid): MetadataRecord[] {
-  const inSync = filtered(partitionsOn(context.image, broker.id), ({ registration }) => {
+  const inSync = partitionsOn(context.image, broker.id).filter(({ registration }) => {
     return registration.isr.includes(broker.id) && directoryOf(registration, broker.id) === directory
   })
   return changesForBroker(context, inSync, { brokerId: broker.id, transition: 'leaves' })
@@ -68,18 +68,14 @@ function leavePartitions(
   transition: 'shuts-down' | 'leaves' | 'times-out' = 'leaves',
   changesMax = Infinity,
 ): MetadataRecord[] {
-  const inSync = filtered(partitionsOn(context.image, broker.id), ({ registration }) =>
+  const inSync = partitionsOn(context.image, broker.id).filter(({ registration }) =>
     registration.isr.includes(broker.id),
   )
   return changesForBroker(context, inSync, { brokerId: broker.id, transition }, changesMax)
 }
 
 function leaderlessPartitionsOn({ image }: DecisionContext, broker: BrokerRegistration): Iterable<LocatedPartition> {
-  return filtered(partitionsIn(image, image.index.leaderless), ({ registration }) =>
+  return partitionsIn(image, image.index.leaderless).filter(({ registration }) =>
     registration.replicas.includes(broker.id),
   )
-}
-
-function* filtered<T>(items: Iterable<T>, keep: (item: T) => boolean): Generator<T> {
-  for (const item of items) if (keep(item)) yield item
 }

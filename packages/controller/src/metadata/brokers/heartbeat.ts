@@ -132,10 +132,9 @@ function recordsFor(
   switch (next) {
     case 'active':
       return broker.fenced ? unfenceBroker(context, broker) : []
-    case 'fenced':
-      return broker.fenced ? [] : fenceBroker(context, broker)
     case 'controlled-shutdown':
       return continueControlledShutdown(context, broker)
+    case 'fenced':
     case 'may-stop':
       return broker.fenced ? [] : fenceBroker(context, broker)
   }

@@ -133,14 +133,9 @@ function isOfAnotherHost(
 }
 
 function sameAddresses(one: readonly Endpoint[], other: readonly Endpoint[]): boolean {
-  return (
-    one.length === other.length &&
-    one.every(({ listener, host, port }) => {
-      return other.some(
-        (endpoint) => endpoint.listener === listener && endpoint.host === host && endpoint.port === port,
-      )
-    })
-  )
+  const keysOf = (endpoints: readonly Endpoint[]) =>
+    new Set(endpoints.map(({ listener, host, port }) => `${listener} ${host} ${port}`))
+  return keysOf(one).symmetricDifference(keysOf(other)).size === 0
 }
 
 function endPreviousIncarnation(

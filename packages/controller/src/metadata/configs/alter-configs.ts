@@ -22,7 +22,7 @@ import {
 } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import type { ApiError, Decision, DecisionContext, Overrides, PartOutcome } from '../decision.ts'
-import { apiError, checkRules, decidedInParts, repeatedAmong, withoutRecords } from '../decision.ts'
+import { apiError, checkRules, decidedInParts, failedPart, repeatedAmong } from '../decision.ts'
 import type { MetadataImage } from '../image.ts'
 import { resourceKey } from '../image.ts'
 import { elrEnabled } from '../partitions/partition-changes.ts'
@@ -52,37 +52,27 @@ export function decideAlterConfigs(
   context: DecisionContext,
   request: AlterConfigsRequest,
 ): Decision<Encodable<AlterConfigsResponse>> {
-  const altered = request.resources.map(
-    ({ configs }) =>
-      () =>
-        replaced(configs),
-  )
-  const decision = decideResources(context, request.resources, altered)
-  return request.validateOnly ? withoutRecords(decision) : decision
+  return decideResources(context, request, ({ configs }) => replaced(configs))
 }
 
 export function decideIncrementalAlterConfigs(
   context: DecisionContext,
   request: IncrementalAlterConfigsRequest,
 ): Decision<Encodable<IncrementalAlterConfigsResponse>> {
-  const altered = request.resources.map(({ configs }) => (resource: Resource, before: Overrides) => {
-    return stepped(resource, before, configs)
-  })
-  const decision = decideResources(context, request.resources, altered)
-  return request.validateOnly ? withoutRecords(decision) : decision
+  return decideResources(context, request, ({ configs }, resource, before) => stepped(resource, before, configs))
 }
 
-function decideResources(
+function decideResources<Wire extends WireResource>(
   context: DecisionContext,
-  resources: readonly WireResource[],
-  altered: readonly ((resource: Resource, before: Overrides) => AlteredOverrides)[],
+  { resources, validateOnly }: { readonly resources: readonly Wire[]; readonly validateOnly: boolean },
+  alter: (wire: Wire, resource: Resource, before: Overrides) => AlteredOverrides,
 ): Decision<Encodable<AlterConfigsResponse>> {
   const keys = resources.map(({ resourceType, resourceName }) => `${resourceType}:${resourceName}`)
   const repeated = repeatedAmong(keys)
   const outcomes = resources.map((wire, i): PartOutcome => {
     if (repeated.has(keys[i]!))
-      return failed(apiError(ErrorCode.INVALID_REQUEST, 'Each resource must appear at most once.'))
-    return alterResource(context, wire, altered[i]!)
+      return failedPart(apiError(ErrorCode.INVALID_REQUEST, 'Each resource must appear at most once.'))
+    return alterResource(context, wire, (resource, before) => alter(wire, resource, before))
   })
   const records = outcomes.flatMap((outcome) => outcome.records) as ConfigRecord[]
   const responses = resources.map(({ resourceType, resourceName }, i) => ({
@@ -94,7 +84,7 @@ function decideResources(
   const elrChanges = elrAfterMinIsrChange(context, records)
   const ofFeatures = context.rules.flatMap((rule) => rule.recordsBeforeConfigs?.(context, records) ?? [])
   const changes = records.map(currentForm)
-  return decidedInParts([...elrChanges, ...ofFeatures, ...changes], { responses })
+  return decidedInParts(validateOnly ? [] : [...elrChanges, ...ofFeatures, ...changes], { responses })
 }
 
 function alterResource(
@@ -103,7 +93,7 @@ function alterResource(
   alter: (resource: Resource, before: Overrides) => AlteredOverrides,
 ): PartOutcome {
   const resource = resourceOf(context, wire)
-  if (!resource.ok) return failed(resource.error)
+  if (!resource.ok) return failedPart(resource.error)
   const stored =
     context.image.configs.get(resourceKey(resource.value.type, resource.value.name)) ?? new Map<string, string>()
   // Replacing all settings leaves the reserved schema IDs alone.
@@ -111,9 +101,9 @@ function alterResource(
     wire.resourceName === '' && wire.configs.some(({ name }) => name === RESERVATION_SETTING.name)
   const before = namesReservation ? withReservationSetting(context.image, stored) : stored
   const after = alter(resource.value, before)
-  if (!after.ok) return failed(after.error)
+  if (!after.ok) return failedPart(after.error)
   const error = checkOverrides(context, resource.value, before, after.value)
-  if (error !== null) return failed(error)
+  if (error !== null) return failedPart(error)
   const isOfCluster = resource.value.type === ConfigResourceType.BROKER && resource.value.name === ''
   const namesMinIsr = isOfCluster && wire.configs.some(({ name }) => name === MIN_INSYNC_REPLICAS)
   const isOfGroup = resource.value.type === ConfigResourceType.GROUP
@@ -292,8 +282,4 @@ function differences(
   return [...names]
     .filter((name) => before.get(name) !== after.get(name))
     .map((name) => ({ kind: 'config', resourceType, resourceName, name, value: after.get(name) ?? null }))
-}
-
-function failed(error: ApiError): PartOutcome {
-  return { records: [], error }
 }

@@ -1,5 +1,12 @@
 /** Validates the dynamic configs of each resource type against the kernel's declarations. */
-import { brokerConfigKeys, rowsOf, topicConfigKey, validateGroupConfig, validateTopicConfig } from '@kavka/kernel'
+import {
+  brokerConfigKeys,
+  commaList,
+  rowsOf,
+  topicConfigKey,
+  validateGroupConfig,
+  validateTopicConfig,
+} from '@kavka/kernel'
 import type { AnyConfigKey, GroupConfigDefaults } from '@kavka/kernel'
 import { ConfigResourceType } from '@kavka/protocol'
 
@@ -10,28 +17,18 @@ const clientMetricsLists: ReadonlySet<string> = new Set(['metrics', 'match'])
 
 /** APPEND and SUBTRACT apply only to list configs. */
 export function isListConfig(type: ConfigResourceType, name: string): boolean {
-  switch (type) {
-    case ConfigResourceType.TOPIC:
-      return topicConfigKey(name)?.type === 'LIST'
-    case ConfigResourceType.BROKER:
-      return brokerRows.get(name)?.type === 'LIST'
-    case ConfigResourceType.CLIENT_METRICS:
-      return clientMetricsLists.has(name)
-    case ConfigResourceType.GROUP:
-    case ConfigResourceType.BROKER_LOGGER:
-      return false
-  }
+  return type === ConfigResourceType.CLIENT_METRICS ? clientMetricsLists.has(name) : rowOf(type, name)?.type === 'LIST'
 }
 
 /** The default value that APPEND and SUBTRACT start from when there is no override. */
 export function defaultListText(type: ConfigResourceType, name: string): string {
-  const row =
-    type === ConfigResourceType.TOPIC
-      ? topicConfigKey(name)
-      : type === ConfigResourceType.BROKER
-        ? brokerRows.get(name)
-        : null
-  return row?.default === undefined || row === null || row === undefined ? '' : (row.format(row.default) ?? '')
+  const row = rowOf(type, name)
+  return row?.default === undefined ? '' : (row.format(row.default) ?? '')
+}
+
+function rowOf(type: ConfigResourceType, name: string): AnyConfigKey | null {
+  if (type === ConfigResourceType.TOPIC) return topicConfigKey(name)
+  return type === ConfigResourceType.BROKER ? (brokerRows.get(name) ?? null) : null
 }
 
 /** The maximum length of a protocol string. DescribeConfigs could not return a longer value. */
@@ -114,10 +111,7 @@ const matchKeys: ReadonlySet<string> = new Set([
 ])
 
 function problemOfMatch(value: string): string | null {
-  for (const pattern of value
-    .split(',')
-    .map((part) => part.trim())
-    .filter((part) => part !== '')) {
+  for (const pattern of commaList(value)) {
     const separator = pattern.indexOf('=')
     const key = pattern.slice(0, separator).trim()
     if (separator < 0 || !matchKeys.has(key)) return `Illegal client matching pattern: ${pattern}`

@@ -3,15 +3,9 @@
  * cluster.
  */
 import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
-import type {
-  AlterConfigsRequest,
-  AlterConfigsResponse,
-  Encodable,
-  IncrementalAlterConfigsRequest,
-  IncrementalAlterConfigsResponse,
-} from '@kavka/protocol'
+import type { AlterConfigsResponse, Encodable } from '@kavka/protocol'
 import { admitted, sorted } from '../access/api-access.ts'
-import type { ApiAccess } from '../access/api-access.ts'
+import type { Admission } from '../access/api-access.ts'
 import type { Permissions } from '../access/permissions.ts'
 import { CLUSTER_RESOURCE } from '../acls/operations.ts'
 import type { AclResource } from '../acls/operations.ts'
@@ -25,21 +19,12 @@ interface WireResource {
   readonly resourceName: string
 }
 
-export const alterConfigsAccess: ApiAccess<AlterConfigsRequest, Encodable<AlterConfigsResponse>> = (
-  request,
-  permissions,
-  image,
-) => {
-  const { allowed, refused } = sorted(request.resources, refusals(request.resources, permissions, image))
-  return admitted({ ...request, resources: allowed }, ({ responses = [], ...response }) => {
-    return { ...response, responses: inRequestOrder(request.resources, [...responses, ...refused]) }
-  })
-}
-
-export const incrementalAlterConfigsAccess: ApiAccess<
-  IncrementalAlterConfigsRequest,
-  Encodable<IncrementalAlterConfigsResponse>
-> = (request, permissions, image) => {
+/** For both AlterConfigs and IncrementalAlterConfigs. */
+export function alterConfigsAccess<Request extends { readonly resources: readonly ChangedResource[] }>(
+  request: Request,
+  permissions: Permissions,
+  image: MetadataImage,
+): Admission<Request, Encodable<AlterConfigsResponse>> {
   const { allowed, refused } = sorted(request.resources, refusals(request.resources, permissions, image))
   return admitted({ ...request, resources: allowed }, ({ responses = [], ...response }) => {
     return { ...response, responses: inRequestOrder(request.resources, [...responses, ...refused]) }

@@ -15,7 +15,7 @@ import type {
   NodeId,
 } from '@kavka/protocol'
 import type { ApiError, Decision, DecisionContext, PartOutcome } from '../decision.ts'
-import { apiError, decidedInParts } from '../decision.ts'
+import { apiError, decidedInParts, failedPart } from '../decision.ts'
 import { directoriesFor } from '../directories.ts'
 import type { PartitionRegistration } from '../image.ts'
 import type { LocatedPartition } from '../partition-index.ts'
@@ -53,11 +53,13 @@ export function decideAlterReassignments(
 
   function alterOne(name: string, wanted: Wanted): PartOutcome {
     const topic = context.image.topics.byName.get(name)
-    if (topic === undefined) return failed(unknown(`Unable to find a topic named ${name}.`))
+    if (topic === undefined) return failedPart(unknown(`Unable to find a topic named ${name}.`))
     const registration = topic.partitions[wanted.partitionIndex]
-    if (registration === undefined) return failed(unknown(`Unable to find partition ${name}:${wanted.partitionIndex}.`))
+    if (registration === undefined)
+      return failedPart(unknown(`Unable to find partition ${name}:${wanted.partitionIndex}.`))
     const key = `${topic.id}:${registration.partition}`
-    if (altered.has(key)) return failed(apiError(ErrorCode.INVALID_REQUEST, 'The partition is in the request twice.'))
+    if (altered.has(key))
+      return failedPart(apiError(ErrorCode.INVALID_REQUEST, 'The partition is in the request twice.'))
     altered.add(key)
     const { replicas } = wanted
     const outcome = reassign(context, { topic, registration }, replicas, allowReplicationFactorChange ? 'any' : 'kept')
@@ -84,13 +86,13 @@ export function reassign(
     replicas === null
       ? cancellationOf(registration)
       : assignmentOf(context, registration, replicas as readonly NodeId[], replicationFactor)
-  if (!assignment.ok) return failed(assignment.error)
+  if (!assignment.ok) return failedPart(assignment.error)
   const holders = holdersOf(registration)
   const losesAll = holders.length > 0 && !holders.some((id) => assignment.value.replicas.includes(id))
   if (losesAll && !allowsUncleanElection(context.image, context.settings, topic.name)) {
     const where = `${topic.name}:${registration.partition}`
     const message = `Unable to revert partition assignment for ${where} because it would require an unclean leader election.`
-    return failed(apiError(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message))
+    return failedPart(apiError(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message))
   }
   const target = losesAll ? assignment.value : withFilledReplicas(assignment.value, registration)
   const record = decidePartition({
@@ -154,8 +156,4 @@ function originalReplicas({ replicas, addingReplicas }: PartitionRegistration): 
 
 function unknown(message: string): ApiError {
   return apiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message)
-}
-
-function failed(error: ApiError): PartOutcome {
-  return { records: [], error }
 }

@@ -6,8 +6,8 @@
 import { ErrorCode } from '@kavka/protocol'
 import type { ElectLeadersRequest, ElectLeadersResponse, Encodable } from '@kavka/protocol'
 import { describeHold } from '../reachability.ts'
-import type { ApiError, Decision, DecisionContext, PartOutcome } from '../decision.ts'
-import { apiError, decided, decidedInParts } from '../decision.ts'
+import type { Decision, DecisionContext, PartOutcome } from '../decision.ts'
+import { apiError, decided, decidedInParts, failedPart } from '../decision.ts'
 import type { MetadataImage, PartitionRegistration } from '../image.ts'
 import type { LocatedPartition } from '../partition-index.ts'
 import { partitionsIn } from '../partition-index.ts'
@@ -75,7 +75,7 @@ function electNamed(
       const registration = topic?.partitions[partition]
       const outcome =
         registration === undefined
-          ? failed(
+          ? failedPart(
               apiError(
                 ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
                 topic === undefined ? `No such topic as ${name}` : `No such partition as ${name}-${partition}`,
@@ -89,13 +89,15 @@ function electNamed(
 
 function electPreferred(context: DecisionContext, located: LocatedPartition): PartOutcome {
   const { leader, replicas, isr } = located.registration
-  if (leader === replicas[0]) return failed(NOT_NEEDED)
+  if (leader === replicas[0]) return failedPart(NOT_NEEDED)
   const record = decidePartition({ ...partitionDecision(context, located), election: 'preferred' })
   const after = record === null ? located.registration : changedPartition(located.registration, record)
   if (movesToPreferred(after)) return { records: record === null ? [] : [record], error: apiError(ErrorCode.NONE) }
   const hold = isr.includes(replicas[0]!) ? context.reachability?.holdOn(context.image, replicas[0]!, isr) : null
   const reason = hold && hold.kind !== 'unprobed' ? `: ${describeHold(hold, replicas[0]!)}` : ''
-  return failed(apiError(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, `The preferred leader was not available${reason}.`))
+  return failedPart(
+    apiError(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, `The preferred leader was not available${reason}.`),
+  )
 }
 
 function movesToPreferred({ leader, replicas, handover }: PartitionRegistration): boolean {
@@ -122,11 +124,11 @@ export function afterHandovers(image: MetadataImage, response: Response): Respon
 }
 
 function electUncleanly(context: DecisionContext, located: LocatedPartition, recovery: UncleanRecovery): PartOutcome {
-  if (located.registration.leader !== null) return failed(NOT_NEEDED)
+  if (located.registration.leader !== null) return failedPart(NOT_NEEDED)
   const clean = decidePartition(partitionDecision(context, located))
   const records = typeof clean?.leader === 'number' ? [clean] : recovery.electOnRequest(context, located)
   if (records.length > 0) return { records, error: apiError(ErrorCode.NONE) }
-  return failed(
+  return failedPart(
     apiError(
       ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE,
       'No replica is online, or an online replica has not reported its log yet. Start a broker that has a replica, and retry.',
@@ -141,8 +143,4 @@ function responseOf(outcomes: readonly Outcome[]): Response {
     partitionResult: results.map(({ partition: partitionId, error }) => ({ partitionId, ...error })),
   }))
   return { errorCode: ErrorCode.NONE, replicaElectionResults }
-}
-
-function failed(error: ApiError): PartOutcome {
-  return { records: [], error }
 }

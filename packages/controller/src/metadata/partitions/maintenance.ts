@@ -3,7 +3,7 @@ import type { NodeId } from '@kavka/protocol'
 import type { DecisionContext } from '../decision.ts'
 import { directoryOf } from '../directories.ts'
 import type { MetadataImage, PartitionRegistration } from '../image.ts'
-import type { IndexedImage, LocatedPartition } from '../partition-index.ts'
+import type { IndexedImage } from '../partition-index.ts'
 import { partitionsIn, partitionsOn } from '../partition-index.ts'
 import { isAvoided } from '../degradation-part.ts'
 import type { PartitionChangeRecord } from '../records.ts'
@@ -18,14 +18,14 @@ export function preferredElections(
   mayHave: (brokerId: NodeId) => boolean,
 ): PartitionChangeRecord[] {
   const { image, reachability } = context
-  const ready = taken(partitionsIn(image, image.index.imbalanced), ({ registration }) => {
+  const ready = partitionsIn(image, image.index.imbalanced).filter(({ registration }) => {
     const preferred = registration.replicas[0]!
     if (!awaitsPreferred(image, registration) || !mayHave(preferred)) return false
     if (registration.handover?.successor === preferred) return false
     if (isOnFullDisk(context, preferred, directoryOf(registration, preferred))) return false
     return (reachability?.holdOn(image, preferred, registration.isr) ?? null) === null
   })
-  return electionRecords(context, ready, 'preferred')
+  return electionRecords(context, ready.take(ELECTIONS_PER_PASS_MAX), 'preferred')
 }
 
 /** Moves the leaderships that avoided brokers have kept while no successor was reachable. */
@@ -73,22 +73,9 @@ export function awaitingLeadership(image: IndexedImage): ReadonlySet<NodeId> {
  */
 export function overdueElections(context: DecisionContext): PartitionChangeRecord[] {
   const { image } = context
-  const electable = taken(partitionsIn(image, image.index.leaderless), ({ registration }) => {
+  const electable = partitionsIn(image, image.index.leaderless).filter(({ registration }) => {
     const { isr, elr } = registration
     return [...isr, ...elr].some((id) => canServe(image, registration, id) && context.isUnconfirmed?.(id) !== true)
   })
-  return electionRecords(context, electable, 'online')
-}
-
-/** Yields at most `ELECTIONS_PER_PASS_MAX` matching partitions. */
-function* taken(
-  partitions: Iterable<LocatedPartition>,
-  wanted: (one: LocatedPartition) => boolean,
-): Generator<LocatedPartition> {
-  let count = 0
-  for (const one of partitions) {
-    if (!wanted(one)) continue
-    yield one
-    if (++count === ELECTIONS_PER_PASS_MAX) return
-  }
+  return electionRecords(context, electable.take(ELECTIONS_PER_PASS_MAX), 'online')
 }

@@ -133,13 +133,8 @@ export function electionRecords(
   partitions: Iterable<LocatedPartition>,
   election: ElectionKind,
 ): PartitionChangeRecord[] {
-  const records: PartitionChangeRecord[] = []
   const decisions = new PartitionDecisions(context)
-  for (const located of partitions) {
-    const change = decidePartition({ ...decisions.of(located), election })
-    if (change !== null) records.push(change)
-  }
-  return records
+  return [...partitions].flatMap((located) => decidePartition({ ...decisions.of(located), election }) ?? [])
 }
 
 export function afterTransition(

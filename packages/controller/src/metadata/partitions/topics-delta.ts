@@ -6,16 +6,15 @@ import { PartitionIndexDelta } from '../partition-index.ts'
 import type { PersistentMap } from '../persistent-map.ts'
 import type { PartitionChangeRecord, PartitionRecord, RemoveTopicRecord, TopicRecord } from '../records.ts'
 
+type OpenTopic = Omit<TopicImage, 'partitions'> & { readonly partitions: PartitionRegistration[] }
+
 /** Replays topic and partition records. Each modified topic is copied only once. */
 export class TopicsDelta {
   readonly #base: TopicsImage
   readonly #index: PartitionIndexDelta
   #byId: PersistentMap<Uuid, TopicImage>
   #byName: PersistentMap<string, TopicImage>
-  readonly #open = new Map<
-    Uuid,
-    { readonly id: Uuid; readonly name: string; readonly partitions: PartitionRegistration[] }
-  >()
+  readonly #open = new Map<Uuid, OpenTopic>()
   readonly #deleted = new Map<Uuid, TopicImage>()
 
   constructor(base: TopicsImage, index: PartitionIndex) {
@@ -89,11 +88,7 @@ export class TopicsDelta {
     }
   }
 
-  #openTopic(topicId: Uuid): {
-    readonly id: Uuid
-    readonly name: string
-    readonly partitions: PartitionRegistration[]
-  } {
+  #openTopic(topicId: Uuid): OpenTopic {
     const open = this.#open.get(topicId)
     if (open !== undefined) return open
     const topic = assertPresent(this.#byId.get(topicId), `a record for an unknown topic: ${topicId}`)

@@ -4,8 +4,8 @@
  */
 import { ErrorCode } from '@kavka/protocol'
 import type { AlterClientQuotasRequest, AlterClientQuotasResponse, Encodable } from '@kavka/protocol'
-import type { ApiError, Decision, DecisionContext, PartOutcome } from '../decision.ts'
-import { apiError, decided, repeatedAmong, withoutRecords } from '../decision.ts'
+import type { Decision, DecisionContext, PartOutcome } from '../decision.ts'
+import { apiError, decided, failedPart, repeatedAmong, withoutRecords } from '../decision.ts'
 import type { MetadataRecord } from '../records.ts'
 import { readQuotaEntity } from './quota-entity.ts'
 import { checkLimit } from './quota-keys.ts'
@@ -20,14 +20,15 @@ export function decideAlterClientQuotas(
   const read = entries.map((entry) => ({ entry, ...readQuotaEntity(entry.entity) }))
   const repeated = repeatedAmong(read.flatMap(({ entity }) => (entity === null ? [] : [quotaEntityKey(entity)])))
   const outcomes = read.map(({ entry, entity, error }): PartOutcome => {
-    if (error !== null) return refused(error)
+    if (error !== null) return failedPart(error)
     const key = quotaEntityKey(entity)
     const isRepeated = repeated.has(key) || repeatedAmong(entry.ops.map((op) => op.key)).size > 0
-    if (isRepeated) return refused(apiError(ErrorCode.INVALID_REQUEST, `Ignoring duplicate entity ${describe(entry)}`))
+    if (isRepeated)
+      return failedPart(apiError(ErrorCode.INVALID_REQUEST, `Ignoring duplicate entity ${describe(entry)}`))
     const wrong = entry.ops
       .map((op) => (op.remove ? null : checkLimit(entity, op.key, op.value)))
       .find((one) => one !== null)
-    return wrong ? refused(wrong) : { records: changes(context, entry, key), error: apiError(ErrorCode.NONE) }
+    return wrong ? failedPart(wrong) : { records: changes(context, entry, key), error: apiError(ErrorCode.NONE) }
   })
   const results = outcomes.map(({ error }, i) => ({ ...error, entity: entries[i]!.entity }))
   const decision = decided(
@@ -43,10 +44,6 @@ function changes({ image }: DecisionContext, { entity, ops }: Entry, entityKey: 
   return ops
     .filter(({ key, value, remove }) => (remove ? limits?.has(key) === true : limits?.get(key) !== value))
     .map(({ key, value, remove }) => ({ kind: 'client-quota', entity, key, value: remove ? 0 : value, remove }))
-}
-
-function refused(error: ApiError): PartOutcome {
-  return { records: [], error }
 }
 
 function describe({ entity }: Entry): string {

@@ -6,7 +6,7 @@
 import { ErrorCode } from '@kavka/protocol'
 import type { AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse, Encodable } from '@kavka/protocol'
 import type { ApiError, Decision, DecisionContext, PartOutcome } from '../decision.ts'
-import { apiError, decided, distinct, repeatedAmong } from '../decision.ts'
+import { apiError, decided, distinct, failedPart, repeatedAmong } from '../decision.ts'
 import type { DelegationTokens } from '../delegation-tokens/delegation-tokens-part.ts'
 import { SCRAM_SHA_256, SCRAM_SHA_512 } from './scram-part.ts'
 
@@ -44,12 +44,12 @@ export function decideAlterScramCredentials(
 
   function altered(alteration: Deletion | Upsertion): PartOutcome {
     if (repeated.has(alteration.name)) {
-      return refused(
+      return failedPart(
         apiError(ErrorCode.DUPLICATE_RESOURCE, 'A user credential cannot be altered twice in the same request'),
       )
     }
     const error = checkName(alteration)
-    if (error !== null) return refused(error)
+    if (error !== null) return failedPart(error)
     return 'saltedPassword' in alteration ? upserted(alteration, keysOf) : deleted(context, alteration)
   }
 }
@@ -71,7 +71,7 @@ function checkName({ name, mechanism }: Deletion): ApiError | null {
 function deleted({ image }: DecisionContext, { name, mechanism }: Deletion): PartOutcome {
   const credentials = image.scram.get(name)
   if (credentials?.has(mechanism) !== true) {
-    return refused(apiError(ErrorCode.RESOURCE_NOT_FOUND, 'Attempt to delete a user credential that does not exist'))
+    return failedPart(apiError(ErrorCode.RESOURCE_NOT_FOUND, 'Attempt to delete a user credential that does not exist'))
   }
   const revocations = credentials.size === 1 ? tokenRevocations(image.delegationTokens, `User:${name}`) : []
   return {
@@ -88,7 +88,8 @@ export function tokenRevocations(tokens: DelegationTokens, principal: string): P
 }
 
 function upserted({ name, mechanism, iterations, salt, saltedPassword }: Upsertion, keysOf: ScramKeys): PartOutcome {
-  const unacceptable = (message: string): PartOutcome => refused(apiError(ErrorCode.UNACCEPTABLE_CREDENTIAL, message))
+  const unacceptable = (message: string): PartOutcome =>
+    failedPart(apiError(ErrorCode.UNACCEPTABLE_CREDENTIAL, message))
   if (iterations < ITERATIONS_MIN) return unacceptable('Too few iterations')
   if (iterations > ITERATIONS_MAX) return unacceptable('Too many iterations')
   if (saltedPassword.length === 0) return unacceptable('Empty salted password')
@@ -101,8 +102,4 @@ function upserted({ name, mechanism, iterations, salt, saltedPassword }: Upserti
     ...keysOf(mechanism, saltedPassword),
   } as const
   return { records: [record], error: apiError(ErrorCode.NONE) }
-}
-
-function refused(error: ApiError): PartOutcome {
-  return { records: [], error }
 }

@@ -58,6 +58,12 @@ export interface DriverNode {
   readonly fatal: unknown[]
 }
 
+/** Appends in the current epoch. Resolves when the entry is committed or its outcome becomes unknown. */
+export async function propose(driver: QuorumDriver, text: string) {
+  const appended = driver.append(driver.role.epoch, [Buffer.from(text)])
+  return appended.ok ? await appended.value.committed : appended
+}
+
 export class DriverCluster {
   readonly scheduler = new VirtualScheduler()
   readonly random = seededRandom(7)

@@ -4,7 +4,7 @@
  */
 import { assert } from '@kavka/kernel'
 import type { LeaderEpoch, NodeId, Offset } from '@kavka/protocol'
-import { describeMessage } from '../describe.ts'
+import { describeMessage } from './describe.ts'
 import type { Entry, EntryKind, RaftMessage } from '../messages.ts'
 import type { VoterSet } from '../quorum.ts'
 import { offsetAfter } from '../raft-log.ts'

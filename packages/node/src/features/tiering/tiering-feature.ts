@@ -31,7 +31,7 @@ export function tieringFeature(host: FeatureHost, deps: TieringDependencies): Fe
       config: host.config(),
       wallMs: host.scheduler.wallMs(),
       directoryOf: (log) => dirname(log.directory),
-      spaceOf: (directory) => spaceOf(deps.fs, directory)[0] ?? null,
+      spaceOf: (directory) => spaceOf(deps.fs, directory),
     })
   return {
     service: tiering,

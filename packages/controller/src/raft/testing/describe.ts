@@ -1,7 +1,7 @@
-/** Stable text formats of the core's values, for test scripts, traces and logs. */
-import type { Entry, FetchResult, FetchSnapshotResult, RaftMessage, SnapshotId } from './messages.ts'
-import type { HardState, Ready, RoleState, Write } from './ready.ts'
-import { decodeVotersRecord } from './voters-record.ts'
+/** Stable text formats of the core's values, for test scripts and traces. */
+import type { Entry, FetchResult, FetchSnapshotResult, RaftMessage, SnapshotId } from '../messages.ts'
+import type { HardState, Ready, RoleState, Write } from '../ready.ts'
+import { decodeVotersRecord } from '../voters-record.ts'
 
 /** `3@2 "text"`: offset, epoch, payload (as text when it is printable). */
 export function describeEntry(entry: Entry): string {
