@@ -5,8 +5,8 @@
  */
 import { apis, ApiKey } from './apis.ts'
 import type { ApiDescription } from './apis.ts'
-import { requestHeaderCodec } from './gen/headers.ts'
-import { responseHeaderCodec } from './gen/headers.ts'
+import { ErrorCode } from './error-codes.ts'
+import { requestHeaderCodec, responseHeaderCodec } from './gen/headers.ts'
 import { DecodeError } from './wire/errors.ts'
 import type { Encodable, MessageCodec } from './wire/codec.ts'
 import { Reader } from './wire/reader.ts'
@@ -37,17 +37,16 @@ export interface RequestHead {
 }
 
 /** Returns the request header version (1 or 2) for an API version. */
-export function requestHeaderVersion(api: ApiDescription, apiVersion: number): number {
-  return isFlexible(api, apiVersion) ? 2 : 1
+export function requestHeaderVersion(
+  { flexibleFrom }: Pick<ApiDescription, 'flexibleFrom'>,
+  apiVersion: number,
+): number {
+  return flexibleFrom !== null && apiVersion >= flexibleFrom ? 2 : 1
 }
 
 /** Returns the response header version (0 or 1) for an API version. */
-export function responseHeaderVersion(api: ApiDescription, apiVersion: number): number {
-  return api.key !== ApiKey.ApiVersions && isFlexible(api, apiVersion) ? 1 : 0
-}
-
-function isFlexible(api: ApiDescription, apiVersion: number): boolean {
-  return api.flexibleFrom !== null && apiVersion >= api.flexibleFrom
+export function responseHeaderVersion(codec: MessageCodec<unknown>, apiVersion: number): number {
+  return codec.apiKey === ApiKey.ApiVersions ? 0 : requestHeaderVersion(codec, apiVersion) - 1
 }
 
 /**
@@ -92,7 +91,6 @@ export interface RequestToEncode<T> {
 /** Encodes a request frame, including the length prefix, as buffers for a vectored write. */
 export function encodeRequestFrame<T>(options: RequestToEncode<T>): Buffer[] {
   const { codec, apiVersion, correlationId, clientId, brokerProof, clientRole, request, unknownHeaderTags } = options
-  const flexible = codec.flexibleFrom !== null && apiVersion >= codec.flexibleFrom
   const header = {
     requestApiKey: codec.apiKey,
     requestApiVersion: apiVersion,
@@ -104,7 +102,7 @@ export function encodeRequestFrame<T>(options: RequestToEncode<T>): Buffer[] {
   const tagged = unknownHeaderTags === undefined ? header : { ...header, unknownTags: unknownHeaderTags }
   const writer = new Writer()
   writer.int32(0)
-  requestHeaderCodec.encode(writer, tagged, flexible ? 2 : 1)
+  requestHeaderCodec.encode(writer, tagged, requestHeaderVersion(codec, apiVersion))
   codec.encode(writer, request, apiVersion)
   return finishFrame(writer)
 }
@@ -120,12 +118,10 @@ export interface ResponseToEncode<T> {
 /** Encodes a response frame, including the length prefix. Large byte fields (records) are referenced, not copied. */
 export function encodeResponseFrame<T>(options: ResponseToEncode<T>): Buffer[] {
   const { codec, apiVersion, correlationId, response, unknownHeaderTags } = options
-  const flexible = codec.flexibleFrom !== null && apiVersion >= codec.flexibleFrom
-  const headerVersion = flexible && codec.apiKey !== ApiKey.ApiVersions ? 1 : 0
   const header = unknownHeaderTags === undefined ? { correlationId } : { correlationId, unknownTags: unknownHeaderTags }
   const writer = new Writer()
   writer.int32(0)
-  responseHeaderCodec.encode(writer, header, headerVersion)
+  responseHeaderCodec.encode(writer, header, responseHeaderVersion(codec, apiVersion))
   codec.encode(writer, response, apiVersion)
   return finishFrame(writer)
 }
@@ -151,16 +147,13 @@ export function decodeResponse<T>(
   frame: Buffer | Reader,
 ): DecodedResponse<T> {
   const reader = Buffer.isBuffer(frame) ? new Reader(frame) : frame
-  const flexible = codec.flexibleFrom !== null && apiVersion >= codec.flexibleFrom
   const isApiVersions = codec.apiKey === ApiKey.ApiVersions
-  const { correlationId, unknownTags } = responseHeaderCodec.decode(reader, flexible && !isApiVersions ? 1 : 0)
+  const { correlationId, unknownTags } = responseHeaderCodec.decode(reader, responseHeaderVersion(codec, apiVersion))
   const response = decodeBody(codec, reader, isApiVersions ? apiVersionsVersion(reader, apiVersion) : apiVersion)
   return unknownTags === undefined ? { correlationId, response } : { correlationId, response, unknownTags }
 }
 
-const UNSUPPORTED_VERSION = 35
-
 function apiVersionsVersion(reader: Reader, requested: number): number {
   if (reader.remaining < 2) throw new DecodeError('empty', { message: 'ApiVersionsResponse', offset: reader.offset })
-  return reader.buffer.readInt16BE(reader.offset) === UNSUPPORTED_VERSION ? 0 : requested
+  return reader.buffer.readInt16BE(reader.offset) === ErrorCode.UNSUPPORTED_VERSION ? 0 : requested
 }

@@ -68,7 +68,7 @@ function checkRequest(frame: GoldenFrame, payload: Buffer): void {
 
 function checkResponse(frame: GoldenFrame, payload: Buffer): void {
   const codec = productCodecs.get(frame.message)!
-  expect(responseHeaderVersion(apis.get(frame.apiKey)!, frame.version)).toBe(frame.headerVersion)
+  expect(responseHeaderVersion(apis.get(frame.apiKey)!.responseCodec, frame.version)).toBe(frame.headerVersion)
   const decoded = decodeResponse(codec, frame.version, new ExactReader(payload))
   const { correlationId, response, unknownTags } = decoded
   expect(correlationId).toBe(frame.correlationId)
