@@ -5,8 +5,8 @@
  */
 import { Findings } from '../findings.ts'
 import type { Compatibility } from '../schema.ts'
-import { holdsForAll, holdsForSome, isPauseDue, mapAll, type Steps, walkAll } from '../steps.ts'
-import { branchName, describeType, isNamed } from './avro-type.ts'
+import { holdsForAll, holdsForSome, isPauseDue, type Steps, walkAll } from '../steps.ts'
+import { branchName, describeType, isNamed, isPrimitiveName } from './avro-type.ts'
 import type { AvroType, EnumType, Field, NamedType, RecordType, UnionType } from './avro-type.ts'
 import { changesMeaning, probableRename, silentChange } from './silent-changes.ts'
 
@@ -35,7 +35,15 @@ export function corresponds(reader: AvroType, writer: AvroType): boolean {
 }
 
 export function writerFieldsOf(field: Field, writer: RecordType): Field[] {
+  if (field.aliases.length === 0)
+    return writer.fieldsByName.has(field.name) ? [writer.fieldsByName.get(field.name)!] : []
   return [...new Set([field.name, ...field.aliases])].flatMap((name) => writer.fieldsByName.get(name) ?? [])
+}
+
+/** Most fields are of this kind, and they have nothing to explain. */
+function areSamePrimitive(reader: AvroType, writer: AvroType): boolean {
+  if (reader.kind !== writer.kind || reader.kind === 'union' || writer.kind === 'union') return false
+  return isPrimitiveName(reader.kind) && reader.properties.size + writer.properties.size === 0
 }
 
 function missingSymbols(reader: EnumType, writer: EnumType): string[] {
@@ -90,6 +98,7 @@ class Resolution {
 
   *explain(reader: AvroType, writer: AvroType, path: string, depth: number): Steps<void> {
     this.#findings.spend(depth)
+    if (areSamePrimitive(reader, writer)) return
     const explained = this.#explained.getOrInsertComputed(reader, () => new Set())
     if (explained.has(writer)) return
     explained.add(writer)
@@ -119,8 +128,13 @@ class Resolution {
 
   *#explainUnion(reader: UnionType, writer: AvroType, path: string, depth: number): Steps<void> {
     this.#findings.spend(depth, reader.branches.length)
-    const candidates = (yield* mapAll(reader.branches, (each) => (corresponds(each, writer) ? [each] : []))).flat()
-    const verdicts = yield* walkAll(candidates, (each) => this.#reads(each, writer, depth))
+    const candidates: AvroType[] = []
+    for (const branch of reader.branches) {
+      if (corresponds(branch, writer)) candidates.push(branch)
+      if (isPauseDue()) yield
+    }
+    // The verdicts only choose among several candidates.
+    const verdicts = candidates.length > 1 ? yield* walkAll(candidates, (each) => this.#reads(each, writer, depth)) : []
     const readable = candidates.filter((_, index) => verdicts[index])
     const choices = readable.length > 0 ? readable : candidates
     const branch = choices.find((each) => branchName(each) === branchName(writer)) ?? choices[0]

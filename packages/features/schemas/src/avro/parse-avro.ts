@@ -14,6 +14,8 @@ const ORDERS = ['ascending', 'descending', 'ignore']
 const NAME = /^[\p{L}_][\p{L}\p{Nd}_]*$/u
 /** Every use of a name is qualified with its namespace, so long names would multiply the size of a schema. */
 const NAME_LENGTH_MAX = 1024
+/** Shared by the primitive types, whose properties never change. */
+const NO_PROPERTIES: JsonObject = new Map()
 
 export interface ParsedAvro {
   readonly root: AvroType
@@ -147,7 +149,7 @@ class AvroParser {
   }
 
   #lookUp(text: string, namespace: string, path: string): AvroType {
-    if (isPrimitiveName(text)) return { kind: text, properties: new Map() }
+    if (isPrimitiveName(text)) return { kind: text, properties: NO_PROPERTIES }
     const { fullName } = nameOf(text, namespace)
     const known = this.#known(fullName) ?? this.#known(text)
     if (known !== undefined) return known

@@ -63,7 +63,7 @@ class AvroPrinter {
     if (type.kind === 'union') {
       return `[${(yield* walkAll(type.branches, (each) => this.print(each, namespace, depth + 1))).join(',')}]`
     }
-    const properties = yield* this.#properties(type.properties)
+    const properties = type.properties.size === 0 ? '' : yield* this.#properties(type.properties)
     if (type.kind === 'array' || type.kind === 'map') {
       const element = yield* this.print(type.element, namespace, depth + 1)
       return `{"type":"${type.kind}","${type.kind === 'array' ? 'items' : 'values'}":${element}${properties}}`
@@ -97,7 +97,8 @@ class AvroPrinter {
     text += this.#doc(field.doc)
     if (field.default !== undefined) text += `,"default":${yield* this.#json(field.default)}`
     if (field.order !== 'ascending') text += optional('order', field.order)
-    return `${text}${yield* this.#aliases(field.aliases)}${yield* this.#properties(field.properties)}}`
+    if (field.aliases.length > 0) text += yield* this.#aliases(field.aliases)
+    return `${text}${yield* this.#properties(field.properties)}}`
   }
 
   #doc(doc: string | undefined): string {
