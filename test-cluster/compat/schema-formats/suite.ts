@@ -28,7 +28,11 @@ function differencesFromProtoc([first, second]: [string, string], result: Protoc
   const [file, described] = [parse(first), parse(result.descriptor, true)]
   const sharesId = complete(file.equivalenceText()) === complete(described.equivalenceText())
   // These are all the texts that the registry may store under the ID that a sender of the descriptor gets.
-  const texts = [described.canonicalText, described.normalizedText(), ...(sharesId ? [file.canonicalText] : [])]
+  const texts = [
+    described.canonicalText,
+    complete(described.normalizedTextInSteps()),
+    ...(sharesId ? [file.canonicalText] : []),
+  ]
   const differences = texts.flatMap((text) => {
     const stored = parse(text)
     return result.records.flatMap(({ name, hex, json, ...options }) => {

@@ -1,5 +1,6 @@
 /** Avro, Protobuf and JSON Schema behind one interface. The package does no I/O. */
 export type * from './schema.ts'
+export type { TagChanges } from './tags.ts'
 export * from './wire/registered-schemas.ts'
 export * from './wire/subject-names.ts'
 export * from './wire/wire-format.ts'

@@ -3,7 +3,9 @@
  * round 64-bit numbers.
  */
 import type { Result } from '@kavka/kernel'
-import type { Steps } from './steps.ts'
+import { attemptInSteps } from './rejection.ts'
+import { complete, type Steps } from './steps.ts'
+import { changeTags, listTags, type TagChanges, type TaggedEntity, type TagTargets } from './tags.ts'
 
 export type SchemaType = 'AVRO' | 'PROTOBUF' | 'JSON'
 
@@ -24,24 +26,6 @@ export interface ParseOptions {
    * although its .proto text declares them.
    */
   readonly senderNormalizes?: boolean
-}
-
-/** A record or a field, in the form of Confluent's API. */
-export interface SchemaEntity {
-  readonly entityPath: string
-  readonly entityType: 'sr_record' | 'sr_field'
-}
-
-export interface TaggedEntity {
-  readonly schemaEntity: SchemaEntity
-  readonly tags: readonly string[]
-}
-
-export interface TagChanges {
-  readonly add: readonly TaggedEntity[]
-  readonly remove: readonly TaggedEntity[]
-  /** Without this, an entity that the schema does not define is an error. */
-  readonly skipsMissing?: boolean
 }
 
 /** A difference between two schemas that breaks a reader or changes its values. */
@@ -83,38 +67,55 @@ export interface CodecOptions {
 }
 
 /** Code on a node's event loop uses the methods that return `Steps`. */
-export interface Schema {
-  readonly type: SchemaType
+export abstract class Schema {
+  abstract readonly type: SchemaType
   readonly references: readonly ResolvedReference[]
   /** The text that the registry stores and compares. */
   readonly canonicalText: string
   /** The estimated heap usage after the first use. Set if it can be far more than the length of the text suggests. */
   readonly compiledBytes?: number
+
+  constructor(references: readonly ResolvedReference[], canonicalText: string) {
+    this.references = references
+    this.canonicalText = canonicalText
+  }
+
   /** The text that `normalize=true` stores and compares. */
-  normalizedText(): string
-  normalizedTextInSteps(): Steps<string>
-  /** The canonical or normalized text that earlier releases stored for this schema. */
-  formerText(isNormalized: boolean): Steps<string>
+  abstract normalizedTextInSteps(): Steps<string>
   /** Schemas with the same references may share an ID if this text is equal. Avro inlines the references. */
-  equivalenceText(): Steps<string>
+  abstract equivalenceText(): Steps<string>
   /** The text for a `format` parameter (`serialized`, `resolved`). An unknown format gives the canonical text. */
-  formattedText(format: string): string
-  formattedTextInSteps(format: string): Steps<string>
+  abstract formattedTextInSteps(format: string): Steps<string>
   /** The name that the RecordName subject strategies use, or null if the schema has none. */
-  recordName(messageIndexes?: readonly number[]): string | null
+  abstract recordName(messageIndexes?: readonly number[]): string | null
   /** Checks whether this schema can read data that was written with `writer`, which has the same type. */
-  checkReads(writer: Schema, options?: CompatibilityOptions): Compatibility
-  checkReadsInSteps(writer: Schema, options?: CompatibilityOptions): Steps<Compatibility>
+  abstract checkReadsInSteps(writer: Schema, options?: CompatibilityOptions): Steps<Compatibility>
   /** The names of the fields of the top-level record, object or messages. */
-  topLevelFields(): string[]
-  /** The entities that have inline tags. */
-  taggedEntities(): Steps<TaggedEntity[]>
-  /** The canonical text with other inline tags. */
-  retaggedText(changes: TagChanges): Steps<Result<string, string>>
+  abstract topLevelFields(): string[]
   /** Checks a payload (without the wire format's prefix). Returns the reason if the payload is invalid. */
-  validate(payload: Uint8Array, options?: CodecOptions): string | null
+  abstract validate(payload: Uint8Array, options?: CodecOptions): string | null
   /** Decodes a payload to JSON text without white space between its tokens. */
-  decode(payload: Uint8Array, options?: CodecOptions): Result<string, string>
+  abstract decode(payload: Uint8Array, options?: CodecOptions): Result<string, string>
   /** Encodes JSON text as a payload. */
-  encode(json: string, options?: CodecOptions): Result<Buffer, string>
+  abstract encode(json: string, options?: CodecOptions): Result<Buffer, string>
+  protected abstract tagTargets(): Steps<TagTargets>
+
+  checkReads(writer: Schema, options?: CompatibilityOptions): Compatibility {
+    return complete(this.checkReadsInSteps(writer, options))
+  }
+
+  /** The canonical or normalized text that earlier releases stored for this schema. */
+  *formerText(isNormalized: boolean): Steps<string> {
+    return isNormalized ? yield* this.normalizedTextInSteps() : this.canonicalText
+  }
+
+  /** The entities that have inline tags. */
+  *taggedEntities(): Steps<TaggedEntity[]> {
+    return yield* listTags(yield* this.tagTargets())
+  }
+
+  /** The canonical text with other inline tags. */
+  *retaggedText(changes: TagChanges): Steps<Result<string, string>> {
+    return yield* attemptInSteps(changeTags(yield* this.tagTargets(), changes))
+  }
 }

@@ -1,8 +1,25 @@
 /** Reads and changes the tags that a schema has inline. Each format supplies the places where a tag can be. */
 import type { Json, JsonObject } from './json/json-value.ts'
 import { excerpt, reject } from './rejection.ts'
-import type { SchemaEntity, TagChanges, TaggedEntity } from './schema.ts'
 import { isPauseDue, mapAll, type Steps } from './steps.ts'
+
+/** A record or a field, in the form of Confluent's API. */
+export interface SchemaEntity {
+  readonly entityPath: string
+  readonly entityType: 'sr_record' | 'sr_field'
+}
+
+export interface TaggedEntity {
+  readonly schemaEntity: SchemaEntity
+  readonly tags: readonly string[]
+}
+
+export interface TagChanges {
+  readonly add: readonly TaggedEntity[]
+  readonly remove: readonly TaggedEntity[]
+  /** Without this, an entity that the schema does not define is an error. */
+  readonly skipsMissing?: boolean
+}
 
 export interface TagTarget extends SchemaEntity {
   /** Another path under which a request may name the entity. */

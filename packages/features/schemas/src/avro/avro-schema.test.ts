@@ -1,5 +1,6 @@
 import { parseSchema } from '../parse-schema.ts'
 import type { ResolvedReference, Schema } from '../schema.ts'
+import { complete } from '../steps.ts'
 
 function avro(schema: unknown, ...references: Schema[]): Schema {
   const parsed = parseSchema('AVRO', JSON.stringify(schema), references.map(reference))
@@ -40,7 +41,7 @@ describe('Avro text', () => {
       { q: 2, p: 1, aliases: ['y', 'x'] },
     ].map((more) => avro(field('int', more))) as [Schema, Schema]
     expect(a.canonicalText).not.toBe(b.canonicalText)
-    expect(a.normalizedText()).toBe(b.normalizedText())
+    expect(complete(a.normalizedTextInSteps())).toBe(complete(b.normalizedTextInSteps()))
   })
 
   test('referenced types stay names until the text is resolved', () => {
@@ -48,7 +49,7 @@ describe('Avro text', () => {
     const user = avro(record([{ name: 'id', type: 'Id' }], 'x.User'), id)
     const event = avro(['x.User', 'x.Id'], user)
     expect(event.canonicalText).toBe('["x.User","x.Id"]')
-    expect(avro(JSON.parse(event.formattedText('resolved'))).decode(hex('00 41'))).toMatchObject({
+    expect(avro(JSON.parse(complete(event.formattedTextInSteps('resolved')))).decode(hex('00 41'))).toMatchObject({
       value: '{"id":"A"}',
     })
     expect([user.recordName(), event.recordName()]).toEqual(['x.User', null])

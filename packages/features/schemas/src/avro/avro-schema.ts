@@ -5,8 +5,7 @@ import { parseJsonInSteps } from '../json/parse-json.ts'
 import { encodePayload, parsePayload } from '../json/payload-json.ts'
 import { SCHEMA_LIMITS } from '../limits.ts'
 import { attempt } from '../rejection.ts'
-import { SchemaBase } from '../schema-base.ts'
-import type { CodecOptions, Compatibility, ParseOptions, ResolvedReference, Schema } from '../schema.ts'
+import { type CodecOptions, type Compatibility, type ParseOptions, type ResolvedReference, Schema } from '../schema.ts'
 import { mapAll, type Steps } from '../steps.ts'
 import type { TagTargets } from '../tags.ts'
 import { checkAvroReads } from './avro-compatibility.ts'
@@ -59,27 +58,19 @@ function* importedTypes(references: readonly ResolvedReference[]): Steps<Map<str
   return types
 }
 
-class AvroSchema extends SchemaBase implements Schema {
+class AvroSchema extends Schema {
   readonly type = 'AVRO'
-  readonly references: readonly ResolvedReference[]
-  readonly canonicalText: string
   readonly defined: ReadonlyMap<string, NamedType>
   readonly #root: AvroType
 
   constructor({ root, defined }: ParsedAvro, references: readonly ResolvedReference[], canonicalText: string) {
-    super()
-    this.references = references
-    this.canonicalText = canonicalText
+    super(references, canonicalText)
     this.defined = defined
     this.#root = root
   }
 
   *normalizedTextInSteps(): Steps<string> {
     return yield* printAvro(this.#root, { known: yield* importedTypes(this.references), isNormalized: true })
-  }
-
-  *formerText(isNormalized: boolean): Steps<string> {
-    return isNormalized ? yield* this.normalizedTextInSteps() : this.canonicalText
   }
 
   equivalenceText(): Steps<string> {

@@ -1,6 +1,5 @@
 /** The records and fields of an Avro schema as places for tags. A path is a full name, or a full name and a field. */
 import type { JsonObject } from '../json/json-value.ts'
-import type { SchemaEntity } from '../schema.ts'
 import { isPauseDue, type Steps } from '../steps.ts'
 import { setTagsIn, tagsIn, type TagTarget, type TagTargets } from '../tags.ts'
 import type { AvroType, RecordType } from './avro-type.ts'
@@ -11,7 +10,7 @@ export function* avroTagTargets(root: AvroType, imported: Pick<ReadonlySet<strin
   const replaced = new Map<JsonObject, JsonObject>()
   const visited = new Set<RecordType>()
 
-  function add(record: RecordType, entityType: SchemaEntity['entityType'], suffix: string, own: JsonObject): void {
+  function add(record: RecordType, entityType: TagTarget['entityType'], suffix: string, own: JsonObject): void {
     const setTags = (tags: readonly string[]): void => void replaced.set(own, setTagsIn(new Map(own), tags))
     targets.push({
       entityType,

@@ -2,6 +2,7 @@ import { seededRandom, type Random } from '@kavka/kernel'
 import { chosenSeeds } from '@kavka/testkit'
 import { parseSchema } from '../parse-schema.ts'
 import type { Schema } from '../schema.ts'
+import { complete } from '../steps.ts'
 import { jsonSchemaPair } from '../testing/index.ts'
 
 const DRAFT_4 = { $schema: 'http://json-schema.org/draft-04/schema#' }
@@ -29,7 +30,9 @@ describe('JSON Schema text', () => {
   test('the canonical text keeps the order of keys, and the normalized text sorts them', () => {
     const schema = json('{ "title": "T", "2": 1.50, "1": 1e-05, "maximum": 9007199254740993, "a": 1e3 }')
     expect(schema.canonicalText).toBe('{"title":"T","2":1.50,"1":0.00001,"maximum":9007199254740993,"a":1E+3}')
-    expect(schema.normalizedText()).toBe('{"1":0.00001,"2":1.50,"a":1E+3,"maximum":9007199254740993,"title":"T"}')
+    expect(complete(schema.normalizedTextInSteps())).toBe(
+      '{"1":0.00001,"2":1.50,"a":1E+3,"maximum":9007199254740993,"title":"T"}',
+    )
     expect(schema.recordName()).toBe('T')
   })
 

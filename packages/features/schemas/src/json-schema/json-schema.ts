@@ -7,15 +7,8 @@ import { parsePayload, reprintPayload } from '../json/payload-json.ts'
 import { SCHEMA_LIMITS } from '../limits.ts'
 import { bufferOf, PayloadText } from '../payload-text.ts'
 import { attempt, reject } from '../rejection.ts'
-import { SchemaBase } from '../schema-base.ts'
-import type {
-  CodecOptions,
-  Compatibility,
-  CompatibilityOptions,
-  ParseOptions,
-  ResolvedReference,
-  Schema,
-} from '../schema.ts'
+import { type CodecOptions, type Compatibility, type CompatibilityOptions, Schema } from '../schema.ts'
+import type { ParseOptions, ResolvedReference } from '../schema.ts'
 import type { Steps } from '../steps.ts'
 import type { TagTargets } from '../tags.ts'
 import { checkValue } from './compile-checks.ts'
@@ -50,11 +43,9 @@ function textOf(payload: Uint8Array): string {
   return text ?? reject('Invalid JSON: the payload is not valid UTF-8')
 }
 
-class JsonSchema extends SchemaBase implements Schema {
+class JsonSchema extends Schema {
   readonly type = 'JSON'
-  readonly references: readonly ResolvedReference[]
-  readonly canonicalText: string
-  readonly compiledBytes: number
+  override readonly compiledBytes: number
   readonly document: SchemaDocument
   readonly #compiled: CompiledSchema
   readonly #root: Subschema
@@ -65,9 +56,7 @@ class JsonSchema extends SchemaBase implements Schema {
     references: readonly ResolvedReference[],
     canonicalText: string,
   ) {
-    super()
-    this.references = references
-    this.canonicalText = canonicalText
+    super(references, canonicalText)
     this.compiledBytes = compiled.bytes
     this.document = document
     this.#compiled = compiled
@@ -76,10 +65,6 @@ class JsonSchema extends SchemaBase implements Schema {
 
   normalizedTextInSteps(): Steps<string> {
     return printJsonInSteps(this.#root.json, { number: javaDecimal, sortKeys: true })
-  }
-
-  *formerText(isNormalized: boolean): Steps<string> {
-    return isNormalized ? yield* this.normalizedTextInSteps() : this.canonicalText
   }
 
   equivalenceText(): Steps<string> {

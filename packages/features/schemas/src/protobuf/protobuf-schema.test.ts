@@ -2,8 +2,10 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Result } from '@kavka/kernel'
 import * as fc from 'fast-check'
+import { parseSchema } from '../parse-schema.ts'
 import type { ResolvedReference, Schema } from '../schema.ts'
-import { parseProtobuf, protobufImports, protobufMessages } from './protobuf-schema.ts'
+import { complete } from '../steps.ts'
+import { protobufImports, protobufMessages } from './protobuf-schema.ts'
 import { BUILT_IN_SOURCES } from './types/built-in-sources.ts'
 
 const RUNS = { seed: 20_261_226, numRuns: 100 }
@@ -18,7 +20,8 @@ function value<T>(result: Result<T, string>): T {
   return result.value
 }
 const errorOf = (result: Result<unknown, string>): string => (result.ok ? 'no error' : result.error)
-const parse = (text: string, references: ResolvedReference[] = []): Schema => value(parseProtobuf(text, references))
+const parse = (text: string, references: ResolvedReference[] = []): Schema =>
+  value(parseSchema('PROTOBUF', text, references))
 const proto3 = (body: string): string => `syntax = "proto3"; ${body}`
 const references = [{ name: 'options.proto', schema: parse(testdata('options.proto')) }]
 const order = parse(testdata('order.proto'), references)
@@ -30,10 +33,11 @@ describe.each(Object.entries(recorded))('%s.proto, compared with protoc and Pyth
     const described = parse(golden.descriptor, references)
     const texts = [schema, described].flatMap((each) => [
       each.canonicalText,
-      each.normalizedText(),
-      each.formattedText('serialized'),
+      complete(each.normalizedTextInSteps()),
+      complete(each.formattedTextInSteps('serialized')),
     ])
-    for (const text of texts) expect(parse(text, references).normalizedText()).toBe(schema.normalizedText())
+    for (const text of texts)
+      expect(complete(parse(text, references).normalizedTextInSteps())).toBe(complete(schema.normalizedTextInSteps()))
     expect(parse(schema.canonicalText, references).canonicalText).toBe(schema.canonicalText)
     expect(described.checkReads(schema)).toEqual({ incompatibilities: [], warnings: [] })
   })
@@ -43,7 +47,7 @@ describe.each(Object.entries(recorded))('%s.proto, compared with protoc and Pyth
       const bytes = Buffer.from(base64, 'base64')
       return bytes.toString('latin1', 2 + bytes.readUInt8(1))
     }
-    expect(withoutName(schema.formattedText('serialized'))).toBe(withoutName(golden.descriptor))
+    expect(withoutName(complete(schema.formattedTextInSteps('serialized')))).toBe(withoutName(golden.descriptor))
   })
 
   test('a payload decodes and encodes', () => {
@@ -63,7 +67,7 @@ test("the canonical and the normalized text have Confluent's layout", () => {
   expect(schema.canonicalText).toBe(
     layout('  map<string, M> m = 2;\n  string s = 1 [(confluent.field_meta).tags = "PII"];\n', 'E'),
   )
-  expect(schema.normalizedText()).toBe(
+  expect(complete(schema.normalizedTextInSteps())).toBe(
     layout('  string s = 1 [(confluent.field_meta) = {\n    tags: "PII"\n  }];\n  map<string, .a.M> m = 2;\n', '.a.E'),
   )
 })
@@ -106,11 +110,11 @@ test.each([
   [proto3('message M { reserved 9, 2 to 7, 3; int32 a = 8; int32 b = 6; int32 c = 1; }'), 'M.b has number 6'],
   ['AAAA', 'FileDescriptorProto: invalid field tag'],
 ])('the invalid schema %#: is rejected', (text, reason) => {
-  expect(errorOf(parseProtobuf(text, []))).toContain(reason)
+  expect(errorOf(parseSchema('PROTOBUF', text, []))).toContain(reason)
 })
 
 test('a stored schema may break the rules that the codec does not need', () => {
-  expect(parseProtobuf(proto3('enum E { A = 1; } enum F { A = 2; }'), [], { isStored: true }).ok).toBe(true)
+  expect(parseSchema('PROTOBUF', proto3('enum E { A = 1; } enum F { A = 2; }'), [], { isStored: true }).ok).toBe(true)
 })
 
 test.each([
@@ -159,12 +163,12 @@ describe('corrupt input is rejected or stays consistent', () => {
         return copy
       })
   const reparses = (text: string): void => {
-    const result = parseProtobuf(text, references)
+    const result = parseSchema('PROTOBUF', text, references)
     if (!result.ok) return
     const { canonicalText } = result.value
     expect(parse(canonicalText, references).canonicalText).toBe(canonicalText)
-    parse(result.value.normalizedText(), references)
-    parse(result.value.formattedText('serialized'), references)
+    parse(complete(result.value.normalizedTextInSteps()), references)
+    parse(complete(result.value.formattedTextInSteps('serialized')), references)
   }
 
   test.each(['order', 'legacy'])('the text and descriptor of %s.proto', async (name) => {

@@ -1,8 +1,7 @@
 /** Protobuf behind the `Schema` interface. A schema arrives as .proto text or as a base64 FileDescriptorProto. */
 import { assert, type Result } from '@kavka/kernel'
 import { attempt, excerpt, reject, unsupported } from '../rejection.ts'
-import { SchemaBase } from '../schema-base.ts'
-import type { CodecOptions, Compatibility, ParseOptions, ResolvedReference, Schema } from '../schema.ts'
+import { type CodecOptions, type Compatibility, type ParseOptions, type ResolvedReference, Schema } from '../schema.ts'
 import { complete, type Steps } from '../steps.ts'
 import type { TagTargets } from '../tags.ts'
 import { readContext, readMessage } from './codec/binary-reader.ts'
@@ -21,10 +20,6 @@ import type { FileNode } from './syntax/syntax-tree.ts'
 import { builtInFile, isBuiltInImport } from './types/built-in-files.ts'
 import { type FindImport, linkFile } from './types/link-file.ts'
 import type { LinkedFile, MessageType } from './types/linked-types.ts'
-
-export function parseProtobuf(...given: Parameters<typeof readProtobuf>): Result<Schema, string> {
-  return attempt(() => complete(readProtobuf(...given)))
-}
 
 export function* readProtobuf(
   text: string,
@@ -102,26 +97,22 @@ function* haveSameIndexes(one: FileNode, other: FileNode): Steps<boolean> {
   return (yield* indexLayout(one)) === (yield* indexLayout(other))
 }
 
-class ProtobufSchema extends SchemaBase implements Schema {
+class ProtobufSchema extends Schema {
   readonly type = 'PROTOBUF'
-  readonly references: readonly ResolvedReference[]
-  readonly canonicalText: string
   readonly file: LinkedFile
   #serialized: string | null = null
   #firstMessage: MessageType | undefined
 
   constructor(file: LinkedFile, references: readonly ResolvedReference[], canonicalText: string) {
-    super()
+    super(references, canonicalText)
     this.file = file
-    this.references = references
-    this.canonicalText = canonicalText
   }
 
   *normalizedTextInSteps(): Steps<string> {
     return (yield* printFile(yield* this.#normalized())) || this.canonicalText
   }
 
-  *formerText(isNormalized: boolean): Steps<string> {
+  override *formerText(isNormalized: boolean): Steps<string> {
     return yield* printFile(isNormalized ? yield* this.#normalized() : this.file.node, true)
   }
 
