@@ -134,12 +134,12 @@ export const layers = {
     packages: ['kernel', 'protocol', 'client', 'operations', 'controller', 'replication', 'lineage'],
     outside: ['re2js'],
   },
-  schemas: { packages: ['kernel'], outside: ['re2js'] },
+  schemas: { packages: ['kernel'], outside: ['diff', 're2js'] },
   records: { packages: ['client', 'kernel', 'protocol', 'schemas'], outside: [] },
-  'schema-registry': { packages: ['client', 'http', 'kernel', 'protocol', 'schemas'], outside: ['zod'] },
+  'schema-registry': { packages: ['client', 'http', 'kernel', 'protocol', 'schemas'], outside: ['async-mutex', 'zod'] },
   'rest-proxy': {
     packages: ['client', 'http', 'kernel', 'protocol', 'records', 'schema-registry', 'schemas'],
-    outside: ['re2js', 'zod'],
+    outside: ['async-mutex', 're2js', 'zod'],
   },
 
   // packages/libraries/

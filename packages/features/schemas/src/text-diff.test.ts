@@ -13,6 +13,14 @@ test('a diff keeps the common lines', () => {
   expect(changes).toEqual(['removed a', 'added x', 'same b', 'removed c', 'same d,', 'added e'])
 })
 
+test('distant changes in a long text stay separate, and too many become one replacement', () => {
+  const lines = Array.from({ length: 3_000 }, (_, index) => String(index))
+  const keptOf = (changed: readonly string[]): number =>
+    diffLines(lines.join('\n'), changed.join('\n')).filter(({ change }) => change === 'same').length
+  expect(keptOf(lines.with(1, 'a').with(-2, 'b'))).toBe(2_998)
+  expect(keptOf(lines.map((line, index) => (index % 2 === 1 ? 'changed' : line)))).toBe(1)
+})
+
 test('a diff contains both texts', async () => {
   const text = fc.array(fc.constantFrom('a', 'b', 'c', '')).map((lines) => lines.join('\n'))
   const check = (before: string, after: string): void => {

@@ -1,4 +1,5 @@
 /** Shows schemas to people: indented text, and the lines that differ between two texts. */
+import { diffArrays } from 'diff/lib/diff/array.js'
 import { type Json, printJson, quoted } from './json/json-value.ts'
 import { parseJsonInSteps } from './json/parse-json.ts'
 import { SCHEMA_LIMITS } from './limits.ts'
@@ -11,8 +12,9 @@ export interface DiffLine {
   readonly text: string
 }
 
-/** If the changed parts are larger than this, they are shown as one replacement. */
-const LINE_PAIRS_MAX = 2_000_000
+/** A diff takes time in proportion to its lines times its edits. Beyond these limits, it shows one replacement. */
+const EDITS_MAX = 1_000
+const COMPARISONS_MAX = 10_000_000
 const INDENT_MAX = 32
 
 /** Indents the JSON of Avro and JSON Schema. Other text is returned unchanged, without its last line break. */
@@ -46,46 +48,25 @@ function* indented(json: Json, depth: number): Steps<string> {
 /** Every line of both texts, in order. A comma at the end of a line does not count as a change. */
 export function diffLines(before: string, after: string): DiffLine[] {
   const [old, now] = [before.split('\n'), after.split('\n')]
-  const [oldKeys, nowKeys] = [old, now].map((lines) => lines.map((line) => line.replace(/,$/, ''))) as [
-    string[],
-    string[],
-  ]
-  const shorter = Math.min(old.length, now.length)
-  let [head, tail] = [0, 0]
-  while (head < shorter && oldKeys[head] === nowKeys[head]) head++
-  while (head + tail < shorter && oldKeys.at(-1 - tail) === nowKeys.at(-1 - tail)) tail++
-  const middle = changes(oldKeys.slice(head, old.length - tail), nowKeys.slice(head, now.length - tail))
-  const same = (count: number): DiffLine['change'][] => Array.from({ length: count }, () => 'same')
+  const keysOf = (lines: readonly string[]): string[] => lines.map((line) => line.replace(/,$/, ''))
   let [oldIndex, nowIndex] = [0, 0]
-  return [...same(head), ...middle, ...same(tail)].map((change) => {
+  return changesBetween(keysOf(old), keysOf(now)).map((change) => {
     if (change !== 'added') oldIndex++
     return { change, text: (change === 'removed' ? old[oldIndex - 1] : now[nowIndex++]) ?? '' }
   })
 }
 
-/** Keeps a longest common subsequence. */
-function changes(old: readonly string[], now: readonly string[]): DiffLine['change'][] {
-  if (old.length * now.length > LINE_PAIRS_MAX) {
-    return [...old.map(() => 'removed' as const), ...now.map(() => 'added' as const)]
-  }
-  const width = now.length + 1
-  const table = new Uint16Array((old.length + 1) * width)
-  const common = (row: number, column: number): number => table[row * width + column] ?? 0
-  for (let row = old.length - 1; row >= 0; row--) {
-    for (let column = now.length - 1; column >= 0; column--) {
-      table[row * width + column] =
-        old[row] === now[column]
-          ? common(row + 1, column + 1) + 1
-          : Math.max(common(row + 1, column), common(row, column + 1))
-    }
-  }
-  const result: DiffLine['change'][] = []
-  for (let [row, column] = [0, 0]; row < old.length || column < now.length;) {
-    const removes = column === now.length || (row < old.length && common(row + 1, column) >= common(row, column + 1))
-    const change = old[row] === now[column] ? 'same' : removes ? 'removed' : 'added'
-    if (change !== 'added') row++
-    if (change !== 'removed') column++
-    result.push(change)
-  }
-  return result
+function changesBetween(old: readonly string[], now: readonly string[]): DiffLine['change'][] {
+  const shorter = Math.min(old.length, now.length)
+  let [head, tail] = [0, 0]
+  while (head < shorter && old[head] === now[head]) head++
+  while (head + tail < shorter && old.at(-1 - tail) === now.at(-1 - tail)) tail++
+  const [from, to] = [old.slice(head, old.length - tail), now.slice(head, now.length - tail)]
+  const maxEditLength = Math.min(EDITS_MAX, Math.floor(COMPARISONS_MAX / (from.length + to.length)))
+  const run = (change: DiffLine['change'], length: number) => Array.from({ length }, () => change)
+  const middle = diffArrays(from, to, { maxEditLength })?.flatMap(({ added, removed, count }) =>
+    run(added ? 'added' : removed ? 'removed' : 'same', count),
+  )
+  const replacement = [run('removed', from.length), run('added', to.length)].flat()
+  return [...run('same', head), ...(middle ?? replacement), ...run('same', tail)]
 }

@@ -6,9 +6,9 @@ import type { HttpClient } from '@kavka/http'
 import { assertNever, sleep } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
+import { Mutex } from 'async-mutex'
 import { mediaTypeOf } from '../formats/format.ts'
 import { RecordRenderer } from '../formats/record-renderer.ts'
-import { Mutex } from '../requests/mutex.ts'
 import { authorize } from '../requests/proxy-node.ts'
 import type { ProxyDeps } from '../requests/proxy-node.ts'
 import { fetchUntilEnds, knownEnds } from '../requests/read-positions.ts'
@@ -84,7 +84,7 @@ export class ConsumerInstance {
   }
 
   get idleMs(): number {
-    return this.#mutex.size > 0 ? 0 : this.#nowMs - this.#usedMs
+    return this.#mutex.isLocked() ? 0 : this.#nowMs - this.#usedMs
   }
 
   async run(operation: InstanceOperation, client: HttpClient, signal: AbortSignal): Promise<InstanceReply> {
@@ -123,10 +123,10 @@ export class ConsumerInstance {
   tick(): void {
     const reader = this.#reader
     if (this.idleMs > CACHE_MS) reader.feed.drop()
-    if (this.#mutex.size > 0 || this.#failure !== null || reader.isReady) return
+    if (this.#mutex.isLocked() || this.#failure !== null || reader.isReady) return
     if (reader.hasUnconfirmed && this.#nowMs - this.#deliveredMs < CONFIRMATION_WAIT_MS) return
     this.#mutex
-      .run(async () => {
+      .runExclusive(async () => {
         await reader.maintain()
         await this.#deps.save(reader.progress)
       })
@@ -164,7 +164,7 @@ export class ConsumerInstance {
 
   async #lock(isUrgent: boolean, hasCursor = false): Promise<() => void> {
     this.#urgent += Number(isUrgent)
-    const unlock = await this.#mutex.lock()
+    const unlock = await this.#mutex.acquire()
     this.#urgent -= Number(isUrgent)
     if (this.#isReset && !hasCursor && this.#reader.hasUnconfirmed && this.#resets++ < RESETS_MAX) this.#redeliver()
     this.#isReset = false

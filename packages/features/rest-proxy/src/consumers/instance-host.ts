@@ -3,8 +3,8 @@ import { randomUUID } from 'node:crypto'
 import { ClientClosedError } from '@kavka/client'
 import { every } from '@kavka/kernel'
 import type { TimerHandle } from '@kavka/kernel'
+import { Mutex } from 'async-mutex'
 import type { ConsumerSlots } from '../requests/consumer-slots.ts'
-import { Mutex } from '../requests/mutex.ts'
 import type { PeerReply } from '../requests/peer-messages.ts'
 import type { ProxyDeps } from '../requests/proxy-node.ts'
 import { RestCode, RestError } from '../requests/rest-error.ts'
@@ -64,7 +64,7 @@ export class InstanceHost {
     const key = instanceKeyOf(client.principal.name, call.group, call.instance)
     if (this.#isClosed) return MISDIRECTED
     const current = operation.name === 'create' ? null : this.#current(key)
-    const hosted = current ?? (await this.#starts.run(() => this.#start(key, call)))
+    const hosted = current ?? (await this.#starts.runExclusive(() => this.#start(key, call)))
     if (hosted === null) return MISDIRECTED
     if (operation.name === 'create') return {}
     if (operation.name === 'delete') return this.#delete(hosted, true).then(() => ({}))
@@ -225,7 +225,7 @@ export class InstanceHost {
       await Promise.all(expired.map((key) => store.put(key, null)))
     }
     // The next sweep retries.
-    this.#starts.run(sweep).catch(() => {})
+    this.#starts.runExclusive(sweep).catch(() => {})
   }
 }
 

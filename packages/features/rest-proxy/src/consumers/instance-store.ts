@@ -3,6 +3,7 @@ import { leaderSource, offsetsAt, OffsetTime, Producer, readRecords } from '@kav
 import type { ConsumerRecord, KafkaClient } from '@kavka/client'
 import { REST_PROXY_STATE_TOPIC } from '@kavka/protocol'
 import { isJson } from '@kavka/records'
+import { Mutex } from 'async-mutex'
 import { findTopic } from '../requests/find-topic.ts'
 import type { ProxyNode } from '../requests/proxy-node.ts'
 import { RestCode, RestError } from '../requests/rest-error.ts'
@@ -23,7 +24,7 @@ export class InstanceStore {
   readonly #states = new Map<string, InstanceState>()
   #topicId: string | null = null
   #offset = 0
-  #running: Promise<void> = Promise.resolve()
+  readonly #reads = new Mutex()
   #next: Promise<void> | null = null
 
   constructor(node: ProxyNode) {
@@ -50,11 +51,10 @@ export class InstanceStore {
 
   /** Applies every write that was acknowledged before the call. Concurrent calls share their requests. */
   catchUp(): Promise<void> {
-    const start = (): Promise<void> => {
+    return (this.#next ??= this.#reads.runExclusive(() => {
       this.#next = null
-      return (this.#running = this.#read())
-    }
-    return (this.#next ??= this.#running.then(start, start))
+      return this.#read()
+    }))
   }
 
   /** Null deletes the instance. Call `catchUp` first. */

@@ -84,7 +84,7 @@ export function decoderFor(registry: CallerRegistry): RecordDecoder {
   )
 }
 
-export function valueOf<Value>(result: RegistryResult<Value>): Value {
+function valueOf<Value>(result: RegistryResult<Value>): Value {
   if (result.ok) return result.value
   const { code, message } = result.error
   const status = String(code).slice(0, 3)

@@ -13,7 +13,7 @@ import {
 } from '@kavka/client'
 import type { DecodeLimit, KafkaClient, SharePartition, ShareRecord } from '@kavka/client'
 import { ErrorCode, errorRow } from '@kavka/protocol'
-import { Mutex } from '../requests/mutex.ts'
+import { Mutex } from 'async-mutex'
 
 export interface Job {
   readonly delivery: number
@@ -71,7 +71,7 @@ export class JobSession {
   /** Whether the session holds jobs or has a request in flight. */
   get isBusy(): boolean {
     for (const [delivery, { expiresMs }] of this.#locks) if (expiresMs <= this.#nowMs) this.#locks.delete(delivery)
-    return this.#locks.size > 0 || this.#mutex.size > 0
+    return this.#locks.size > 0 || this.#mutex.isLocked()
   }
 
   /** Acquires jobs from the partitions of one leader. `isComplete` is false if a partition must be retried. */
@@ -80,7 +80,7 @@ export class JobSession {
     partitions: readonly SharePartition[],
     { recordsMax, waitMs, isAssigned }: Acquisition,
   ): Promise<{ readonly jobs: readonly AcquiredJobs[]; readonly isComplete: boolean }> {
-    return this.#mutex.run(async () => {
+    return this.#mutex.runExclusive(async () => {
       const session = this.#sessions.getOrInsertComputed(brokerId, () => new ShareSession())
       try {
         const connection = await this.kafka.connectTo(brokerId)
@@ -138,7 +138,7 @@ export class JobSession {
       return { delivery, record }
     })
     if (gaps.length === 0) return jobs
-    await this.#mutex.run(async () => {
+    await this.#mutex.runExclusive(async () => {
       const session = this.#sessions.get(brokerId)
       if (session === undefined) return
       for (const offset of gaps) session.acknowledge(partition, offset, AcknowledgeType.GAP)
@@ -149,7 +149,7 @@ export class JobSession {
 
   /** Resolves with null for each acknowledgement that the broker has stored, and otherwise with the reason. */
   acknowledge(acknowledgements: readonly Acknowledgement[]): Promise<readonly (string | null)[]> {
-    return this.#mutex.run(async () => {
+    return this.#mutex.runExclusive(async () => {
       const errors = new Map<number, string | null>()
       const held = acknowledgements.flatMap((one) => {
         const lock = this.#locks.get(one.delivery)

@@ -16,7 +16,7 @@ import { errorBodyOf, isTransient, RestCode, RestError } from '../requests/rest-
 import { ProduceBody } from './produce-body.ts'
 import type { LentProducer, ProducerPool } from './producer-pool.ts'
 
-export const RECORDS_PER_REQUEST_MAX = 10_000
+const RECORDS_PER_REQUEST_MAX = 10_000
 /** Confluent's codes for the error of one record. */
 const [KAFKA_ERROR, KAFKA_RETRIABLE_ERROR] = [50002, 50003]
 const KEYS_AND_VALUES = { depth: 3, names: [Buffer.from('key'), Buffer.from('value')] }

@@ -28,7 +28,7 @@ interface IdleProducer {
   readonly sinceMs: number
 }
 
-export const DELIVERY_TIMEOUT_MS = 20_000
+const DELIVERY_TIMEOUT_MS = 20_000
 /** Records without a key change partitions as often as with the Java producer's default `batch.size`. */
 const STICKY_BYTES = 16 * 1024
 const IDLE_MS = 60_000

@@ -5,6 +5,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { RejectionLog, success } from '@kavka/kernel'
 import { SchemaIdGapCause } from '@kavka/protocol'
+import { Mutex } from 'async-mutex'
 import type { RegistryNode, RegistryOptions } from '../registry-node.ts'
 import { unavailable } from './leader-client.ts'
 import type { LeaderReply } from './leader-client.ts'
@@ -27,8 +28,8 @@ export class IdReservation {
   readonly #node: RegistryNode
   readonly #follower: LogFollower
   readonly #failures: RejectionLog
+  readonly #changes = new Mutex()
   #nextUpkeepMs = 0
-  #lastChange: Promise<unknown> = Promise.resolve()
   /** The metadata shows a change a moment after the controller has confirmed it. */
   #confirmed: { readonly topicId: string; readonly ceiling: number; readonly replaced: object } | null = null
 
@@ -46,9 +47,7 @@ export class IdReservation {
   /** Call this before every write, with its highest ID or 0. One change at a time keeps the ceiling rising. */
   cover(topicId: string, id: number): Promise<LeaderReply<void>> {
     if (this.#covers(topicId, id)) return Promise.resolve(success(undefined))
-    const change = this.#lastChange.then(() => this.#raise(topicId, id))
-    this.#lastChange = change.catch(() => {})
-    return change
+    return this.#changes.runExclusive(() => this.#raise(topicId, id))
   }
 
   /** Called periodically. It covers the IDs that an earlier release or another registry has assigned. */

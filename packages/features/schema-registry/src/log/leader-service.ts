@@ -4,6 +4,7 @@
  */
 import { inSlices, success } from '@kavka/kernel'
 import { ErrorCode, errorName } from '@kavka/protocol'
+import { Mutex } from 'async-mutex'
 import { decide, isCommand } from '../decisions/decide.ts'
 import type { RegistryNode, RegistryOptions, SchemasTopic } from '../registry-node.ts'
 import type { RegistryResult } from '../schema-registry.ts'
@@ -25,7 +26,7 @@ export class LeaderService {
   readonly #node: RegistryNode
   readonly #follower: LogFollower
   readonly #reservation: IdReservation
-  #lastWrite: Promise<unknown> = Promise.resolve()
+  readonly #writes = new Mutex()
   #pendingWrites = 0
 
   constructor(options: RegistryOptions, node: RegistryNode, follower: LogFollower, reservation: IdReservation) {
@@ -65,9 +66,7 @@ export class LeaderService {
       )
     const deadlineMs = this.#node.scheduler.monotonicMs() + request.timeoutMs
     this.#pendingWrites++
-    const write = this.#lastWrite.then(() => this.#write(request, deadlineMs)).finally(() => this.#pendingWrites--)
-    this.#lastWrite = write.catch(() => {})
-    return write
+    return this.#writes.runExclusive(() => this.#write(request, deadlineMs)).finally(() => this.#pendingWrites--)
   }
 
   async #write({ command }: WriteRequest, deadlineMs: number): Promise<WriteReply> {

@@ -1,5 +1,6 @@
 /** Keeps this node's copy of the registry's contents up to date with the committed records of the topic. */
 import { failure, RejectionLog, success } from '@kavka/kernel'
+import { Mutex } from 'async-mutex'
 import type { RegistryNode, RegistryOptions, SchemasTopic } from '../registry-node.ts'
 import type { RegistryResult } from '../schema-registry.ts'
 import { rejected } from '../state/errors.ts'
@@ -38,7 +39,7 @@ export class LogFollower {
   #current: Replay
   /** Replaces `#current` when it reaches the end of the log, so that readers never see a partial load. */
   #loading: Replay | null = null
-  #running: Promise<RegistryResult<void>> | null = null
+  readonly #reads = new Mutex()
   #waiting: Promise<RegistryResult<void>> | null = null
   #isUsed = false
   /** A topic whose contents do not fit into the heap is not read again. */
@@ -60,22 +61,16 @@ export class LogFollower {
   /** A request in flight may predate the write that the caller must see, so the caller shares the next one. */
   catchUp(): Promise<RegistryResult<void>> {
     this.#isUsed = true
-    return (this.#waiting ??= this.#runNext())
+    return (this.#waiting ??= this.#reads.runExclusive(() => {
+      this.#waiting = null
+      return this.#run()
+    }))
   }
 
   /** Lets synchronous readers notice deletions. A registry that nobody has used reads nothing. */
   refresh(): void {
-    if (this.#isUsed && this.#running === null && (this.#node.topic() ?? this.#current.topicId) !== null)
+    if (this.#isUsed && !this.#reads.isLocked() && (this.#node.topic() ?? this.#current.topicId) !== null)
       void this.catchUp()
-  }
-
-  async #runNext(): Promise<RegistryResult<void>> {
-    await this.#running
-    this.#waiting = null
-    const running = (this.#running = this.#run())
-    const result = await running
-    if (this.#running === running) this.#running = null
-    return result
   }
 
   async #run(): Promise<RegistryResult<void>> {
