@@ -15,7 +15,9 @@ function cacheOfRegistry() {
     expect(registry.register(subject, JSON.stringify(schema), { schemaType: 'JSON', references })).toMatch('/')
     return parsed(subject)
   }
-  return { add, parsed }
+  const submit = (schema: object, references: Submission['references'] = [], isStored = false) =>
+    complete(cache.submitted({ schemaType: 'JSON', schema: JSON.stringify(schema), references }, '.', { isStored }))
+  return { registry, add, parsed, submit }
 }
 
 test.each([
@@ -38,4 +40,38 @@ test('an evicted schema counts while a cached schema references it', () => {
   const last = add('last', {})
   expect(parsed('last')).toBe(last)
   expect(parsed('referrer')).not.toBe(referrer)
+})
+
+test('only the last submissions are kept', () => {
+  const { submit } = cacheOfRegistry()
+  const first = submit({})
+  expect(submit({})).toBe(first)
+  for (let maximum = 0; maximum < 8; maximum++) submit({ maximum })
+  expect(submit({})).not.toBe(first)
+})
+
+test('a submission that passed as a stored schema is still rejected as a new one', () => {
+  const { submit } = cacheOfRegistry()
+  expect(submit({ minLength: -1 }, [], true).ok).toBe(true)
+  expect(submit({ minLength: -1 }).ok).toBe(false)
+})
+
+test('a submission is parsed again after its reference was replaced', () => {
+  const { registry, add, submit } = cacheOfRegistry()
+  const accepts = (json: string): boolean => {
+    const parsed = submit({ $ref: 'id' }, [{ name: 'id', subject: 'id', version: 1 }])
+    return parsed.ok && parsed.value.encode(json).ok
+  }
+  add('id', { type: 'string' })
+  expect([accepts('"a"'), accepts('1')]).toEqual([true, false])
+  for (const permanent of [false, true]) registry.run('deleteSubject', { subject: 'id', permanent })
+  add('id', { type: 'integer' })
+  expect([accepts('"a"'), accepts('1')]).toEqual([false, true])
+})
+
+test('large submissions do not evict a stored schema', () => {
+  const { add, parsed, submit } = cacheOfRegistry()
+  const first = add('first', {})
+  for (let index = 0; index < 10; index++) submit({ description: String(index).repeat(20_000) })
+  expect(parsed('first')).toBe(first)
 })

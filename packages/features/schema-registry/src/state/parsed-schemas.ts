@@ -1,4 +1,4 @@
-/** Parses schemas with their references, and caches the stored ones. */
+/** Parses schemas with their references, and caches the stored ones and the last submitted ones. */
 import { HEAP_SHARES } from '@kavka/kernel'
 import { parseSchemaInSteps, SCHEMA_LIMITS } from '@kavka/schemas'
 import type { ParseOptions, ResolvedReference, Schema, Steps } from '@kavka/schemas'
@@ -15,6 +15,8 @@ const SCHEMA_BYTES = 5_000
 const CHARACTER_BYTES = 60
 /** Parsing this much takes a few milliseconds. */
 const QUICK_CHARACTERS_MAX = 8 * 1024
+/** A write is decided twice, and the clients of one application send the same text. */
+const SUBMISSIONS_MAX = 8
 
 /** `isUnsupported` means that another registry may have accepted the schema. */
 export type Parsed = RegistryResult<Schema> & { readonly isUnsupported?: boolean }
@@ -22,6 +24,7 @@ export type TextForm = 'canonical' | 'equivalence'
 
 /** Requests that need a schema while it is being parsed advance the same steps. */
 interface Entry {
+  readonly id: number
   readonly steps: Steps<Parsed>
   result: Parsed | null
   /** The estimated heap usage, without the references. */
@@ -31,10 +34,19 @@ interface Entry {
   holders: number
 }
 
+interface Resolved extends ResolvedReference {
+  readonly entry: Entry
+}
+
+/** A submission is identified by a digest. */
+type Key = StoredVersion | string
+
 export class ParsedSchemas {
   readonly #state: RegistryState
   /** In the order of insertion. A version cannot be removed while it is referenced, so entries never become stale. */
-  readonly #cache = new Map<StoredVersion, Entry>()
+  readonly #cache = new Map<Key, Entry>()
+  /** The keys of the last submissions, oldest first. */
+  readonly #submissions: string[] = []
   readonly #digests = {
     canonical: new WeakMap<StoredVersion, string | null>(),
     equivalence: new WeakMap<StoredVersion, string | null>(),
@@ -42,6 +54,7 @@ export class ParsedSchemas {
   readonly #bytesMax: number
   /** The sum over all held entries. */
   #bytes = 0
+  #nextId = 0
 
   constructor(state: RegistryState, heapBytesMax = Infinity) {
     this.#bytesMax = Math.min(CACHED_BYTES_MAX, heapBytesMax * HEAP_SHARES.parsedSchemas)
@@ -60,7 +73,13 @@ export class ParsedSchemas {
 
   *submitted(content: SchemaContent, context: string, options: ParseOptions): Steps<Parsed> {
     const references = yield* this.#resolved(content, context, new Map(), 0)
-    return Array.isArray(references) ? yield* parse(content, references, options) : references
+    if (!Array.isArray(references)) return references
+    // After a permanent deletion, the same subject and version can stand for another schema.
+    const targets = references.map(({ name, entry }) => [name, entry.id])
+    const key = digestOf(JSON.stringify([content.schemaType, content.schema, targets, options]))
+    if (!this.#submissions.includes(key) && this.#submissions.push(key) > SUBMISSIONS_MAX)
+      this.#evict(this.#submissions.shift()!)
+    return yield* this.#resultOf(this.#entryOf(key, content, references, options))
   }
 
   /** Outlives the cache entry, so that a lookup does not parse all versions again. Null for an invalid schema. */
@@ -79,9 +98,13 @@ export class ParsedSchemas {
     if (entry === undefined) {
       const references = yield* this.#resolved(version, contextOf(version.subject), used, level)
       if (!Array.isArray(references)) return references
-      entry = this.#cache.get(version) ?? this.#add(version, parse(version, references, { isStored: true }), used)
+      entry = this.#entryOf(version, version, references, { isStored: true })
     }
     used.set(version, entry)
+    return yield* this.#resultOf(entry)
+  }
+
+  *#resultOf(entry: Entry): Steps<Parsed> {
     while (entry.result === null) {
       const step = entry.steps.next()
       // Steps that have thrown in another request end without a value.
@@ -96,40 +119,46 @@ export class ParsedSchemas {
     context: string,
     used: Map<StoredVersion, Entry>,
     level: number,
-  ): Steps<ResolvedReference[] | Parsed> {
+  ): Steps<Resolved[] | Parsed> {
     const { references: referencesMax, referenceDepth } = SCHEMA_LIMITS
     if (references.length > referencesMax) return invalid(`it has more than ${referencesMax} references`, true)
     // An imported topic can contain a cycle.
     if (level > referenceDepth) return invalid(`a chain of references is longer than ${referenceDepth} schemas`, true)
-    const resolved: ResolvedReference[] = []
+    const resolved: Resolved[] = []
     for (const { name, subject, version } of references) {
       const target = this.#state.version(qualified(subject, context), version)
       if (target === undefined)
         return invalid(`No schema reference found for subject "${subject}" and version ${version} (${name})`)
       const parsed = yield* this.#stored(target, used, level + 1)
       if (!parsed.ok) return { ...parsed, isUnsupported: true }
-      resolved.push({ name, schema: parsed.value })
+      resolved.push({ name, schema: parsed.value, entry: used.get(target)! })
     }
     return resolved
   }
 
-  /** `used` has the entries of the references. */
-  #add(version: StoredVersion, steps: Steps<Parsed>, used: ReadonlyMap<StoredVersion, Entry>): Entry {
-    for (const [oldest, entry] of this.#cache) {
-      if (this.#bytes <= this.#bytesMax) break
-      this.#cache.delete(oldest)
-      this.#release(entry)
+  #entryOf(key: Key, content: SchemaContent, resolved: readonly Resolved[], options: ParseOptions): Entry {
+    const cached = this.#cache.get(key)
+    if (cached !== undefined) return cached
+    // Submissions go first, so that requests cannot displace the schemas that validate records.
+    for (const keys of [this.#submissions, this.#cache.keys()]) {
+      for (const oldest of keys) {
+        if (this.#bytes <= this.#bytesMax) break
+        this.#evict(oldest)
+      }
     }
-    const context = contextOf(version.subject)
-    const references = version.references.flatMap((reference) => {
-      const target = this.#state.version(qualified(reference.subject, context), reference.version)
-      return (target && used.get(target)) ?? []
-    })
-    const bytes = SCHEMA_BYTES + CHARACTER_BYTES * version.schema.length
-    const entry = { steps, result: null, bytes, references, holders: 0 }
-    this.#cache.set(version, entry)
+    const steps = parse(content, resolved, options)
+    const bytes = SCHEMA_BYTES + CHARACTER_BYTES * content.schema.length
+    const references = resolved.map(({ entry }) => entry)
+    const entry = { id: this.#nextId++, steps, result: null, bytes, references, holders: 0 }
+    this.#cache.set(key, entry)
     this.#hold(entry)
     return entry
+  }
+
+  #evict(key: Key): void {
+    const entry = this.#cache.get(key)
+    this.#cache.delete(key)
+    if (entry !== undefined) this.#release(entry)
   }
 
   #complete(entry: Entry, result: Parsed): void {
@@ -152,8 +181,13 @@ export class ParsedSchemas {
   }
 }
 
+const equivalenceDigests = new WeakMap<Schema, string>()
+
 export function* digestIn(form: TextForm, schema: Schema): Steps<string> {
-  return digestOf(form === 'canonical' ? schema.canonicalText : yield* schema.equivalenceText())
+  if (form === 'canonical') return digestOf(schema.canonicalText)
+  return (
+    equivalenceDigests.get(schema) ?? equivalenceDigests.getOrInsert(schema, digestOf(yield* schema.equivalenceText()))
+  )
 }
 
 function* parse(
