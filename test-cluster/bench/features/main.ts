@@ -15,6 +15,7 @@ import { connectFeatures } from './jobs/new-connections.ts'
 import { programFeatures } from './jobs/programs.ts'
 import { queues } from './jobs/queues.ts'
 import { abortedReads, reads } from './jobs/reads.ts'
+import { registry } from './jobs/registry.ts'
 import { measureOnClusters } from './on-clusters.ts'
 import type { Outcomes } from './on-clusters.ts'
 import { changeTable, gapTable } from './report.ts'
@@ -57,6 +58,7 @@ const onClusters: readonly ClusterFeature[] = [
   reads,
   queues,
   admin,
+  registry,
   compaction,
   crashRecovery,
   ...copyFeatures(scratch),
