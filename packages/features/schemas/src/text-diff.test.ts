@@ -17,7 +17,7 @@ test('distant changes in a long text stay separate, and too many become one repl
   const lines = Array.from({ length: 3_000 }, (_, index) => String(index))
   const keptOf = (changed: readonly string[]): number =>
     diffLines(lines.join('\n'), changed.join('\n')).filter(({ change }) => change === 'same').length
-  expect(keptOf(lines.with(1, 'a').with(-2, 'b'))).toBe(2_998)
+  expect(keptOf(lines.with(1, 'a').with(2_998, 'b'))).toBe(2_998)
   expect(keptOf(lines.map((line, index) => (index % 2 === 1 ? 'changed' : line)))).toBe(1)
 })
 
