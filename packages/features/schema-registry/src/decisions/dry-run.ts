@@ -18,7 +18,7 @@ export function* verdictOn(
 ): Steps<RegistryResult<Verdict>> {
   const { state } = contents
   const { subject } = submission
-  const given = yield* candidateOf(contents, submission, false)
+  const given = yield* candidateOf(contents, submission, false, version === null)
   if (!given.ok) return given
   const fields = checkFields(state, given.value)
   if (!fields.ok) return fields

@@ -31,6 +31,7 @@ export function* candidateOf(
   { state, parsed }: Contents,
   submission: Submission,
   isStored: boolean,
+  isKept = true,
 ): Steps<RegistryResult<Candidate>> {
   const { subject, metadata, ruleSet } = submission
   const context = contextOf(subject)
@@ -45,7 +46,7 @@ export function* candidateOf(
     version: version === -1 ? (state.liveVersions(qualified(target, context)).at(-1)?.version ?? -1) : version,
   }))
   const options = { isStored: isStored || inherits, senderNormalizes: submission.normalize && !inherits }
-  const read = yield* parsed.submitted({ schemaType, schema, references }, context, options)
+  const read = yield* parsed.submitted({ schemaType, schema, references }, context, options, isKept)
   const content = { schemaType, references: isNormalized ? sorted(references) : references, metadata, ruleSet, schema }
   if (!read.ok) return isStored && read.isUnsupported ? success({ subject, parsed: null, content, isNormalized }) : read
   const text = isNormalized ? yield* read.value.normalizedTextInSteps() : read.value.canonicalText

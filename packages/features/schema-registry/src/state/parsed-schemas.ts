@@ -71,9 +71,11 @@ export class ParsedSchemas {
     return !isQuick && (this.#cache.get(version)?.result ?? null) === null
   }
 
-  *submitted(content: SchemaContent, context: string, options: ParseOptions): Steps<Parsed> {
+  /** `isKept` is false for a text that is used once, because the garbage collector has to move what the cache keeps. */
+  *submitted(content: SchemaContent, context: string, options: ParseOptions, isKept = true): Steps<Parsed> {
     const references = yield* this.#resolved(content, context, new Map(), 0)
     if (!Array.isArray(references)) return references
+    if (!isKept) return yield* parse(content, references, options)
     // After a permanent deletion, the same subject and version can stand for another schema.
     const targets = references.map(({ name, entry }) => [name, entry.id])
     const key = digestOf(JSON.stringify([content.schemaType, content.schema, targets, options]))
