@@ -17,7 +17,7 @@ test('recognizes a cluster without a trash', async () => {
   }
 })
 
-test('names the node that keeps the trash disabled', () => {
-  expect(trashDisabledReason({ retentionMs: 0, outdatedNodeId: 3, topics: [] })).toContain('node 3 runs a version')
-  expect(trashDisabledReason({ retentionMs: 1, outdatedNodeId: -1, topics: [] })).toBeNull()
+test('names the setting that enables the trash', () => {
+  expect(trashDisabledReason({ retentionMs: 0, topics: [] })).toContain('kavka.topic.trash.retention.ms')
+  expect(trashDisabledReason({ retentionMs: 1, topics: [] })).toBeNull()
 })

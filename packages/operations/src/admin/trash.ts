@@ -4,7 +4,7 @@ import { codecsOf, throwUnlessNone, UnsupportedVersionError } from '@kavka/clien
 import { ErrorCode } from '@kavka/protocol'
 import type { ListTrashResponse, Uuid } from '@kavka/protocol'
 
-export type TrashListing = Pick<ListTrashResponse, 'retentionMs' | 'outdatedNodeId' | 'topics'>
+export type TrashListing = Pick<ListTrashResponse, 'retentionMs' | 'topics'>
 
 export interface RestoreRequest {
   readonly topicId: Uuid
@@ -53,9 +53,7 @@ async function requestTrash<Name extends 'ListTrash' | 'RestoreTopic' | 'PurgeTo
 }
 
 /** Returns why deleted topics do not enter the trash, or null if they do. */
-export function trashDisabledReason({ retentionMs, outdatedNodeId }: TrashListing): string | null {
-  if (outdatedNodeId >= 0)
-    return `The trash is disabled because node ${outdatedNodeId} runs a version before 0.3.0. Upgrade all nodes`
+export function trashDisabledReason({ retentionMs }: TrashListing): string | null {
   if (retentionMs > 0) return null
   return 'The trash is disabled. Enable it with `kavka config set broker all kavka.topic.trash.retention.ms=1d`'
 }
