@@ -44,3 +44,8 @@ export class Exit extends Error {
     this.stream = stream
   }
 }
+
+/** Exits with code 1 and one line on standard error. */
+export function fail(message: string): never {
+  throw new Exit(1, `${message}\n`)
+}

@@ -1,9 +1,11 @@
+import { fail } from '../tool.ts'
+
 const NAME_LENGTH_MAX = 249
 
-/** Throws Kafka's error message for an invalid topic name. */
+/** Exits with Kafka's error message for an invalid topic name. */
 export function checkTopicName(name: string): void {
   const problem = problemOf(name)
-  if (problem !== undefined) throw new Error(`Topic name is invalid: ${problem}`)
+  if (problem !== undefined) fail(`Topic name is invalid: ${problem}`)
 }
 
 function problemOf(name: string): string | undefined {

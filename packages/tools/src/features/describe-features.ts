@@ -1,4 +1,4 @@
-import { Exit } from '../tool.ts'
+import { Exit, fail } from '../tool.ts'
 import type { Terminal } from '../tool.ts'
 import { defaultFeatureLevel, featureLevels } from './feature-versions.ts'
 import {
@@ -45,8 +45,4 @@ function describeDependencies(feature: string, level: number): string {
   return needed.length === 0
     ? `${feature}=${level} has no dependencies.\n`
     : `${feature}=${level} requires:\n${needed.join('')}`
-}
-
-function fail(message: string): never {
-  throw new Exit(1, `${message}\n`)
 }

@@ -26,7 +26,7 @@ function parseOrRefuse<const Table extends OptionTable>(table: Table, args: read
   try {
     return parseOptions(table, args)
   } catch (error) {
-    if (error instanceof OptionError) new ParsedOptions(table, 0, new Map(), []).refuse(error.message)
+    if (error instanceof OptionError) new ParsedOptions(table, new Map(), []).refuse(error.message)
     throw error
   }
 }
@@ -37,8 +37,12 @@ export function requireOptions<Table extends OptionTable>(options: ParsedOptions
 }
 
 export function requireOneOf<Table extends OptionTable>(options: ParsedOptions<Table>, ...names: Names<Table>): void {
-  if (names.filter((name) => options.has(name)).length === 1) return
-  options.refuse(`Exactly one of the following arguments is required: ${names.map((name) => `[${name}]`).join(', ')}`)
+  if (options.countOf(...names) === 1) return
+  options.refuse(`Exactly one of the following arguments is required: ${inBrackets(names)}`)
+}
+
+export function inBrackets(names: readonly string[]): string {
+  return names.map((name) => `[${name}]`).join(', ')
 }
 
 /** Rejects any of `others` if the option `used` is given. */
@@ -49,6 +53,10 @@ export function forbidWith<Table extends OptionTable>(
 ): void {
   const other = options.has(used) ? others.find((name) => options.has(name)) : undefined
   if (other !== undefined) options.refuse(`Option "[${used}]" can't be used with option "[${other}]"`)
+}
+
+export function forbidEachOther<Table extends OptionTable>(options: ParsedOptions<Table>, names: Names<Table>): void {
+  for (const name of names) forbidWith(options, name, ...names.filter((other) => other !== name))
 }
 
 export function refuseBoth<Table extends OptionTable>(
@@ -72,4 +80,11 @@ export function warnOfDeprecatedNames<Table extends OptionTable>(
       `Option --${formerName} is deprecated and will be removed in a future version. Use --${names[formerName]} instead.\n`,
     )
   }
+}
+
+/** The wording of some other tools. */
+export function warnOfDeprecatedName(terminal: Terminal, formerName: string, name: string): void {
+  terminal.out(
+    `Option --${formerName} has been deprecated and will be removed in a future version. Use --${name} instead.\n`,
+  )
 }

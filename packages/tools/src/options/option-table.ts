@@ -58,20 +58,13 @@ export function argumentOf<Value>(type: string, parse: (text: string) => Value |
 }
 
 export const text = argumentOf('String', (value) => value)
-export const integer = argumentOf('Integer', (value) => wholeNumber(value, 31n))
-export const long = argumentOf('Long', (value) => {
-  const parsed = wholeNumber(value, 63n)
-  return parsed === undefined || Number.isSafeInteger(parsed) ? parsed : undefined
-})
-export const double = argumentOf('Double', (value) =>
-  /^\s*[-+]?(\d+\.?\d*|\.\d+)([eE][-+]?\d+)?[dDfF]?\s*$/.test(value) ? Number.parseFloat(value) : undefined,
-)
+export const integer = argumentOf('Integer', (value) => wholeNumber(value, 2 ** 31))
+export const long = argumentOf('Long', wholeNumber)
 
 /** Parses an integer as Java does: an optional sign and digits, within the type's range. */
-function wholeNumber(value: string, bits: bigint): number | undefined {
-  if (!/^[-+]?\d+$/.test(value)) return undefined
-  const parsed = BigInt(value.replace('+', ''))
-  return parsed >= -(1n << bits) && parsed < 1n << bits ? Number(parsed) : undefined
+export function wholeNumber(value: string, end = Infinity): number | undefined {
+  const parsed = /^[-+]?\d+$/.test(value) ? Number(value) : Number.NaN
+  return Number.isSafeInteger(parsed) && parsed >= -end && parsed < end ? parsed : undefined
 }
 
 /** The options that every Kafka tool has. */

@@ -16,8 +16,6 @@ type MissingOf<Spec> = Spec extends OptionSpec<infer _, infer Missing> ? Missing
  */
 export class ParsedOptions<Table extends OptionTable> {
   readonly table: Table
-  /** The number of command-line arguments. */
-  readonly count: number
   /** The non-option arguments. */
   readonly rest: readonly string[]
   /** The option names in command-line order, including repetitions. */
@@ -26,13 +24,11 @@ export class ParsedOptions<Table extends OptionTable> {
 
   constructor(
     table: Table,
-    count: number,
     given: ReadonlyMap<string, readonly string[]>,
     rest: readonly string[],
     order: readonly string[] = [],
   ) {
     this.table = table
-    this.count = count
     this.rest = rest
     this.order = order
     this.#given = given
@@ -40,6 +36,11 @@ export class ParsedOptions<Table extends OptionTable> {
 
   has(name: NameOf<Table>): boolean {
     return this.#given.has(name)
+  }
+
+  /** Returns how many of these options were given. */
+  countOf(...names: readonly NameOf<Table>[]): number {
+    return names.filter((name) => this.has(name)).length
   }
 
   /** Returns all values of a repeatable option, or its defaults. */
@@ -100,7 +101,7 @@ export function parseOptions<const Table extends OptionTable>(
     if (value !== undefined) values.push(...splitValues(value, argument.notes.separatedBy))
   }
   checkTogether(table, given)
-  return new ParsedOptions(table, args.length, given, rest, order)
+  return new ParsedOptions(table, given, rest, order)
 }
 
 function findOption(table: OptionTable, written: string, mayBeShortened: boolean): string {

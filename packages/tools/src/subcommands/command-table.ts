@@ -1,3 +1,5 @@
+import { wholeNumber } from '../options/option-table.ts'
+
 /**
  * The declaration of a tool with subcommands, modelled on argparse4j, which Kafka uses for these tools. The texts are
  * part of Kafka's interface.
@@ -30,8 +32,6 @@ export interface Argument {
   readonly flags: readonly string[]
   readonly help?: string
   readonly called?: string
-  /** Overrides the value name that is derived from the flag. */
-  readonly named?: string
   /**
    * `flag` takes no argument. `each` takes one argument and may be repeated. `many` takes all words up to the next
    * flag.
@@ -58,17 +58,12 @@ export interface ArgumentGroup {
 /** Parsers by Java type name. Each returns undefined for invalid text. */
 export const argumentTypes = {
   String: (value: string) => value,
-  Integer: (value: string) => integerWithin(value, 2 ** 31),
-  Short: (value: string) => integerWithin(value, 2 ** 15),
-  Long: (value: string) => integerWithin(value, Number.MAX_SAFE_INTEGER),
+  Integer: (value: string) => wholeNumber(value, 2 ** 31),
+  Short: (value: string) => wholeNumber(value, 2 ** 15),
+  Long: (value: string) => wholeNumber(value),
   Double: (value: string) => (/^[-+]?(\d+\.?\d*|\.\d+)([eE][-+]?\d+)?$/.test(value.trim()) ? Number(value) : undefined),
   Boolean: (value: string) => value.toLowerCase() === 'true',
 } as const
-
-function integerWithin(value: string, end: number): number | undefined {
-  const parsed = /^[-+]?\d+$/.test(value) ? Number(value) : Number.NaN
-  return parsed >= -end && parsed < end ? parsed : undefined
-}
 
 export const helpArgument: Argument = {
   flags: ['-h', '--help'],
@@ -90,6 +85,6 @@ export function flatten(entries: readonly (Argument | ArgumentGroup)[]): Grouped
   )
 }
 
-export function valueNameOf({ flags, named }: Argument): string {
-  return named ?? (flags.find((flag) => flag.startsWith('--')) ?? flags[0]!).replace(/^-+/, '').replaceAll('-', '_')
+export function valueNameOf({ flags }: Argument): string {
+  return (flags.find((flag) => flag.startsWith('--')) ?? flags[0]!).replace(/^-+/, '').replaceAll('-', '_')
 }

@@ -1,7 +1,8 @@
 import { similarNames } from '@kavka/kernel'
+import { warnOfDeprecatedName } from '../options/option-checks.ts'
+import { justify } from '../text/justify.ts'
 import { Exit } from '../tool.ts'
 import type { Terminal } from '../tool.ts'
-import { justify } from '../text/justify.ts'
 import { formatCommandHelp, formatUsage } from './command-help.ts'
 import type { CommandTable } from './command-table.ts'
 import { CommandError, HelpRequested, parseCommand } from './parse-command.ts'
@@ -25,9 +26,10 @@ export function readCommand(
   }
 }
 
-/** Returns the help text, for tools that print it when called without arguments. */
-export function commandHelpOf(table: CommandTable, terminal: Terminal): string {
-  return formatCommandHelp(table, undefined, formatWidth(terminal))
+/** Like `readCommand`, for the tools that print their help when called without arguments. */
+export function readCommandOrHelp(table: CommandTable, args: readonly string[], terminal: Terminal): ParsedCommand {
+  if (args.length === 0) throw new Exit(0, formatCommandHelp(table, undefined, formatWidth(terminal)), 'out')
+  return readCommand(table, args, terminal, 1)
 }
 
 /** Exits with a usage error for an invalid combination of arguments. */
@@ -48,4 +50,14 @@ function formatUsageError(
 function formatWidth({ environment, columns }: Terminal): number {
   const width = (environment['COLUMNS'] === undefined ? (columns ?? 0) : Number(environment['COLUMNS'])) - 5
   return width > 0 ? width : 75
+}
+
+/** Returns the file of `--command-config`, or of the deprecated option `formerName`. */
+export function configFileOf(table: CommandTable, command: ParsedCommand, formerName: string, terminal: Terminal) {
+  const [formerFile, file] = [command.text(formerName), command.text('command_config')]
+  if (formerFile === undefined) return file
+  if (file !== undefined)
+    refuseCommand(table, `Options --${formerName} and --command-config are mutually exclusive.`, terminal)
+  warnOfDeprecatedName(terminal, formerName, 'command-config')
+  return formerFile
 }

@@ -1,5 +1,5 @@
+import { connectionOf, withClient } from '../../connection/with-client.ts'
 import { exceptionText, messageOf } from '../../errors/java-exception.ts'
-import { withClient } from '../../connection/with-client.ts'
 import { forbidWith, readOptions } from '../../options/option-checks.ts'
 import { OptionError } from '../../options/parse-options.ts'
 import type { ParsedOptions } from '../../options/parse-options.ts'
@@ -15,10 +15,7 @@ type Options = ParsedOptions<typeof aclsOptions>
 /** `kafka-acls` */
 export async function acls(args: readonly string[], terminal: Terminal): Promise<number> {
   const options = readAclOptions(args)
-  const connection = {
-    bootstrapServers: options.value('bootstrap-server') ?? options.value('bootstrap-controller'),
-    commandConfig: options.value('command-config'),
-  }
+  const connection = connectionOf(options, options.value('bootstrap-controller'))
   return withClient(connection, terminal, async (client) => {
     try {
       if (options.has('add')) await addEntries(client, wantedEntries(options), terminal)
@@ -47,7 +44,7 @@ function checkOptions(options: Options): void {
   const [isServer, isController] = [options.has('bootstrap-server'), options.has('bootstrap-controller')]
   if (isServer === isController)
     options.refuse(`${isServer ? 'Only one' : 'One'} of --bootstrap-server or --bootstrap-controller must be specified`)
-  if ((['add', 'remove', 'list'] as const).filter((name) => options.has(name)).length !== 1) {
+  if (options.countOf('add', 'remove', 'list') !== 1) {
     options.refuse('Command must include exactly one action: --list, --add, --remove. ')
   }
   forbidWith(options, 'list', 'producer', 'consumer', 'allow-host', 'allow-principal', 'deny-host', 'deny-principal')
@@ -78,12 +75,7 @@ function checkLists(options: Options): void {
     options.refuse(`A '--resource-pattern-type' value of '${patternType}' is not valid when adding acls.`)
   }
   const isCluster = patternType === 'LITERAL' && (options.has('cluster') || options.has('idempotent'))
-  if (
-    !isCluster &&
-    !(['topic', 'group', 'transactional-id', 'delegation-token', 'user-principal'] as const).some((name) =>
-      options.has(name),
-    )
-  ) {
+  if (!isCluster && options.countOf('topic', 'group', 'transactional-id', 'delegation-token', 'user-principal') === 0) {
     options.refuse(
       'You must provide at least one resource: --topic <topic> or --cluster or --group <group> or --delegation-token <Delegation Token ID>',
     )

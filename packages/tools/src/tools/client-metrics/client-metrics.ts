@@ -3,12 +3,12 @@ import { alterConfigs, describeConfigs } from '@kavka/client'
 import type { ConfigResource, KafkaClient } from '@kavka/client'
 import { ConfigResourceType } from '@kavka/protocol'
 import { configsInJavaOrder } from '../../admin/describe-configs.ts'
-import { messageOf } from '../../errors/java-exception.ts'
 import { listConfigResources } from '../../admin/list-config-resources.ts'
-import { withClient } from '../../connection/with-client.ts'
+import { connectionOf, withClient } from '../../connection/with-client.ts'
+import { messageOf } from '../../errors/java-exception.ts'
 import { forbidWith, readOptions } from '../../options/option-checks.ts'
 import type { ParsedOptions } from '../../options/parse-options.ts'
-import { Exit } from '../../tool.ts'
+import { Exit, fail } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 import { clientMetricsOptions } from './options.ts'
 
@@ -22,11 +22,7 @@ export async function clientMetrics(args: readonly string[], terminal: Terminal)
     'This tool helps to manipulate and describe client metrics configurations.',
   )
   checkOptions(options)
-  const connection = {
-    bootstrapServers: options.value('bootstrap-server'),
-    commandConfig: options.value('command-config'),
-  }
-  return withClient(connection, terminal, async (client) => {
+  return withClient(connectionOf(options), terminal, async (client) => {
     try {
       if (options.has('alter')) await alter(client, options, terminal)
       else if (options.has('describe')) await describe(client, options.value('name'), terminal)
@@ -40,7 +36,7 @@ export async function clientMetrics(args: readonly string[], terminal: Terminal)
 }
 
 function checkOptions(options: Options): void {
-  if ((['alter', 'delete', 'describe', 'list'] as const).filter((name) => options.has(name)).length !== 1) {
+  if (options.countOf('alter', 'delete', 'describe', 'list') !== 1) {
     options.refuse('Command must include exactly one action: --alter, --delete, --describe or --list.')
   }
   if (!options.has('bootstrap-server')) fail('--bootstrap-server must be specified.')
@@ -94,8 +90,4 @@ async function describe(client: KafkaClient, name: string | undefined, terminal:
 
 function resourceOf(name: string): ConfigResource {
   return { type: ConfigResourceType.CLIENT_METRICS, name }
-}
-
-function fail(message: string): never {
-  throw new Exit(1, `${message}\n`)
 }

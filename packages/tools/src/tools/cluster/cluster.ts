@@ -1,9 +1,10 @@
 import { describeCluster, UnsupportedVersionError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { apiVersionsSection, describeApiVersions, printBrokerApiVersions } from '../../admin/describe-api-versions.ts'
-import { messageOf } from '../../errors/java-exception.ts'
 import { withClient } from '../../connection/with-client.ts'
 import type { Connection } from '../../connection/with-client.ts'
+import { messageOf } from '../../errors/java-exception.ts'
+import { warnOfDeprecatedName } from '../../options/option-checks.ts'
 import type { ParsedCommand } from '../../subcommands/parse-command.ts'
 import { readCommand } from '../../subcommands/read-command.ts'
 import { Exit } from '../../tool.ts'
@@ -16,11 +17,7 @@ export async function cluster(args: readonly string[], terminal: Terminal): Prom
   const [oldConfig, commandConfig] = [command.text('config'), command.text('command_config')]
   if (oldConfig !== undefined && commandConfig !== undefined)
     throw new Exit(1, '--config and --command-config cannot be specified together.\n')
-  if (oldConfig !== undefined) {
-    terminal.out(
-      'Option --config has been deprecated and will be removed in a future version. Use --command-config instead.\n',
-    )
-  }
+  if (oldConfig !== undefined) warnOfDeprecatedName(terminal, 'config', 'command-config')
   const connection = {
     bootstrapServers: command.text('bootstrap_server') ?? command.text('bootstrap_controller'),
     commandConfig: commandConfig ?? oldConfig,

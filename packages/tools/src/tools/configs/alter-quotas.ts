@@ -1,6 +1,6 @@
 import { alterQuotas } from '@kavka/client'
+import { fail } from '../../tool.ts'
 import type { AlterContext } from './alter-resource.ts'
-import { refuse } from './check-options.ts'
 import { findQuotas, quotaEntities } from './describe-quotas.ts'
 import { changeCredentials } from './scram-credentials.ts'
 
@@ -18,7 +18,7 @@ export async function alterQuotasOrCredentials(given: AlterContext): Promise<voi
   if (types[0] === 'ips') {
     const unknown = [...added, ...removed].filter((key) => !ipQuotas.includes(key))
     if (unknown.length > 0)
-      refuse(
+      fail(
         `Only connection quota configs can be added for 'ips' using --bootstrap-server. Unexpected config names: ${unknown.join(',')}`,
       )
     return changeQuotas(given)
@@ -32,17 +32,17 @@ export async function alterQuotasOrCredentials(given: AlterContext): Promise<voi
       .toSorted((a, b) => Number(scramKeys.includes(a)) - Number(scramKeys.includes(b)))
   const who = `'${isForClients ? 'clients' : 'users'}' using --bootstrap-server. Unexpected config names`
   if (unexpected(added).length > 0)
-    refuse(`Only ${kinds} configs can be added for ${who}: Set(${unexpected(added).join(', ')})`)
+    fail(`Only ${kinds} configs can be added for ${who}: Set(${unexpected(added).join(', ')})`)
   if (unexpected(removed).length > 0)
-    refuse(`Only ${kinds} configs can be deleted for ${who}: ArrayBuffer(${unexpected(removed).join(', ')})`)
+    fail(`Only ${kinds} configs can be deleted for ${who}: ArrayBuffer(${unexpected(removed).join(', ')})`)
   const isOfCredentials = [...added, ...removed].some((key) => scramKeys.includes(key))
   if (!isOfCredentials) return changeQuotas(given)
   if (names.includes(''))
-    refuse(
+    fail(
       'The use of --entity-default or --user-defaults is not allowed with User SCRAM Credentials using --bootstrap-server.',
     )
   if ([...added, ...removed].some((key) => clientQuotas.includes(key))) {
-    refuse("Cannot alter both quota and SCRAM credential configs simultaneously for 'users' using --bootstrap-server.")
+    fail("Cannot alter both quota and SCRAM credential configs simultaneously for 'users' using --bootstrap-server.")
   }
   return changeCredentials(given.client, names[0]!, changes)
 }
@@ -50,7 +50,7 @@ export async function alterQuotasOrCredentials(given: AlterContext): Promise<voi
 async function changeQuotas({ client, entities, changes }: AlterContext): Promise<void> {
   const before = Object.keys((await findQuotas(client, entities))[0]?.values ?? {})
   const unknown = changes.remove.filter((key) => !before.includes(key))
-  if (unknown.length > 0) refuse(`Invalid config(s): ${unknown.join(',')}`)
+  if (unknown.length > 0) fail(`Invalid config(s): ${unknown.join(',')}`)
   const entity = entities.types.map((type, index) => ({
     type: quotaEntities[type as keyof typeof quotaEntities].key,
     name: entities.names[index] || null,
@@ -63,5 +63,5 @@ async function changeQuotas({ client, entities, changes }: AlterContext): Promis
 
 function parseQuota(key: string, text: string): number {
   const value = text.trim() === '' ? Number.NaN : Number(text)
-  return Number.isNaN(value) ? refuse(`Cannot parse quota configuration value for ${key}: ${text}`) : value
+  return Number.isNaN(value) ? fail(`Cannot parse quota configuration value for ${key}: ${text}`) : value
 }

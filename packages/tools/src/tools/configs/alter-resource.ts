@@ -1,5 +1,5 @@
 import { alterConfigs, describeConfigs } from '@kavka/client'
-import { refuse } from './check-options.ts'
+import { fail } from '../../tool.ts'
 import type { ConfigChanges } from './config-changes.ts'
 import { resources } from './describe-resources.ts'
 import type { DescribeContext, ResourceKind } from './describe-resources.ts'
@@ -13,7 +13,7 @@ export async function alterResource({ client, entities, changes }: AlterContext)
   if (kind === 'broker-loggers') {
     const known = (await describeConfigs(client, resource)).map((entry) => entry.name)
     const unknown = [...changes.remove, ...changes.set.keys()].filter((logger) => !known.includes(logger))
-    if (unknown.length > 0) refuse(`Invalid broker logger(s): ${unknown.join(',')}`)
+    if (unknown.length > 0) fail(`Invalid broker logger(s): ${unknown.join(',')}`)
   }
   await alterConfigs(client, resource, [...changes.remove.map((key) => [key, null] as const), ...changes.set])
 }

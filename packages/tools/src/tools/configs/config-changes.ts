@@ -1,8 +1,8 @@
+import { existsSync } from 'node:fs'
 import { parseProperties, readPropertiesText } from '@kavka/kernel'
 import { javaStringHash } from '@kavka/protocol'
-import { existsSync } from 'node:fs'
 import { inHashOrder } from '../../text/java-hash-order.ts'
-import { refuse } from './check-options.ts'
+import { fail } from '../../tool.ts'
 import type { ConfigsOptions } from './entities.ts'
 
 /** The settings to add and delete. */
@@ -29,7 +29,7 @@ export function changesOf(options: ConfigsOptions): ConfigChanges {
       .split(comma)
       .map((pair) => pair.split(equals))
     if (pairs.some((pair) => pair.length !== 2)) {
-      refuse(
+      fail(
         'requirement failed: Invalid entity config: all configs to be added must be in the format "key=val" or  "key=[val1,val2]" to group values ' +
           'which contain commas.',
       )
@@ -37,7 +37,7 @@ export function changesOf(options: ConfigsOptions): ConfigChanges {
     for (const [key, value] of pairs) set.set(key!.trim(), value!.replaceAll(/[[\]]/g, '').trim())
   }
   const unusual = set.keys().find((key) => !/^[$a-zA-Z0-9._-]*$/.test(key))
-  if (unusual !== undefined) refuse(`Invalid character found for config key: ${unusual}`)
+  if (unusual !== undefined) fail(`Invalid character found for config key: ${unusual}`)
   return {
     set: new Map(inHashOrder([...set.keys()], javaStringHash).map((key) => [key, set.get(key)!])),
     remove: options.values('delete-config').map((key) => key.trim()),

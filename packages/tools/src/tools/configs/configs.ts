@@ -1,17 +1,17 @@
-import { messageOf } from '../../errors/java-exception.ts'
-import { withClient } from '../../connection/with-client.ts'
 import { UnsupportedVersionError } from '@kavka/client'
+import { connectionOf, withClient } from '../../connection/with-client.ts'
+import { messageOf } from '../../errors/java-exception.ts'
 import { readOptions } from '../../options/option-checks.ts'
-import { Exit } from '../../tool.ts'
+import { Exit, fail } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
-import { checkConfigsOptions, refuse } from './check-options.ts'
+import { alterQuotasOrCredentials } from './alter-quotas.ts'
+import { alterResource } from './alter-resource.ts'
+import { checkConfigsOptions } from './check-options.ts'
 import { changesOf } from './config-changes.ts'
 import { printQuotas } from './describe-quotas.ts'
 import { describeResources } from './describe-resources.ts'
 import { entitiesOf, singular } from './entities.ts'
 import { configsOptions } from './options.ts'
-import { alterQuotasOrCredentials } from './alter-quotas.ts'
-import { alterResource } from './alter-resource.ts'
 
 const resourceTypes = ['topics', 'brokers', 'broker-loggers', 'client-metrics', 'groups']
 
@@ -26,18 +26,15 @@ export async function configs(args: readonly string[], terminal: Terminal): Prom
   await checkConfigsOptions(options)
   const entities = entitiesOf(options)
   const isOfResource = resourceTypes.includes(entities.types[0]!)
-  const connection = {
-    bootstrapServers: options.value('bootstrap-server') ?? options.value('bootstrap-controller'),
-    commandConfig: options.value('command-config'),
-  }
+  const connection = connectionOf(options, options.value('bootstrap-controller'))
   const isAltering = options.has('alter')
-  const fail = (error: unknown) => {
+  const report = (error: unknown) => {
     if (error instanceof Exit || error instanceof UnsupportedVersionError) throw error
     throw new Exit(1, `Error while executing config command with args '${args.join(' ')}'\n${messageOf(error)}\n`)
   }
   try {
     if (isAltering && entities.types.length !== entities.names.length)
-      refuse('An entity name must be specified for every entity type')
+      fail('An entity name must be specified for every entity type')
     const changes = isAltering ? changesOf(options) : undefined
     await withClient(connection, terminal, async (client) => {
       const given = { client, entities, terminal }
@@ -46,10 +43,10 @@ export async function configs(args: readonly string[], terminal: Terminal): Prom
           ? () => (isOfResource ? describeResources({ ...given, isWhole: options.has('all') }) : printQuotas(given))
           : () =>
               isOfResource ? alterResource({ ...given, changes }) : alterQuotasOrCredentials({ ...given, changes })
-      await run().catch(fail)
+      await run().catch(report)
     })
   } catch (error) {
-    fail(error)
+    report(error)
   }
   if (isAltering) terminal.out(describeChange(entities.types[0]!, entities.names[0]!))
   return 0

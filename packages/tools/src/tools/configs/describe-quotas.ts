@@ -3,7 +3,7 @@ import type { KafkaClient } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import { messageOf } from '../../errors/java-exception.ts'
 import { formatDouble } from '../../text/format-double.ts'
-import { refuse } from './check-options.ts'
+import { fail } from '../../tool.ts'
 import type { DescribeContext } from './describe-resources.ts'
 import type { Entities } from './entities.ts'
 
@@ -45,7 +45,7 @@ export async function printQuotas({ client, entities, terminal }: Omit<DescribeC
 
 /** Returns the quotas of exactly these entity types and names. A type without a name matches all its entities. */
 export async function findQuotas(client: KafkaClient, { types, names }: Entities) {
-  if (names.length > types.length) refuse('More entity names specified than entity types')
+  if (names.length > types.length) fail('More entity names specified than entity types')
   const filter = types.map((type, index) => ({
     type: quotaEntities[type as keyof typeof quotaEntities].key,
     name: names[index] === '' ? null : names[index],

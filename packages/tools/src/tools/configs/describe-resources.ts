@@ -5,7 +5,6 @@ import { configSources, sourceOf } from '../../admin/describe-configs.ts'
 import { listConfigResources } from '../../admin/list-config-resources.ts'
 import { checkTopicName } from '../../admin/topic-name.ts'
 import type { Terminal } from '../../tool.ts'
-import { refuse } from './check-options.ts'
 import { singular } from './entities.ts'
 import type { Entities } from './entities.ts'
 
@@ -57,16 +56,8 @@ export async function describeResources({ client, entities, terminal, isWhole }:
   }
 }
 
-function refuseWrongName(name: string): void {
-  try {
-    checkTopicName(name)
-  } catch (error) {
-    refuse((error as Error).message)
-  }
-}
-
 async function exists(client: KafkaClient, kind: ResourceKind, name: string): Promise<boolean> {
-  if (kind === 'topics') refuseWrongName(name)
+  if (kind === 'topics') checkTopicName(name)
   return (await namesOf(client, kind)).includes(name)
 }
 

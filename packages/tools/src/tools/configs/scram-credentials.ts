@@ -1,6 +1,6 @@
 import { alterCredentials } from '@kavka/client'
 import type { KafkaClient, ScramMechanism } from '@kavka/client'
-import { refuse } from './check-options.ts'
+import { fail } from '../../tool.ts'
 import type { ConfigChanges } from './config-changes.ts'
 
 const ITERATIONS_MIN = 4096
@@ -17,9 +17,9 @@ export async function changeCredentials(client: KafkaClient, user: string, chang
 /** Parses `iterations=8192,password=secret`. The iteration count is optional. */
 function parseCredential(mechanism: string, text: string): { iterations: number; password: string } {
   const [, iterationsText, password] = /^(?:iterations=(-?\d*),)?password=(.*)$/.exec(text) ?? []
-  if (password === undefined) refuse(`Invalid credential property ${mechanism.replaceAll('-', '_')}=${text}`)
+  if (password === undefined) fail(`Invalid credential property ${mechanism.replaceAll('-', '_')}=${text}`)
   const iterations = iterationsText === undefined || iterationsText === '-1' ? ITERATIONS_MIN : Number(iterationsText)
   if (iterations < ITERATIONS_MIN)
-    refuse(`Iterations ${iterations} is less than the minimum ${ITERATIONS_MIN} required for ${mechanism}`)
+    fail(`Iterations ${iterations} is less than the minimum ${ITERATIONS_MIN} required for ${mechanism}`)
   return { iterations, password }
 }

@@ -13,7 +13,6 @@ import {
   ZERO_UUID,
 } from '@kavka/protocol'
 import type { MessageCodec } from '@kavka/protocol'
-import type { Format } from './format.ts'
 
 interface RecordCodecs {
   readonly key: MessageCodec<unknown>
@@ -46,7 +45,7 @@ const OMITTED_DEFAULTS: Readonly<Record<string, unknown>> = {
 }
 
 /** Finds a formatter by Kafka class name. Returns undefined if it is unknown. */
-export function coordinatorFormatOf(name: string): Format | undefined {
+export function coordinatorFormatOf(name: string): ((record: ConsumerRecord) => Buffer) | undefined {
   const kind = Object.hasOwn(codecs, name) ? codecs[name]! : undefined
   return kind === undefined ? undefined : (record) => Buffer.from(textOf(record, kind))
 }

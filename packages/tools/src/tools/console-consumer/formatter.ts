@@ -2,7 +2,8 @@
 import type { ConsumerRecord } from '@kavka/client'
 import { coordinatorFormatOf } from './coordinator-format.ts'
 import { deserializerOf } from './deserializers.ts'
-import type { Format } from './format.ts'
+
+export type Format = (record: ConsumerRecord & { readonly deliveryCount?: number }) => Buffer
 
 const formatters: Readonly<Record<string, (properties: Readonly<Record<string, string>>) => Format>> = {
   DefaultMessageFormatter: defaultFormat,

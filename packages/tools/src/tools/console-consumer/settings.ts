@@ -2,34 +2,24 @@
 import { OffsetTime } from '@kavka/client'
 import type { ClientProperties } from '@kavka/client'
 import { systemRandom } from '@kavka/kernel'
-import {
-  readOptions,
-  refuseBoth,
-  requireOneOf,
-  requireOptions,
-  warnOfDeprecatedNames,
-} from '../../options/option-checks.ts'
+import { readOptions, requireOneOf, requireOptions } from '../../options/option-checks.ts'
 import type { ParsedOptions } from '../../options/parse-options.ts'
 import { wholeName } from '../../text/include-list.ts'
-import { Exit } from '../../tool.ts'
+import { fail } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
-import type { Format } from './format.ts'
-import { givenProperties } from './given-properties.ts'
-import { readFormat } from './read-format.ts'
 import { consoleConsumerOptions } from './options.ts'
+import { givenProperties, printingOf } from './record-printing.ts'
+import type { Printing } from './record-printing.ts'
 
 type Options = ParsedOptions<typeof consoleConsumerOptions>
 
-export interface ConsoleConsumerSettings {
+export interface ConsoleConsumerSettings extends Printing {
   readonly properties: ClientProperties
   readonly topics: readonly string[] | RegExp
   /** The manually assigned partition, or null to use group management. */
   readonly partition: number | null
   /** An offset, or one of `OffsetTime`. */
   readonly start: number
-  readonly countMax: number
-  readonly timeoutMs: number
-  readonly format: Format
   readonly skipsErrors: boolean
   readonly printsEvents: boolean
 }
@@ -42,24 +32,15 @@ export function readConsoleConsumerOptions(args: readonly string[], terminal: Te
   )
   checkTopicOptions(options)
   requireOptions(options, 'bootstrap-server')
-  refuseBoth(options, 'consumer-property', 'command-property')
-  refuseBoth(options, 'consumer.config', 'command-config')
-  warnOfDeprecatedNames(options, terminal, {
-    'consumer-property': 'command-property',
-    'consumer.config': 'command-config',
-  })
-  const properties = consumerProperties(options)
+  const properties = consumerProperties(options, terminal)
   const start = startOf(options)
-  const [topic, pattern, timeoutMs] = [options.value('topic'), options.value('include'), options.value('timeout-ms')]
-  const countMax = options.value('max-messages') ?? -1
+  const [topic, pattern] = [options.value('topic'), options.value('include')]
   return {
     properties,
     start,
     topics: topic === undefined ? wholeName(pattern!) : [topic],
     partition: options.value('partition') ?? null,
-    countMax: countMax === -1 ? Infinity : countMax,
-    timeoutMs: timeoutMs === undefined || timeoutMs < 0 ? Infinity : timeoutMs,
-    format: readFormat(options, terminal),
+    ...printingOf(options, terminal),
     skipsErrors: options.has('skip-message-on-error'),
     printsEvents: options.has('enable-systest-events'),
   }
@@ -76,19 +57,14 @@ function checkTopicOptions(options: Options): void {
     options.refuse('Options from-beginning and offset cannot be specified together.')
 }
 
-function consumerProperties(options: Options): ClientProperties {
-  const file = options.value('command-config') ?? options.value('consumer.config')
-  const { given, group } = givenProperties(options, file, 'consumer.config')
+function consumerProperties(options: Options, terminal: Terminal): ClientProperties {
+  const { given, group } = givenProperties(options, 'consumer.config', terminal)
   if (group !== undefined && options.has('partition'))
     options.refuse('Options group and partition cannot be specified together.')
   const properties: Record<string, string | number | boolean> = { ...given }
   const reset = properties['auto.offset.reset']
-  if (options.has('from-beginning') && reset !== undefined && reset !== 'earliest') {
-    throw new Exit(
-      1,
-      `Can't simultaneously specify --from-beginning and 'auto.offset.reset=${reset}', please remove one option\n`,
-    )
-  }
+  if (options.has('from-beginning') && reset !== undefined && reset !== 'earliest')
+    fail(`Can't simultaneously specify --from-beginning and 'auto.offset.reset=${reset}', please remove one option`)
   properties['auto.offset.reset'] ??= options.has('from-beginning') ? 'earliest' : 'latest'
   properties['bootstrap.servers'] = options.value('bootstrap-server')!
   properties['client.id'] ??= 'console-consumer'

@@ -1,12 +1,12 @@
-import { Producer, readPropertiesFile } from '@kavka/client'
+import { Producer } from '@kavka/client'
 import type { ProducerRecord } from '@kavka/client'
+import { linesOf, recordTextOf } from '@kavka/kernel'
 import { checkedProperties } from '../../connection/checked-properties.ts'
 import { exceptionText } from '../../errors/java-exception.ts'
 import { log, warningsTo } from '../../log-line.ts'
 import { bootstrapProblem } from '../../options/bootstrap-server.ts'
-import { readOptions, requireOptions } from '../../options/option-checks.ts'
-import { keyValues } from '../../options/properties.ts'
-import { linesOf, recordTextOf } from '@kavka/kernel'
+import { readOptions, refuseBoth, requireOptions } from '../../options/option-checks.ts'
+import { keyValues, propertiesIn } from '../../options/properties.ts'
 import { Exit } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 import { LineReader } from './line-reader.ts'
@@ -45,10 +45,7 @@ function checkOptions(options: ConsoleProducerOptions, terminal: Terminal): void
     ['command-property', 'producer-property'],
     ['reader-property', 'property'],
   ] as const
-  for (const [name, formerName] of renamed) {
-    if (options.has(name) && options.has(formerName))
-      options.refuse(`Options --${name} and --${formerName} cannot be specified together.`)
-  }
+  for (const [name, formerName] of renamed) refuseBoth(options, name, formerName)
   for (const [name, formerName] of [renamed[1], renamed[0], renamed[2]]) {
     if (options.has(formerName))
       terminal.out(
@@ -65,9 +62,8 @@ function checkOptions(options: ConsoleProducerOptions, terminal: Terminal): void
 }
 
 function readerProperties(options: ConsoleProducerOptions): Readonly<Record<string, string>> {
-  const file = options.value('reader-config')
   return {
-    ...(file === undefined ? {} : (readPropertiesFile(file) as Readonly<Record<string, string>>)),
+    ...propertiesIn(options.value('reader-config')),
     ...keyValues([...options.values('reader-property'), ...options.values('property')]),
   }
 }

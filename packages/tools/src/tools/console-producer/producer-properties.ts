@@ -2,10 +2,9 @@
  * Builds the producer properties of `kafka-console-producer`. In increasing precedence: file, `--command-property`,
  * explicit options.
  */
-import { readPropertiesFile } from '@kavka/client'
 import type { ClientProperties } from '@kavka/client'
 import type { ParsedOptions } from '../../options/parse-options.ts'
-import { keyValues } from '../../options/properties.ts'
+import { keyValues, propertiesIn } from '../../options/properties.ts'
 import type { consoleProducerOptions } from './options.ts'
 
 export type ConsoleProducerOptions = ParsedOptions<typeof consoleProducerOptions>
@@ -27,7 +26,7 @@ const PROPERTIES = {
 export function producerProperties(options: ConsoleProducerOptions): ClientProperties {
   const file = options.value('command-config') ?? options.value('producer.config')
   const properties: Record<string, string | number | boolean> = {
-    ...(file === undefined ? {} : readPropertiesFile(file)),
+    ...propertiesIn(file),
     ...keyValues([...options.values('command-property'), ...options.values('producer-property')]),
     'bootstrap.servers': options.value('bootstrap-server')!,
     'compression.type': options.has('compression-codec') ? options.value('compression-codec') || 'gzip' : 'none',

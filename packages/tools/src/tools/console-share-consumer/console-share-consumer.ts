@@ -1,117 +1,91 @@
 import { AcknowledgeType, ShareConsumer } from '@kavka/client'
-import type { ShareRecord } from '@kavka/client'
 import { checkedProperties } from '../../connection/checked-properties.ts'
+import { CountedRun } from '../../counted-run.ts'
 import { exceptionText } from '../../errors/java-exception.ts'
 import { log, warningsTo } from '../../log-line.ts'
+import { readOptions, requireOptions } from '../../options/option-checks.ts'
+import type { ParsedOptions } from '../../options/parse-options.ts'
 import type { Terminal } from '../../tool.ts'
-import { readConsoleShareConsumerOptions } from './settings.ts'
-import type { ConsoleShareConsumerSettings } from './settings.ts'
+import { givenProperties, logTermination, printAll, printingOf } from '../console-consumer/record-printing.ts'
+import type { Printing } from '../console-consumer/record-printing.ts'
+import { consoleShareConsumerOptions } from './options.ts'
 
-const POLL_MS_MAX = 2 ** 31 - 1
+type Options = ParsedOptions<typeof consoleShareConsumerOptions>
 
-/**
- * `kafka-console-share-consumer`: prints and acknowledges records as a share group member, and prints their count on
- * exit.
- */
+/** Kafka's default client ID and group ID. */
+const NAME = 'console-share-consumer'
+const PURPOSE = 'This tool helps to read data from Kafka topics using share groups and outputs it to standard output.'
+
+/** `kafka-console-share-consumer`: prints and acknowledges records, and prints their count on exit. */
 export async function consoleShareConsumer(args: readonly string[], terminal: Terminal): Promise<number> {
-  const settings = readConsoleShareConsumerOptions(args, terminal)
-  let consumer: ShareConsumer | null = null
-  let exitCode = 0
+  const options = readOptions(consoleShareConsumerOptions, args, PURPOSE)
+  if (!options.has('topic')) options.refuse('--topic is a required argument')
+  requireOptions(options, 'bootstrap-server')
+  if (options.has('reject') && options.has('release'))
+    options.refuse('At most one of --reject and --release may be specified.')
+  const { given, group } = givenProperties(options, 'consumer-config', terminal)
+  const properties = {
+    'client.id': NAME,
+    ...given,
+    'bootstrap.servers': options.value('bootstrap-server')!,
+    'group.id': group ?? NAME,
+    'share.acknowledgement.mode': 'explicit',
+  }
+  const [topic, printing] = [options.value('topic')!, printingOf(options, terminal)]
+  let consumer: ShareConsumer | undefined
+  const run = new CountedRun(terminal, printing.countMax, () => consumer?.wakeup())
   try {
-    consumer = new ShareConsumer(
-      checkedProperties(settings.properties, terminal),
-      [settings.topic],
-      warningsTo(terminal),
-    )
-    const reading = new Reading(consumer, settings, terminal)
-    terminal.onInterrupt((code) => {
-      exitCode = code
-      reading.stop()
-    })
+    consumer = new ShareConsumer(checkedProperties(properties, terminal), [topic], warningsTo(terminal))
     try {
-      await reading.printAll()
+      await readAll(consumer, run, { ...printing, options }, terminal)
     } finally {
-      await consumer.close().finally(() => terminal.err(`Processed a total of ${reading.count} messages\n`))
+      await consumer.close().finally(() => terminal.err(`Processed a total of ${run.count} messages\n`))
     }
   } catch (error) {
     log(terminal, 'ERROR', `Unknown error when running consumer: ${exceptionText(error)}`)
-    exitCode ||= 1
+    run.exitCode ||= 1
   } finally {
     consumer?.abort()
   }
-  if (settings.printsEvents) terminal.out('shutdown_complete\n')
-  return exitCode
+  if (options.has('enable-systest-events')) terminal.out('shutdown_complete\n')
+  return run.exitCode
 }
 
-class Reading {
-  count = 0
-  readonly #consumer: ShareConsumer
-  readonly #settings: ConsoleShareConsumerSettings
-  readonly #terminal: Terminal
-  #isStopped = false
-
-  constructor(consumer: ShareConsumer, settings: ConsoleShareConsumerSettings, terminal: Terminal) {
-    this.#consumer = consumer
-    this.#settings = settings
-    this.#terminal = terminal
-  }
-
-  stop(): void {
-    this.#isStopped = true
-    this.#consumer.wakeup()
-  }
-
-  async printAll(): Promise<void> {
-    const { countMax } = this.#settings
-    while (!this.#isStopped && this.count < countMax) {
-      const records = await this.#receive()
-      if (records === null) return
-      if (!(await this.#print(records.slice(0, countMax - this.count)))) {
-        this.#terminal.err('Unable to write to standard out, closing consumer.\n')
-        return
-      }
-    }
-  }
-
-  /** Returns null after a timeout or an error. */
-  async #receive(): Promise<readonly ShareRecord[] | null> {
-    const { timeoutMs } = this.#settings
-    try {
-      const records = await this.#consumer.poll(Math.min(timeoutMs, POLL_MS_MAX))
-      if (records.length > 0 || this.#isStopped || timeoutMs > POLL_MS_MAX) return records
-      this.#logTermination('org.apache.kafka.common.errors.TimeoutException')
-    } catch (error) {
-      this.#logTermination(exceptionText(error))
-    }
-    return null
-  }
-
-  /** Acknowledges records only after printing them. Returns false if the output is closed. */
-  async #print(records: readonly ShareRecord[]): Promise<boolean> {
+function readAll(
+  consumer: ShareConsumer,
+  run: CountedRun,
+  settings: Printing & { options: Options },
+  terminal: Terminal,
+) {
+  const { options, format } = settings
+  const type = AcknowledgeType[options.has('reject') ? 'REJECT' : options.has('release') ? 'RELEASE' : 'ACCEPT']
+  const poll = (waitMs: number) =>
+    consumer.poll(waitMs).catch((error: unknown) => {
+      logTermination(terminal, exceptionText(error))
+      return null
+    })
+  // Records are acknowledged only after they are printed.
+  return printAll(run, settings, terminal, poll, async (records) => {
     const printed: Buffer[] = []
     const types: AcknowledgeType[] = []
     let failure: unknown = null
-    for (const record of records) {
-      this.count++
+    for (const record of records.slice(0, run.left)) {
+      run.count++
       try {
-        printed.push(this.#settings.format(record))
-        types.push(this.#settings.acknowledgeType)
+        printed.push(format(record))
+        types.push(type)
       } catch (error) {
-        if (!this.#settings.rejectsErrors) {
+        if (!options.has('reject-message-on-error')) {
           failure = error
           break
         }
-        log(this.#terminal, 'ERROR', `Error processing message, rejecting this message: ${exceptionText(error)}`)
+        log(terminal, 'ERROR', `Error processing message, rejecting this message: ${exceptionText(error)}`)
         types.push(AcknowledgeType.REJECT)
       }
     }
-    const isRead = await this.#terminal.write(Buffer.concat(printed))
-    if (isRead) for (const [index, type] of types.entries()) this.#consumer.acknowledge(records[index]!, type)
+    const isRead = await terminal.write(Buffer.concat(printed))
+    if (isRead) for (const [index, one] of types.entries()) consumer.acknowledge(records[index]!, one)
     if (failure !== null) throw failure as Error
     return isRead
-  }
-
-  #logTermination(reason: string): void {
-    log(this.#terminal, 'ERROR', `Error processing message, terminating consumer process: ${reason}`)
-  }
+  })
 }

@@ -1,18 +1,12 @@
 import { BrokerError } from '@kavka/client'
-import { clientProperties, useClient } from '../../connection/use-client.ts'
 import { exceptionText, messageOf } from '../../errors/java-exception.ts'
-import { Exit } from '../../tool.ts'
+import { printError, runAction } from '../../groups/group-tool.ts'
 import type { Terminal } from '../../tool.ts'
 import { readConsumerGroupsOptions } from './checks.ts'
-import { deleteGroups } from './delete-groups.ts'
-import { deleteOffsets } from './delete-offsets.ts'
-import { describeMembers } from './describe-members.ts'
-import { describeOffsets } from './describe-offsets.ts'
-import { describeStates } from './describe-states.ts'
-import { IllegalArgument } from './illegal-argument.ts'
+import { deleteGroups, deleteOffsets } from './deletions.ts'
+import { describeMembers, describeOffsets, describeStates } from './describe.ts'
 import { listConsumerGroups } from './list-groups.ts'
 import { resetOffsets } from './reset/reset-offsets.ts'
-import type { Context } from './context.ts'
 
 /** Maps JavaScript's regular expression errors to Kafka's messages. */
 const REASONS: Readonly<Record<string, string>> = {
@@ -23,41 +17,30 @@ const REASONS: Readonly<Record<string, string>> = {
   '\\ at end of pattern': 'trailing backslash at end of expression',
 }
 
+const actions = {
+  list: listConsumerGroups,
+  delete: deleteGroups,
+  'delete-offsets': deleteOffsets,
+  'reset-offsets': resetOffsets,
+  members: describeMembers,
+  state: describeStates,
+  describe: describeOffsets,
+}
+
 /** `kafka-consumer-groups`: lists, describes, resets and deletes groups and their offsets. */
 export async function consumerGroups(args: readonly string[], terminal: Terminal): Promise<number> {
   const options = readConsumerGroupsOptions(args, terminal)
   const pattern = options.value('validate-regex')
   if (pattern !== undefined) return validatePattern(pattern, terminal)
-  try {
-    const properties = clientProperties(options.value('command-config'), {
-      'bootstrap.servers': options.value('bootstrap-server')!,
-    })
-    await useClient(properties, terminal, (client) =>
-      act({ client, options, terminal, timeoutMs: options.value('timeout') }),
-    )
-  } catch (error) {
-    if (error instanceof Exit) throw error
-    if (error instanceof IllegalArgument) options.refuse(error.message)
+  return runAction<typeof options.table>(options, terminal, actions, (error) => {
     // Kafka prints the bare message for a reset, and the wrapped exception for other actions.
     const isBare = options.has('reset-offsets')
-    terminal.out(
-      `\nError: Executing consumer group command failed due to ${isBare ? messageOf(error) : exceptionText(error)}\n`,
-    )
+    const cause = isBare ? messageOf(error) : exceptionText(error)
+    printError(terminal, `Executing consumer group command failed due to ${cause}`)
     if (isBare && error instanceof BrokerError) terminal.err(`${exceptionText(error)}\n`)
-  }
-  // Kafka's tool exits with 0 even after an error, and scripts rely on that.
-  return 0
-}
-
-async function act(context: Context): Promise<void> {
-  const { options } = context
-  if (options.has('list')) return listConsumerGroups(context)
-  if (options.has('delete')) return deleteGroups(context)
-  if (options.has('delete-offsets')) return deleteOffsets(context)
-  if (options.has('reset-offsets')) return resetOffsets(context)
-  if (options.has('members')) return describeMembers(context)
-  if (options.has('state')) return describeStates(context)
-  return describeOffsets(context)
+    // Kafka's tool exits with 0 even after an error, and scripts rely on that.
+    return 0
+  })
 }
 
 function validatePattern(pattern: string, terminal: Terminal): number {

@@ -3,7 +3,7 @@ import { BrokerError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
-import { IllegalArgument } from './illegal-argument.ts'
+import { IllegalArgument } from '../../groups/group-tool.ts'
 
 export async function partitionsIn(
   client: KafkaClient,

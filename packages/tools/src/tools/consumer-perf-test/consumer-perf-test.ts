@@ -1,25 +1,28 @@
 import { Consumer } from '@kavka/client'
+import type { RebalanceListener } from '@kavka/client'
 import { systemRandom, systemScheduler } from '@kavka/kernel'
 import { checkedProperties } from '../../connection/checked-properties.ts'
+import { CountedRun } from '../../counted-run.ts'
 import { messageOf } from '../../errors/java-exception.ts'
 import { log, NO_METRICS, warningsTo } from '../../log-line.ts'
 import { readOptions, requireOneOf, requireOptions } from '../../options/option-checks.ts'
 import type { ParsedOptions } from '../../options/parse-options.ts'
+import { wholeName } from '../../text/include-list.ts'
+import { ConsumptionMeter, MEBIBYTE, ratesOf } from '../../throughput/rates.ts'
+import type { Amount } from '../../throughput/rates.ts'
 import {
   checkReadingOptions,
   givenProperties,
+  readUntilIdle,
   timeFormat,
-  tooFewWarning,
   wantedCount,
-} from '../../throughput/reading-options.ts'
-import { wholeName } from '../../text/include-list.ts'
+  warnIfTooFew,
+} from '../../throughput/reading-run.ts'
+import { fail } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 import { consumerPerfTestOptions } from './options.ts'
-import { ReadingStats } from './reading-stats.ts'
 
 type Options = ParsedOptions<typeof consumerPerfTestOptions>
-
-const POLL_MS = 100
 
 /** `kafka-consumer-perf-test`: measures consumer throughput. */
 export async function consumerPerfTest(args: readonly string[], terminal: Terminal): Promise<number> {
@@ -34,41 +37,60 @@ export async function consumerPerfTest(args: readonly string[], terminal: Termin
         'rebalance.time.ms, fetch.time.ms, fetch.MB.sec, fetch.nMsg.sec\n',
     )
   }
-  try {
-    await readAll(options, terminal)
-    return 0
-  } catch (error) {
-    terminal.err(`${messageOf(error)}\n`)
-    return 1
-  }
+  await readAll(options, terminal).catch((error: unknown) => fail(messageOf(error)))
+  return 0
 }
 
 async function readAll(options: Options, terminal: Terminal): Promise<void> {
-  const wanted = wantedCount(options)
-  const [timeoutMs, pattern] = [options.value('timeout'), options.value('include')]
+  const [wanted, pattern, formatTime] = [wantedCount(options), options.value('include'), timeFormat(options)]
   const consumer = new Consumer(checkedProperties(propertiesOf(options), terminal), warningsTo(terminal))
-  const stats = new ReadingStats(systemScheduler, {
-    reportingIntervalMs: options.value('reporting-interval'),
-    formatTime: timeFormat(options),
-  })
-  const stopped = new AbortController()
-  terminal.onInterrupt(() => {
-    stopped.abort()
-    consumer.wakeup()
-  })
-  consumer.subscribe(pattern === undefined ? [options.value('topic')!] : wholeName(pattern), stats.listener)
+  const [startMs, meter] = [systemScheduler.wallMs(), new ConsumptionMeter(options.value('reporting-interval'))]
+  const run = new CountedRun(terminal, wanted, () => consumer.wakeup())
+  const joins = new JoinTimer()
+  consumer.subscribe(pattern === undefined ? [options.value('topic')!] : wholeName(pattern), joins)
   if (options.has('print-metrics')) log(terminal, 'WARN', NO_METRICS)
-  let lastReadMs = systemScheduler.wallMs()
-  while (!stopped.signal.aborted && stats.records < wanted && systemScheduler.wallMs() - lastReadMs <= timeoutMs) {
-    const records = await consumer.poll(POLL_MS)
-    if (records.length === 0) continue
-    lastReadMs = systemScheduler.wallMs()
-    const line = stats.add(records)
-    if (line !== null && options.has('show-detailed-stats')) terminal.out(`${line}\n`)
+  const print = (head: readonly (string | number)[], amount: Amount, joinMs: number, isInterval: boolean): void => {
+    const [megabyteRate, recordRate] = ratesOf(amount)
+    const fetchMs = amount.endMs - amount.startMs - joinMs
+    // Kafka prints rates of 0 for an interval without fetch time.
+    const fetchRates = ratesOf(amount, isInterval && fetchMs <= 0 ? Infinity : fetchMs)
+    const totals = [(meter.bytes / MEBIBYTE).toFixed(4), megabyteRate, meter.records, recordRate]
+    terminal.out(`${[...head, ...totals, joinMs, fetchMs, ...fetchRates].join(', ')}\n`)
   }
-  if (!stopped.signal.aborted && stats.records < wanted) terminal.out(tooFewWarning(options))
-  if (!options.has('show-detailed-stats')) terminal.out(`${stats.total()}\n`)
+  const isDetailed = options.has('show-detailed-stats')
+  await readUntilIdle(run, options, consumer, (records) => {
+    const interval = meter.add(records)
+    if (interval === null || !isDetailed) return
+    print([formatTime(interval.endMs), 0], interval, joins.takeMs(), true)
+  })
+  warnIfTooFew(run, options, terminal)
+  const total = { records: meter.records, bytes: meter.bytes, startMs, endMs: systemScheduler.wallMs() }
+  if (!isDetailed) print([formatTime(startMs), formatTime(total.endMs)], total, joins.takeMs(), false)
   await consumer.close()
+}
+
+/** Adds up the time in which the consumer had no partitions. */
+class JoinTimer implements RebalanceListener {
+  #assigned = 0
+  #sinceMs = systemScheduler.wallMs()
+  #joinMs = 0
+
+  readonly revoked = (partitions: readonly unknown[]): void => {
+    this.#assigned -= partitions.length
+    if (this.#assigned <= 0) this.#sinceMs = systemScheduler.wallMs()
+  }
+
+  readonly assigned = (partitions: readonly unknown[]): void => {
+    if (this.#assigned <= 0) this.#joinMs += systemScheduler.wallMs() - this.#sinceMs
+    this.#assigned += partitions.length
+  }
+
+  /** Returns the time since the previous call. */
+  takeMs(): number {
+    const joinMs = this.#joinMs
+    this.#joinMs = 0
+    return joinMs
+  }
 }
 
 function propertiesOf(options: Options): Readonly<Record<string, string | number | boolean>> {

@@ -1,10 +1,7 @@
-import { ClientError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { exceptionText } from '../../errors/java-exception.ts'
-import { withClient } from '../../connection/with-client.ts'
+import { connectionOf, withClient } from '../../connection/with-client.ts'
 import { forbidWith, readOptions, requireOptions } from '../../options/option-checks.ts'
 import type { ParsedOptions } from '../../options/parse-options.ts'
-import { Exit } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 import { delegationTokensOptions } from './options.ts'
 import { createToken, describeTokens, expireToken, renewToken } from './token-actions.ts'
@@ -20,23 +17,15 @@ export async function delegationTokens(args: readonly string[], terminal: Termin
     'alone',
   )
   checkOptions(options)
-  return withClient(
-    { bootstrapServers: options.value('bootstrap-server'), commandConfig: options.value('command-config') },
-    terminal,
-    async (client) => {
-      terminal.out(`${announce(options)}\n`)
-      try {
-        terminal.out(await act(client, options))
-        return 0
-      } catch (error) {
-        throw error instanceof ClientError ? new Exit(1, `${exceptionText(error)}\n`) : error
-      }
-    },
-  )
+  return withClient(connectionOf(options), terminal, async (client) => {
+    terminal.out(`${announce(options)}\n`)
+    terminal.out(await act(client, options))
+    return 0
+  })
 }
 
 function checkOptions(options: Options): void {
-  if ((['create', 'renew', 'expire', 'describe'] as const).filter((name) => options.has(name)).length !== 1) {
+  if (options.countOf('create', 'renew', 'expire', 'describe') !== 1) {
     options.refuse('Command must include exactly one action: --create, --renew, --expire or --describe')
   }
   requireOptions(options, 'bootstrap-server', 'command-config')

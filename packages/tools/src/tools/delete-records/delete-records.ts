@@ -1,10 +1,10 @@
 import { deleteRecords } from '@kavka/client'
-import type { RecordsToDelete } from '@kavka/client'
 import { readTextFile } from '@kavka/kernel'
-import { clientProperties, useClient } from '../../connection/use-client.ts'
+import { topicPartitionName } from '@kavka/protocol'
+import { clientProperties, connectionOf, useClient } from '../../connection/with-client.ts'
 import { exceptionText, messageOf } from '../../errors/java-exception.ts'
 import { readOptions, requireOptions } from '../../options/option-checks.ts'
-import { Exit } from '../../tool.ts'
+import { Exit, fail } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 import { parseOffsetsFile } from './offsets-file.ts'
 import { deleteRecordsOptions } from './options.ts'
@@ -18,9 +18,7 @@ export async function deleteRecordsTool(args: readonly string[], terminal: Termi
   )
   requireOptions(options, 'bootstrap-server', 'offset-json-file')
   try {
-    const properties = clientProperties(options.value('command-config'), {
-      'bootstrap.servers': options.value('bootstrap-server')!,
-    })
+    const properties = clientProperties(connectionOf(options))
     const partitions = parseOffsetsFile(readTextFile(options.value('offset-json-file')!))
     await useClient(properties, terminal, async (client) => {
       terminal.out('Executing records delete operation\n')
@@ -28,18 +26,13 @@ export async function deleteRecordsTool(args: readonly string[], terminal: Termi
       terminal.out('Records delete operation completed:\n')
       for (const { item, value, error } of answers) {
         terminal.out(
-          `partition: ${nameOf(item)}\t${error === null ? `low_watermark: ${value}` : `error: ${exceptionText(error)}`}\n`,
+          `partition: ${topicPartitionName(item)}\t${error === null ? `low_watermark: ${value}` : `error: ${exceptionText(error)}`}\n`,
         )
       }
     })
     return 0
   } catch (error) {
     if (error instanceof Exit) throw error
-    terminal.err(`${messageOf(error)}\n`)
-    return 1
+    return fail(messageOf(error))
   }
-}
-
-function nameOf({ topic, partition }: RecordsToDelete): string {
-  return `${topic}-${partition}`
 }

@@ -5,7 +5,7 @@ import { messageOf } from '../../errors/java-exception.ts'
 import { defaultFeatureLevel, featureLevels } from '../../features/feature-versions.ts'
 import { metadataVersionLevel, unknownMetadataVersion } from '../../features/metadata-versions.ts'
 import type { ParsedCommand } from '../../subcommands/parse-command.ts'
-import { Exit } from '../../tool.ts'
+import { fail } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 
 const upgradeTypes = { upgrade: 1, safeDowngrade: 2, unsafeDowngrade: 3 } as const
@@ -107,8 +107,4 @@ function wantedLevels(command: ParsedCommand, terminal: Terminal): Map<string, n
 
 function metadataLevel(text: string): number {
   return metadataVersionLevel(text, true) ?? fail(unknownMetadataVersion(text, true))
-}
-
-function fail(message: string): never {
-  throw new Exit(1, `${message}\n`)
 }

@@ -1,7 +1,8 @@
 import { listOffsets, OffsetTime } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
+import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
-import { clientProperties, useClient } from '../../connection/use-client.ts'
+import { clientProperties, connectionOf, useClient } from '../../connection/with-client.ts'
 import { exceptionText, messageOf } from '../../errors/java-exception.ts'
 import { bootstrapProblem } from '../../options/bootstrap-server.ts'
 import { readOptions, requireOptions } from '../../options/option-checks.ts'
@@ -37,10 +38,7 @@ export async function getOffsets(args: readonly string[], terminal: Terminal): P
     const rules = options.value('topic-partitions')
     const filter =
       rules === undefined ? filterOf(options.value('topic'), options.value('partitions')) : filterOfRules(rules)
-    const properties = clientProperties(options.value('command-config'), {
-      'bootstrap.servers': options.value('bootstrap-server')!,
-      'client.id': 'GetOffsetShell',
-    })
+    const properties = { ...clientProperties(connectionOf(options)), 'client.id': 'GetOffsetShell' }
     await useClient(properties, terminal, async (client) => {
       const partitions = await findPartitions(client, filter, !options.has('exclude-internal-topics'))
       await printOffsets(client, partitions, time, terminal)
@@ -73,7 +71,7 @@ async function findPartitions(
     .flatMap(({ name, partitions: found }) =>
       found.map(({ partitionIndex }) => ({ topic: name!, partition: partitionIndex })),
     )
-    .filter(filter.has)
+    .filter(filter)
   if (partitions.length === 0) throw new OptionError('Could not match any topic-partitions with the specified filters')
   return partitions
 }
@@ -84,22 +82,14 @@ async function printOffsets(
   time: number,
   terminal: Terminal,
 ): Promise<void> {
-  const lines: string[] = []
-  for (const { item, value, error } of await listOffsets(
-    client,
-    partitions.map((one) => ({ ...one, time })),
-  )) {
-    const name = `${item.topic}-${item.partition}`
-    if (error !== null)
-      terminal.err(`Skip getting offsets for topic-partition ${name} due to error: ${exceptionText(error)}\n`)
-    else if (value!.offset >= 0) lines.push(`${item.topic}:${item.partition}:${value!.offset}`)
-  }
+  const queries = partitions.map((one) => ({ ...one, time }))
+  const results = await listOffsets(client, queries)
+  for (const { item, error } of results.filter(({ error }) => error !== null))
+    terminal.err(
+      `Skip getting offsets for topic-partition ${topicPartitionName(item)} due to error: ${exceptionText(error)}\n`,
+    )
   // Sort as text, so t-10 comes before t-2.
-  lines.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1))
-  for (const line of lines) terminal.out(`${line}\n`)
-}
-
-function keyOf(line: string): string {
-  const [topic, partition] = line.split(':')
-  return `${topic}-${partition}`
+  const sorted = results.toSorted((a, b) => (topicPartitionName(a.item) < topicPartitionName(b.item) ? -1 : 1))
+  for (const { item, value } of sorted)
+    if (value !== null && value.offset >= 0) terminal.out(`${item.topic}:${item.partition}:${value.offset}\n`)
 }

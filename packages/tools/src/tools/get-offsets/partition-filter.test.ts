@@ -3,7 +3,7 @@ import { filterOf, filterOfRules } from './partition-filter.ts'
 const partitions = ['orders', 'payments'].flatMap((topic) => [0, 1, 2, 3].map((partition) => ({ topic, partition })))
 const chosen = (filter: ReturnType<typeof filterOf>): string =>
   partitions
-    .filter(filter.has)
+    .filter(filter)
     .map(({ topic, partition }) => `${topic[0]}${partition}`)
     .join(' ')
 

@@ -1,12 +1,12 @@
 import { listGroups } from '@kavka/client'
 import type { ListedGroup } from '@kavka/client'
-import { javaStringHash } from '@kavka/protocol'
-import { clientProperties, useClient } from '../../connection/use-client.ts'
+import { clientProperties, connectionOf, useClient } from '../../connection/with-client.ts'
 import { messageOf } from '../../errors/java-exception.ts'
-import { forbidWith, readOptions } from '../../options/option-checks.ts'
+import { inJavaOrder } from '../../groups/group-lists.ts'
 import { groupTypeText } from '../../groups/group-names.ts'
-import { column, widthOf } from '../../text/columns.ts'
-import { inHashOrder } from '../../text/java-hash-order.ts'
+import { forbidWith, readOptions } from '../../options/option-checks.ts'
+import { widthOf } from '../../text/columns.ts'
+import { fail } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 import { groupsOptions } from './options.ts'
 
@@ -18,13 +18,10 @@ export async function groupsTool(args: readonly string[], terminal: Terminal): P
   const options = readOptions(groupsOptions, args, 'This tool helps to list groups of all types.')
   if (!options.has('list')) options.refuse('Command must include exactly one action: --list.')
   const type = options.value('group-type')?.toLowerCase()
-  if (type !== undefined && !TYPES.includes(type)) {
-    terminal.err('--group-type must be a valid group type.\n')
-    return 1
-  }
+  if (type !== undefined && !TYPES.includes(type)) fail('--group-type must be a valid group type.')
   forbidWith(options, 'consumer', 'group-type', 'protocol', 'share', 'streams')
-  forbidWith(options, 'share', 'consumer', 'group-type', 'protocol', 'streams')
-  forbidWith(options, 'streams', 'consumer', 'group-type', 'protocol', 'share')
+  forbidWith(options, 'share', 'group-type', 'protocol', 'streams')
+  forbidWith(options, 'streams', 'group-type', 'protocol')
   const protocol = options.value('protocol')
   const isWanted = (group: ListedGroup): boolean => {
     if (type !== undefined || protocol !== undefined)
@@ -33,11 +30,9 @@ export async function groupsTool(args: readonly string[], terminal: Terminal): P
     return (!options.has('share') || group.type === 'share') && (!options.has('streams') || group.type === 'streams')
   }
   try {
-    const properties = clientProperties(options.value('command-config'), {
-      'bootstrap.servers': options.value('bootstrap-server')!,
-    })
+    const properties = clientProperties(connectionOf(options))
     const groups = await useClient(properties, terminal, (client) => listGroups(client, { timeoutMs: 30_000 }))
-    print(inHashOrder(groups, ({ groupId }) => javaStringHash(groupId)).filter(isWanted), terminal)
+    print(inJavaOrder(groups).filter(isWanted), terminal)
     return 0
   } catch (error) {
     terminal.out(`Error while executing groups command : ${messageOf(error)}\n`)
@@ -48,6 +43,6 @@ export async function groupsTool(args: readonly string[], terminal: Terminal): P
 function print(groups: readonly ListedGroup[], terminal: Terminal): void {
   const rows = groups.map(({ groupId, type, protocolType }) => [groupId, groupTypeText(type), protocolType])
   const width = widthOf(rows.flat(), COLUMN_WIDTH_MIN)
-  terminal.out(`${['GROUP', 'TYPE', 'PROTOCOL'].map((title) => column(title, width)).join(' ')}\n`)
-  for (const row of rows) terminal.out(`${row.map((value) => `${column(value, width)} `).join('')}\n`)
+  terminal.out(`${['GROUP', 'TYPE', 'PROTOCOL'].map((title) => title.padEnd(width)).join(' ')}\n`)
+  for (const row of rows) terminal.out(`${row.map((value) => `${value.padEnd(width)} `).join('')}\n`)
 }

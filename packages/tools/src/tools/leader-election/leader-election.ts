@@ -4,9 +4,9 @@ import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { withClient } from '../../connection/with-client.ts'
 import { exceptionText } from '../../errors/java-exception.ts'
-import { forbidWith, readOptions } from '../../options/option-checks.ts'
+import { forbidWith, readOptions, warnOfDeprecatedName } from '../../options/option-checks.ts'
 import type { ParsedOptions } from '../../options/parse-options.ts'
-import { Exit } from '../../tool.ts'
+import { fail } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 import { leaderElectionOptions } from './options.ts'
 import { readPartitionsFile } from './partitions-file.ts'
@@ -32,11 +32,7 @@ export async function leaderElection(args: readonly string[], terminal: Terminal
       : options.has('topic')
         ? [{ topic: options.value('topic')!, partition: options.value('partition')! }]
         : null
-  if (options.has('admin.config')) {
-    terminal.out(
-      'Option --admin.config has been deprecated and will be removed in a future version. Use --command-config instead.\n',
-    )
-  }
+  if (options.has('admin.config')) warnOfDeprecatedName(terminal, 'admin.config', 'command-config')
   const connection = {
     bootstrapServers: options.value('bootstrap-server'),
     commandConfig: options.value('admin.config') ?? options.value('command-config'),
@@ -109,8 +105,4 @@ async function ask(
     terminal.out(`${message}\n`)
     return fail(message)
   }
-}
-
-function fail(message: string): never {
-  throw new Exit(1, `${message}\n`)
 }

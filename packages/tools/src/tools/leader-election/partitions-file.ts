@@ -5,7 +5,7 @@ import type { TopicPartition } from '@kavka/protocol'
 import { listedPartitions } from '../../text/listed-partitions.ts'
 import { parseJson } from '../../text/parse-json.ts'
 import { repeatedIn } from '../../text/repeated.ts'
-import { Exit } from '../../tool.ts'
+import { fail } from '../../tool.ts'
 
 /** Reads a file of the form `{"partitions":[{"topic":"a","partition":0}]}`. */
 export function readPartitionsFile(path: string): readonly TopicPartition[] {
@@ -19,8 +19,4 @@ export function readPartitionsFile(path: string): readonly TopicPartition[] {
   const repeated = repeatedIn(partitions.map(topicPartitionName))
   if (repeated.length > 0) fail(`Replica election data contains duplicate partitions: [${repeated.join(', ')}]`)
   return partitions
-}
-
-function fail(message: string): never {
-  throw new Exit(1, `${message}\n`)
 }

@@ -1,10 +1,10 @@
 import { BrokerError, describeLogDirs } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { withClient } from '../../connection/with-client.ts'
+import { connectionOf, withClient } from '../../connection/with-client.ts'
 import { exceptionClass } from '../../errors/java-exception.ts'
-import { inHashOrder, topicPartitionHash } from '../../text/java-hash-order.ts'
 import { readOptions, requireOptions } from '../../options/option-checks.ts'
-import { Exit } from '../../tool.ts'
+import { inHashOrder, topicPartitionHash } from '../../text/java-hash-order.ts'
+import { fail } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 import { logDirsOptions } from './options.ts'
 
@@ -17,11 +17,7 @@ export async function logDirs(args: readonly string[], terminal: Terminal): Prom
     'alone',
   )
   requireOptions(options, 'bootstrap-server', 'describe')
-  const connection = {
-    bootstrapServers: options.value('bootstrap-server'),
-    commandConfig: options.value('command-config'),
-  }
-  return withClient(connection, terminal, async (client) => {
+  return withClient(connectionOf(options), terminal, async (client) => {
     const topics = splitList(options.value('topic-list'))
     const known = (await client.refresh([])).brokers.map(({ nodeId }) => nodeId as number).toSorted((a, b) => a - b)
     const wanted = splitList(options.value('broker-list')).map((id) =>
@@ -71,8 +67,4 @@ async function directoriesOf(client: KafkaClient, broker: number, wanted: readon
 
 function splitList(text: string): string[] {
   return text.split(',').filter((part) => part !== '')
-}
-
-function fail(message: string): never {
-  throw new Exit(1, `${message}\n`)
 }

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { KafkaClient } from '@kavka/client'
-import { parseListener, parseProperties, readPropertiesText } from '@kavka/kernel'
+import { addressText, parseListener, parseProperties, readPropertiesText } from '@kavka/kernel'
 import { parseJavaUuid } from '../../text/uuid.ts'
-import { Exit } from '../../tool.ts'
+import { fail } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 
 const HINT = 'Is this a valid controller configuration file?'
@@ -33,9 +33,7 @@ export async function addController(
       voterDirectoryId,
       listeners,
     })
-  const endpoints = listeners
-    .map(({ name, host, port }) => `${name}://${host.includes(':') ? `[${host}]` : host}:${port}`)
-    .join(', ')
+  const endpoints = listeners.map((one) => `${one.name}://${addressText(one)}`).join(', ')
   terminal.out(
     `${isDryRun ? 'DRY RUN of adding' : 'Added'} controller ${voterId} with directory id ${voterDirectoryId} and endpoints: ${endpoints}\n`,
   )
@@ -81,8 +79,4 @@ function endpointsOf(properties: ReadonlyMap<string, string>): Endpoint[] {
       fail(`Cannot find information about controller listener name: ${name}`)
     return { name: name.trim().toUpperCase(), host: host === '' || host === null ? 'localhost' : host, port }
   })
-}
-
-function fail(message: string): never {
-  throw new Exit(1, `${message}\n`)
 }

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs'
 import type { KafkaClient } from '@kavka/client'
 import { withClient } from '../../connection/with-client.ts'
-import { parseJavaUuid } from '../../text/uuid.ts'
 import type { ParsedCommand } from '../../subcommands/parse-command.ts'
 import { readCommand } from '../../subcommands/read-command.ts'
-import { Exit } from '../../tool.ts'
+import { parseJavaUuid } from '../../text/uuid.ts'
+import { fail } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 import { addController } from './add-controller.ts'
 import { metadataQuorumCommands } from './options.ts'
@@ -55,8 +55,4 @@ function parseDirectoryId(text: string): ReturnType<typeof parseJavaUuid> {
   } catch (error) {
     return fail(`Failed to parse --controller-directory-id: ${(error as Error).message}`)
   }
-}
-
-function fail(message: string): never {
-  throw new Exit(1, `${message}\n`)
 }

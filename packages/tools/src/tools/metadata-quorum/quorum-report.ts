@@ -1,13 +1,13 @@
 import { DESCRIBE_QUORUM_REQUEST, throwUnlessNone } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
+import { addressText } from '@kavka/kernel'
+import { ZERO_UUID } from '@kavka/protocol'
 import type { DescribeQuorumResponse } from '@kavka/protocol'
 import { formatTable } from '../../text/print-table.ts'
 import type { Terminal } from '../../tool.ts'
 
 type Quorum = DescribeQuorumResponse['topics'][number]['partitions'][number]
 type Replica = Quorum['currentVoters'][number]
-
-const ZERO_ID = 'AAAAAAAAAAAAAAAAAAAAAA'
 
 /** `describe --status`. */
 export async function printStatus(client: KafkaClient, terminal: Terminal): Promise<void> {
@@ -41,29 +41,17 @@ export async function printReplication(client: KafkaClient, isReadable: boolean,
   const nowMs = client.scheduler.wallMs()
   const time = (timestamp: number) =>
     timestamp < 0 ? '-1' : isReadable ? `${Math.max(0, Math.trunc(nowMs) - timestamp)} ms ago` : String(timestamp)
-  const rows = (replicas: readonly Replica[], status: string) =>
-    replicas.map((one) => [
-      String(one.replicaId),
-      one.replicaDirectoryId,
-      String(one.logEndOffset),
-      String(leader.logEndOffset - one.logEndOffset),
-      time(one.lastFetchTimestamp),
-      time(one.lastCaughtUpTimestamp),
-      status,
-    ])
-  terminal.out(
-    formatTable(
-      ['NodeId', 'DirectoryId', 'LogEndOffset', 'Lag', 'LastFetchTimestamp', 'LastCaughtUpTimestamp', 'Status'],
-      [
-        ...rows([leader], 'Leader'),
-        ...rows(
-          quorum.currentVoters.filter((voter) => voter !== leader),
-          'Follower',
-        ),
-        ...rows(quorum.observers, 'Observer'),
-      ],
-    ),
-  )
+  const followers = quorum.currentVoters.filter((voter) => voter !== leader)
+  const text = formatTable([leader, ...followers, ...quorum.observers], {
+    NodeId: (one) => one.replicaId,
+    DirectoryId: (one) => one.replicaDirectoryId,
+    LogEndOffset: (one) => one.logEndOffset,
+    Lag: (one) => leader.logEndOffset - one.logEndOffset,
+    LastFetchTimestamp: (one) => time(one.lastFetchTimestamp),
+    LastCaughtUpTimestamp: (one) => time(one.lastCaughtUpTimestamp),
+    Status: (one) => (one === leader ? 'Leader' : followers.includes(one) ? 'Follower' : 'Observer'),
+  })
+  terminal.out(text)
 }
 
 async function describeQuorum(
@@ -82,9 +70,7 @@ function leaderOf({ currentVoters, leaderId }: Quorum): Replica {
 
 function describeReplica({ replicaId, replicaDirectoryId }: Replica, nodes: DescribeQuorumResponse['nodes']): string {
   const listeners = nodes.find(({ nodeId }) => nodeId === replicaId)?.listeners ?? []
-  const directory = replicaDirectoryId === ZERO_ID ? '' : `, "directoryId": "${replicaDirectoryId}"`
-  const endpoints = listeners.map(
-    ({ name, host, port }) => `"${name}://${host.includes(':') ? `[${host}]` : host}:${port}"`,
-  )
+  const directory = replicaDirectoryId === ZERO_UUID ? '' : `, "directoryId": "${replicaDirectoryId}"`
+  const endpoints = listeners.map((one) => `"${one.name}://${addressText(one)}"`)
   return `{"id": ${replicaId}${directory}${endpoints.length === 0 ? '' : `, "endpoints": [${endpoints.join(', ')}]`}}`
 }

@@ -1,10 +1,10 @@
 /** Collects and prints the latency and throughput statistics of `kafka-producer-perf-test`. */
 import type { Clock } from '@kavka/kernel'
+import { MEBIBYTE } from '../../throughput/rates.ts'
 
 /** The number of latency samples kept for percentiles. Larger runs sample every n-th record. */
 const SAMPLES_MAX = 500_000
 const PERCENTILES = [0.5, 0.95, 0.99, 0.999] as const
-const MEBIBYTE = 1_024 * 1_024
 
 class Window {
   count = 0
@@ -70,8 +70,8 @@ export class LatencyStats {
     const sorted = this.#samples.toSorted((a, b) => a - b)
     const [p50, p95, p99, p999] = PERCENTILES.map((share) => sorted[Math.floor(share * sorted.length)] ?? 0)
     this.#print(
-      `${count}${this.#options.isSteadyState ? ' steady state' : ''} records sent, ${fixed(recordsPerSecond, 6)} records/sec ` +
-        `(${fixed(megabytesPerSecond, 2)} MB/sec), ${fixed(latencyMs / count, 2)} ms avg latency, ${fixed(latencyMsMax, 2)} ms max latency, ` +
+      `${count}${this.#options.isSteadyState ? ' steady state' : ''} records sent, ${recordsPerSecond.toFixed(6)} records/sec ` +
+        `(${megabytesPerSecond.toFixed(2)} MB/sec), ${(latencyMs / count).toFixed(2)} ms avg latency, ${latencyMsMax.toFixed(2)} ms max latency, ` +
         `${p50} ms 50th, ${p95} ms 95th, ${p99} ms 99th, ${p999} ms 99.9th.`,
     )
   }
@@ -80,8 +80,8 @@ export class LatencyStats {
     const { count, latencyMs, latencyMsMax, startMs } = this.#window
     const { recordsPerSecond, megabytesPerSecond } = ratesOf(this.#window, nowMs - startMs)
     this.#print(
-      `${count} records sent, ${fixed(recordsPerSecond, 1)} records/sec (${fixed(megabytesPerSecond, 2)} MB/sec), ` +
-        `${fixed(latencyMs / count, 1)} ms avg latency, ${fixed(latencyMsMax, 1)} ms max latency.`,
+      `${count} records sent, ${recordsPerSecond.toFixed(1)} records/sec (${megabytesPerSecond.toFixed(2)} MB/sec), ` +
+        `${(latencyMs / count).toFixed(1)} ms avg latency, ${latencyMsMax.toFixed(1)} ms max latency.`,
     )
   }
 }
@@ -91,9 +91,4 @@ function ratesOf(
   elapsedMs: number,
 ): { readonly recordsPerSecond: number; readonly megabytesPerSecond: number } {
   return { recordsPerSecond: (1_000 * count) / elapsedMs, megabytesPerSecond: (1_000 * bytes) / elapsedMs / MEBIBYTE }
-}
-
-/** Formats like Java's `%.Nf`, including NaN and Infinity. */
-function fixed(value: number, digits: number): string {
-  return Number.isFinite(value) ? value.toFixed(digits) : Number.isNaN(value) ? 'NaN' : 'Infinity'
 }

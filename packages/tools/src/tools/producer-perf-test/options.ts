@@ -11,7 +11,6 @@ export const producerPerfTestCommand: CommandTable = {
   arguments: [
     {
       flags: ['--bootstrap-server'],
-      named: 'bootstrapServer',
       called: 'BOOTSTRAP-SERVER',
       help:
         'The server(s) to connect to. This config takes precedence over bootstrap.servers specified via --command-property or ' +
@@ -20,7 +19,6 @@ export const producerPerfTestCommand: CommandTable = {
     { flags: ['--topic'], called: 'TOPIC', required: true, help: 'Produce records to this topic.' },
     {
       flags: ['--num-records'],
-      named: 'numRecords',
       type: 'Long',
       called: 'NUM-RECORDS',
       required: true,
@@ -33,14 +31,12 @@ export const producerPerfTestCommand: CommandTable = {
       arguments: [
         {
           flags: ['--record-size'],
-          named: 'recordSize',
           type: 'Integer',
           called: 'RECORD-SIZE',
           help: 'Record size in bytes. Note that you must provide exactly one of --record-size, --payload-file or --payload-monotonic.',
         },
         {
           flags: ['--payload-file'],
-          named: 'payloadFile',
           called: 'PAYLOAD-FILE',
           help:
             'File to read the record payloads from. This works only for UTF-8 encoded text files. Payloads will be read from this file and ' +
@@ -49,7 +45,6 @@ export const producerPerfTestCommand: CommandTable = {
         },
         {
           flags: ['--payload-monotonic'],
-          named: 'payloadMonotonic',
           takes: 'flag',
           help:
             'Payload is a monotonically increasing integer. Note that you must provide exactly one of --record-size, --payload-file or ' +
@@ -59,7 +54,6 @@ export const producerPerfTestCommand: CommandTable = {
     },
     {
       flags: ['--payload-delimiter'],
-      named: 'payloadDelimiter',
       called: 'PAYLOAD-DELIMITER',
       defaultsTo: '\\n',
       help:
@@ -75,7 +69,6 @@ export const producerPerfTestCommand: CommandTable = {
     },
     {
       flags: ['--producer-props'],
-      named: 'producerConfig',
       takes: 'many',
       called: 'PROP-NAME=PROP-VALUE',
       help:
@@ -85,7 +78,6 @@ export const producerPerfTestCommand: CommandTable = {
     },
     {
       flags: ['--command-property'],
-      named: 'commandProperties',
       takes: 'many',
       called: 'PROP-NAME=PROP-VALUE',
       help:
@@ -94,25 +86,13 @@ export const producerPerfTestCommand: CommandTable = {
     },
     {
       flags: ['--producer.config'],
-      named: 'producerConfigFile',
       called: 'CONFIG-FILE',
       help: '(DEPRECATED) Producer config properties file. This option will be removed in a future version. Use --command-config instead.',
     },
-    {
-      flags: ['--command-config'],
-      named: 'commandConfigFile',
-      called: 'CONFIG-FILE',
-      help: 'Producer config properties file.',
-    },
-    {
-      flags: ['--print-metrics'],
-      named: 'printMetrics',
-      takes: 'flag',
-      help: 'Print out metrics at the end of the test.',
-    },
+    { flags: ['--command-config'], called: 'CONFIG-FILE', help: 'Producer config properties file.' },
+    { flags: ['--print-metrics'], takes: 'flag', help: 'Print out metrics at the end of the test.' },
     {
       flags: ['--transactional-id'],
-      named: 'transactionalId',
       called: 'TRANSACTIONAL-ID',
       help:
         'The transactional id to use. This config takes precedence over the transactional.id specified via --command-property or ' +
@@ -121,7 +101,6 @@ export const producerPerfTestCommand: CommandTable = {
     },
     {
       flags: ['--transaction-duration-ms'],
-      named: 'transactionDurationMs',
       type: 'Long',
       called: 'TRANSACTION-DURATION',
       help:
@@ -131,7 +110,6 @@ export const producerPerfTestCommand: CommandTable = {
     },
     {
       flags: ['--warmup-records'],
-      named: 'warmupRecords',
       type: 'Long',
       called: 'WARMUP-RECORDS',
       defaultsTo: 0,
@@ -141,7 +119,6 @@ export const producerPerfTestCommand: CommandTable = {
     },
     {
       flags: ['--reporting-interval'],
-      named: 'reportingInterval',
       type: 'Long',
       called: 'INTERVAL-MS',
       defaultsTo: 5000,
@@ -149,7 +126,6 @@ export const producerPerfTestCommand: CommandTable = {
     },
     {
       flags: ['--record-key-range'],
-      named: 'recordKeyRange',
       type: 'Integer',
       called: 'KEY-RANGE',
       help:
@@ -158,7 +134,6 @@ export const producerPerfTestCommand: CommandTable = {
     },
     {
       flags: ['--key-distribution'],
-      named: 'keyDistribution',
       called: 'KEY-DISTRIBUTION',
       choices: ['none', 'range', 'random'],
       defaultsTo: 'none',
@@ -168,7 +143,6 @@ export const producerPerfTestCommand: CommandTable = {
     },
     {
       flags: ['--random-seed'],
-      named: 'randomSeed',
       type: 'Long',
       called: 'RANDOM-SEED',
       defaultsTo: 0,

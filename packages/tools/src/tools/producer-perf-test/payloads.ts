@@ -14,9 +14,9 @@ export type Payloads = (index: number) => Buffer
 
 /** Throws if the payload file is missing, empty or not text. */
 export function payloadsOf(command: ParsedCommand, random: Random, terminal: Terminal): Payloads {
-  const [size, file] = [command.number('recordSize'), command.text('payloadFile')]
+  const [size, file] = [command.number('record_size'), command.text('payload_file')]
   if (file !== undefined) {
-    const payloads = readPayloads(file, command.text('payloadDelimiter')!, terminal)
+    const payloads = readPayloads(file, command.text('payload_delimiter')!, terminal)
     return () => payloads[random.below(payloads.length)]!
   }
   if (size === undefined) return (index) => Buffer.from(String(index))

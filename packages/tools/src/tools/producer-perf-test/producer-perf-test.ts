@@ -3,8 +3,8 @@ import { seededRandom, systemScheduler } from '@kavka/kernel'
 import { checkedProperties } from '../../connection/checked-properties.ts'
 import { exceptionText } from '../../errors/java-exception.ts'
 import { log, NO_METRICS, warningsTo } from '../../log-line.ts'
-import { commandHelpOf, readCommand } from '../../subcommands/read-command.ts'
 import type { ParsedCommand } from '../../subcommands/parse-command.ts'
+import { readCommandOrHelp } from '../../subcommands/read-command.ts'
 import { Throttle } from '../../throughput/throttle.ts'
 import { Exit } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
@@ -22,14 +22,10 @@ const RECORDS_PER_TICK = 200
 
 /** `kafka-producer-perf-test`: measures producer throughput and latency. */
 export async function producerPerfTest(args: readonly string[], terminal: Terminal): Promise<number> {
-  if (args.length === 0) {
-    terminal.out(commandHelpOf(producerPerfTestCommand, terminal))
-    return 0
-  }
-  const command = readCommand(producerPerfTestCommand, args, terminal, 1)
+  const command = readCommandOrHelp(producerPerfTestCommand, args, terminal)
   checkArguments(command, terminal)
   try {
-    const random = seededRandom(command.number('randomSeed')!)
+    const random = seededRandom(command.number('random_seed')!)
     const payloads = payloadsOf(command, random, terminal)
     const producer = new Producer(
       checkedProperties(producerProperties(command, terminal), terminal),
@@ -50,9 +46,9 @@ async function writeAll(
   command: ParsedCommand,
   terminal: Terminal,
 ): Promise<void> {
-  const records = command.number('numRecords')!
-  const warmup = Math.max(command.number('warmupRecords')!, 0)
-  const reportingIntervalMs = command.number('reportingInterval')!
+  const records = command.number('num_records')!
+  const warmup = Math.max(command.number('warmup_records')!, 0)
+  const reportingIntervalMs = command.number('reporting_interval')!
   const statsOf = (count: number, isSteadyState: boolean): LatencyStats =>
     new LatencyStats(
       count,
@@ -66,9 +62,9 @@ async function writeAll(
   const transactions =
     producer.config.transactionalId === null
       ? null
-      : new TimedTransactions(producer, command.number('transactionDurationMs') ?? 3_000)
+      : new TimedTransactions(producer, command.number('transaction_duration_ms') ?? 3_000)
   if (transactions !== null) await producer.initTransactions()
-  if (command.flag('printMetrics')) log(terminal, 'WARN', NO_METRICS)
+  if (command.flag('print_metrics')) log(terminal, 'WARN', NO_METRICS)
   const throttle = new Throttle(command.number('throughput')!)
   const topic = command.text('topic')!
   for (let index = 0; index < records; index++) {

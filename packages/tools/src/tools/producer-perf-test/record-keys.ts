@@ -6,8 +6,8 @@ import type { ParsedCommand } from '../../subcommands/parse-command.ts'
 export type RecordKeys = (index: number) => Buffer | null
 
 export function recordKeysOf(command: ParsedCommand, random: Random): RecordKeys {
-  const range = command.number('recordKeyRange')
+  const range = command.number('record_key_range')
   if (range === undefined) return () => null
-  const isRandom = command.text('keyDistribution') === 'random'
+  const isRandom = command.text('key_distribution') === 'random'
   return (index) => Buffer.from(String(isRandom ? random.below(range) : index % range))
 }

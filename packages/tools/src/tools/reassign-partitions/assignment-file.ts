@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs'
 import { readTextFile } from '@kavka/kernel'
+import { topicPartitionName } from '@kavka/protocol'
 import { UserInputError } from '../../errors/user-input-error.ts'
 import { isId, listedPartitions } from '../../text/listed-partitions.ts'
 import type { ListedPartition } from '../../text/listed-partitions.ts'
 import { parseJson } from '../../text/parse-json.ts'
 import { repeatedIn } from '../../text/repeated.ts'
-import { partitionName } from './partition.ts'
 import type { PartitionReplicas } from './partition.ts'
 
 /** The target log directory of a replica, if the file specifies one. */
@@ -60,11 +60,11 @@ export function readProposedAssignment(path: string): Assignment {
   if (partitions.length === 0) throw new Error('Partition reassignment list cannot be empty')
   if (partitions.some(({ replicas }) => replicas.length === 0))
     throw new Error('Partition replica list cannot be empty')
-  const repeated = repeatedIn(partitions.map(partitionName))
+  const repeated = repeatedIn(partitions.map(topicPartitionName))
   if (repeated.length > 0)
     throw new Error(`Partition reassignment contains duplicate topic partitions: ${repeated.join(',')}`)
   const unclear = partitions
-    .map((one) => ({ name: partitionName(one), twice: repeatedIn(one.replicas) }))
+    .map((one) => ({ name: topicPartitionName(one), twice: repeatedIn(one.replicas) }))
     .filter(({ twice }) => twice.length > 0)
   if (unclear.length > 0) {
     const details = unclear

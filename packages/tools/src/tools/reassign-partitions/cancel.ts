@@ -1,8 +1,9 @@
+import { topicPartitionName } from '@kavka/protocol'
 import { ongoingReassignments } from '../../admin/reassignments.ts'
 import { Exit } from '../../tool.ts'
 import { submitReassignments } from './alter-reassignments.ts'
 import { readAssignment } from './assignment-file.ts'
-import { inOrder, partitionName } from './partition.ts'
+import { inOrder } from './partition.ts'
 import type { ReassignAction } from './reassign-action.ts'
 import { findOngoingMoves, startMoves } from './replica-moves.ts'
 import { clearThrottles } from './throttles.ts'
@@ -26,7 +27,7 @@ export const cancelReassignment: ReassignAction = async ({ client, options, term
         'out',
       )
     terminal.out(
-      `Successfully cancelled partition reassignment${active.length === 1 ? '' : 's'} for: ${inOrder(active).map(partitionName).join(',')}\n`,
+      `Successfully cancelled partition reassignment${active.length === 1 ? '' : 's'} for: ${inOrder(active).map(topicPartitionName).join(',')}\n`,
     )
   }
   const moves = await findOngoingMoves(client, directories)

@@ -1,8 +1,8 @@
-import type { KafkaClient } from '@kavka/client'
 import { BrokerError } from '@kavka/client'
-import { ErrorCode } from '@kavka/protocol'
-import { partitionName } from './partition.ts'
-import type { PartitionName, PartitionReplicas } from './partition.ts'
+import type { KafkaClient } from '@kavka/client'
+import { ErrorCode, topicPartitionName } from '@kavka/protocol'
+import type { TopicPartition } from '@kavka/protocol'
+import type { PartitionReplicas } from './partition.ts'
 
 /** Returns the replicas of all partitions of the topics. */
 export async function currentAssignment(client: KafkaClient, topics: readonly string[]): Promise<PartitionReplicas[]> {
@@ -21,13 +21,13 @@ export async function currentAssignment(client: KafkaClient, topics: readonly st
 /** Like `currentAssignment`, for individual partitions. Throws if one does not exist. */
 export async function currentReplicasOf(
   client: KafkaClient,
-  wanted: readonly PartitionName[],
+  wanted: readonly TopicPartition[],
 ): Promise<PartitionReplicas[]> {
-  const names = new Set(wanted.map(partitionName))
+  const names = new Set(wanted.map(topicPartitionName))
   const found = (await currentAssignment(client, [...new Set(wanted.map(({ topic }) => topic))])).filter((one) =>
-    names.has(partitionName(one)),
+    names.has(topicPartitionName(one)),
   )
-  const foundNames = new Set(found.map(partitionName))
+  const foundNames = new Set(found.map(topicPartitionName))
   const missing = [...names].filter((name) => !foundNames.has(name))
   if (missing.length > 0)
     throw new BrokerError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Unable to find partition: ${missing.join(', ')}`)

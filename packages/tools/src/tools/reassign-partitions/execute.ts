@@ -1,9 +1,10 @@
+import { topicPartitionName } from '@kavka/protocol'
 import { ongoingReassignments } from '../../admin/reassignments.ts'
 import { Exit } from '../../tool.ts'
 import { submitReassignments } from './alter-reassignments.ts'
 import { readProposedAssignment } from './assignment-file.ts'
 import { currentReplicasOf } from './current-assignment.ts'
-import { formatAssignment, inOrder, partitionName } from './partition.ts'
+import { formatAssignment, inOrder } from './partition.ts'
 import type { ReassignAction } from './reassign-action.ts'
 import { findReplicaDirectories } from './replica-directories.ts'
 import { startMoves } from './replica-moves.ts'
@@ -51,7 +52,7 @@ export const executeReassignment: ReassignAction = async ({ client, options, ter
   const errors = await submitReassignments(client, partitions, !options.has('disallow-replication-factor-change'))
   if (errors.length > 0) throw new Exit(1, `Error reassigning partition(s):\n${errors.join('\n')}\n`, 'out')
   terminal.out(
-    `Successfully started partition reassignment${partitions.length === 1 ? '' : 's'} for ${inOrder(partitions).map(partitionName).join(',')}\n`,
+    `Successfully started partition reassignment${partitions.length === 1 ? '' : 's'} for ${inOrder(partitions).map(topicPartitionName).join(',')}\n`,
   )
   if (directories.length > 0) await startMoves(client, directories, options.value('timeout'), terminal)
 }

@@ -1,26 +1,19 @@
 import { comparePartitions } from '@kavka/protocol'
-export interface PartitionName {
-  readonly topic: string
-  readonly partition: number
-}
+import type { TopicPartition } from '@kavka/protocol'
 
-export interface PartitionReplicas extends PartitionName {
+export interface PartitionReplicas extends TopicPartition {
   readonly replicas: readonly number[]
 }
 
-export function partitionName({ topic, partition }: PartitionName): string {
-  return `${topic}-${partition}`
-}
-
 /** Sorts by topic, then by partition number. */
-export function inOrder<Item extends PartitionName>(partitions: readonly Item[]): Item[] {
+export function inOrder<Item extends TopicPartition>(partitions: readonly Item[]): Item[] {
   return partitions.toSorted(comparePartitions)
 }
 
 /** Formats an assignment in the tool's file format. */
 export function formatAssignment(
   partitions: readonly PartitionReplicas[],
-  directoryOf: (partition: PartitionName, broker: number) => string | undefined,
+  directoryOf: (partition: TopicPartition, broker: number) => string | undefined,
 ): string {
   return JSON.stringify({
     version: 1,

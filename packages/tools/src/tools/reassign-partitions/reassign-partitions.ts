@@ -1,6 +1,6 @@
 import { ClientError } from '@kavka/client'
+import { connectionOf, withClient } from '../../connection/with-client.ts'
 import { exceptionText, messageOf } from '../../errors/java-exception.ts'
-import { withClient } from '../../connection/with-client.ts'
 import { readOptions, requireOptions } from '../../options/option-checks.ts'
 import { Exit } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
@@ -66,10 +66,7 @@ export async function reassignPartitions(args: readonly string[], terminal: Term
     'alone',
   )
   const run = actionOf(options)
-  const connection = {
-    bootstrapServers: options.value('bootstrap-server') ?? options.value('bootstrap-controller'),
-    commandConfig: options.value('command-config'),
-  }
+  const connection = connectionOf(options, options.value('bootstrap-controller'))
   return withClient(connection, terminal, async (client) => {
     try {
       await run({ client, options, terminal })

@@ -1,6 +1,7 @@
 import { describeLogDirs } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import type { PartitionName, PartitionReplicas } from './partition.ts'
+import type { TopicPartition } from '@kavka/protocol'
+import type { PartitionReplicas } from './partition.ts'
 
 /** A replica's current log directory and, during a move, its future one. */
 export interface ReplicaLogDirs {
@@ -12,7 +13,7 @@ export interface ReplicaLogDirs {
 export async function findReplicaDirectories(
   client: KafkaClient,
   partitions: readonly PartitionReplicas[],
-): Promise<(partition: PartitionName, broker: number) => ReplicaLogDirs> {
+): Promise<(partition: TopicPartition, broker: number) => ReplicaLogDirs> {
   const { brokers } = await client.refresh([])
   const places = new Map<string, ReplicaLogDirs>()
   const asked = brokers

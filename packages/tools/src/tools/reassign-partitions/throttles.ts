@@ -1,8 +1,7 @@
 import { alterConfigs } from '@kavka/client'
 import type { ConfigChange, ConfigResource, KafkaClient, Reassignment } from '@kavka/client'
-import { ConfigResourceType } from '@kavka/protocol'
+import { ConfigResourceType, topicPartitionName } from '@kavka/protocol'
 import type { Terminal } from '../../tool.ts'
-import { partitionName } from './partition.ts'
 import type { PartitionReplicas } from './partition.ts'
 
 const LEADER_RATE = 'leader.replication.throttled.rate'
@@ -62,9 +61,9 @@ export async function throttleReassignment(
       { topic, partition, sources: replicas.filter((id) => !adding.includes(id)), destinations: adding },
     ]),
   )
-  const replicasOf = new Map(current.map((one) => [partitionName(one), one.replicas]))
+  const replicasOf = new Map(current.map((one) => [topicPartitionName(one), one.replicas]))
   for (const one of proposed) {
-    const name = partitionName(one)
+    const name = topicPartitionName(one)
     const sources = moves.get(name)?.sources ?? replicasOf.get(name)!
     moves.set(name, {
       topic: one.topic,

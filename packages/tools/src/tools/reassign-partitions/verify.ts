@@ -1,6 +1,7 @@
+import { topicPartitionName } from '@kavka/protocol'
 import { ongoingReassignments } from '../../admin/reassignments.ts'
 import { readAssignment } from './assignment-file.ts'
-import { inOrder, partitionName } from './partition.ts'
+import { inOrder } from './partition.ts'
 import type { PartitionReplicas } from './partition.ts'
 import type { ReassignAction, ReassignContext } from './reassign-action.ts'
 import { describeMoves } from './replica-moves.ts'
@@ -12,10 +13,10 @@ export const verifyReassignment: ReassignAction = async ({ client, options, term
   const ongoing = await ongoingReassignments(client, null)
   const current = await replicasNow(
     client,
-    partitions.filter((one) => !ongoing.has(partitionName(one))),
+    partitions.filter((one) => !ongoing.has(topicPartitionName(one))),
   )
   const lines = inOrder(partitions).map((one) => {
-    const name = partitionName(one)
+    const name = topicPartitionName(one)
     if (ongoing.has(name)) return `Reassignment of partition ${name} is still in progress.`
     const replicas = current.get(name) ?? []
     if (replicas.join() === one.replicas.join()) return `Reassignment of partition ${name} is completed.`

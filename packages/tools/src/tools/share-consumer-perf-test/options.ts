@@ -1,5 +1,5 @@
 import { flag, integer, text } from '../../options/option-table.ts'
-import { readingOptionsFor } from '../../throughput/reading-options.ts'
+import { readingOptionsFor } from '../../throughput/reading-run.ts'
 
 /** The options of `kafka-share-consumer-perf-test`. */
 export const shareConsumerPerfTestOptions = {

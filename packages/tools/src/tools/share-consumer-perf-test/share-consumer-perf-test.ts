@@ -2,24 +2,26 @@ import { ShareConsumer } from '@kavka/client'
 import type { ClientProperties } from '@kavka/client'
 import { systemScheduler } from '@kavka/kernel'
 import { checkedProperties } from '../../connection/checked-properties.ts'
+import { CountedRun } from '../../counted-run.ts'
 import { messageOf } from '../../errors/java-exception.ts'
 import { log, NO_METRICS, warningsTo } from '../../log-line.ts'
 import { readOptions, requireOptions } from '../../options/option-checks.ts'
 import type { ParsedOptions } from '../../options/parse-options.ts'
+import { ConsumptionMeter, MEBIBYTE, ratesOf } from '../../throughput/rates.ts'
+import type { Amount } from '../../throughput/rates.ts'
 import {
   checkReadingOptions,
   givenProperties,
+  readUntilIdle,
   timeFormat,
-  tooFewWarning,
   wantedCount,
-} from '../../throughput/reading-options.ts'
+  warnIfTooFew,
+} from '../../throughput/reading-run.ts'
+import { fail } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 import { shareConsumerPerfTestOptions } from './options.ts'
-import { amountLine, ShareReading } from './share-reading.ts'
 
 type Options = ParsedOptions<typeof shareConsumerPerfTestOptions>
-
-const POLL_MS = 100
 
 /** `kafka-share-consumer-perf-test`: measures share consumer throughput. */
 export async function shareConsumerPerfTest(args: readonly string[], terminal: Terminal): Promise<number> {
@@ -33,96 +35,49 @@ export async function shareConsumerPerfTest(args: readonly string[], terminal: T
   if (!options.has('hide-header')) {
     terminal.out('start.time, end.time, data.consumed.in.MB, MB.sec, nMsg.sec, data.consumed.in.nMsg, fetch.time.ms\n')
   }
+  await readAll(options, terminal).catch((error: unknown) => fail(messageOf(error)))
+  return 0
+}
+
+async function readAll(options: Options, terminal: Terminal): Promise<void> {
+  const [wanted, properties, threads] = [wantedCount(options), propertiesOf(options), options.value('threads')]
+  const members = Array.from({ length: threads }, (_, index) => {
+    const clientId = threads === 1 ? String(properties['client.id']) : `${properties['client.id']}-${index + 1}`
+    const own = checkedProperties({ ...properties, 'client.id': clientId }, terminal)
+    const consumer = new ShareConsumer(own, [options.value('topic')!], warningsTo(terminal))
+    return { number: index + 1, clientId, consumer, meter: new ConsumptionMeter(options.value('reporting-interval')) }
+  })
+  const run = new CountedRun(terminal, wanted, () => members.forEach(({ consumer }) => consumer.wakeup()))
+  const formatTime = timeFormat(options)
+  const lineOf = ({ records, bytes }: Pick<Amount, 'records' | 'bytes'>, period: Amount): string => {
+    const { startMs, endMs } = period
+    const times = [formatTime(startMs), formatTime(endMs)]
+    return [...times, (bytes / MEBIBYTE).toFixed(4), ...ratesOf(period), records, endMs - startMs].join(', ')
+  }
+  const startMs = systemScheduler.wallMs()
+  if (options.has('print-metrics')) log(terminal, 'WARN', NO_METRICS)
   try {
-    const run = new Run(options, terminal)
-    terminal.onInterrupt(() => run.stop())
-    await run.runToCompletion()
-    return 0
-  } catch (error) {
-    terminal.err(`${messageOf(error)}\n`)
-    return 1
-  }
-}
-
-interface Member {
-  readonly clientId: string
-  readonly consumer: ShareConsumer
-  readonly reading: ShareReading
-}
-
-class Run {
-  readonly #options: Options
-  readonly #terminal: Terminal
-  readonly #members: readonly Member[]
-  readonly #wanted: number
-  #count = 0
-  #isStopped = false
-
-  constructor(options: Options, terminal: Terminal) {
-    this.#options = options
-    this.#terminal = terminal
-    this.#wanted = wantedCount(options)
-    const properties = propertiesOf(options)
-    const threads = options.value('threads')
-    this.#members = Array.from({ length: threads }, (_, index) => {
-      const clientId = threads === 1 ? String(properties['client.id']) : `${properties['client.id']}-${index + 1}`
-      return {
-        clientId,
-        consumer: new ShareConsumer(
-          checkedProperties({ ...properties, 'client.id': clientId }, terminal),
-          [options.value('topic')!],
-          warningsTo(terminal),
-        ),
-        reading: new ShareReading(systemScheduler, options.value('reporting-interval'), timeFormat(options)),
-      }
-    })
-  }
-
-  stop(): void {
-    this.#isStopped = true
-    for (const { consumer } of this.#members) consumer.wakeup()
-  }
-
-  async runToCompletion(): Promise<void> {
-    const startMs = systemScheduler.wallMs()
-    if (this.#options.has('print-metrics')) log(this.#terminal, 'WARN', NO_METRICS)
-    try {
-      await Promise.all(this.#members.map((member, index) => this.#read(member, index + 1)))
-      this.#report(startMs, systemScheduler.wallMs())
-      await Promise.all(this.#members.map(({ consumer }) => consumer.commit()))
-      await Promise.all(this.#members.map(({ consumer }) => consumer.close()))
-    } finally {
-      for (const { consumer } of this.#members) consumer.abort()
+    const readings = members.map(({ number, consumer, meter }) =>
+      readUntilIdle(run, options, consumer, (records) => {
+        const interval = meter.add(records)
+        if (interval !== null && options.has('show-detailed-stats'))
+          terminal.out(`${lineOf(meter, interval)} for share consumer ${number}\n`)
+      }),
+    )
+    await Promise.all(readings)
+    const endMs = systemScheduler.wallMs()
+    const totalLine = (records: number, bytes: number) => lineOf({ records, bytes }, { records, bytes, startMs, endMs })
+    for (const { number, clientId, meter } of options.has('show-consumer-stats') ? members : []) {
+      const line = totalLine(meter.records, meter.bytes)
+      terminal.out(`Share consumer ${number} having client id ${clientId} consumption metrics- ${line}\n`)
     }
-  }
-
-  async #read({ consumer, reading }: Member, number: number): Promise<void> {
-    const timeoutMs = this.#options.value('timeout')
-    let lastReadMs = systemScheduler.wallMs()
-    while (!this.#isStopped && this.#count < this.#wanted && systemScheduler.wallMs() - lastReadMs <= timeoutMs) {
-      const records = await consumer.poll(POLL_MS)
-      if (records.length === 0) continue
-      lastReadMs = systemScheduler.wallMs()
-      this.#count += records.length
-      const line = reading.add(records)
-      if (line !== null && this.#options.has('show-detailed-stats'))
-        this.#terminal.out(`${line} for share consumer ${number}\n`)
-    }
-  }
-
-  #report(startMs: number, endMs: number): void {
-    const lineOf = (amount: ShareReading['read']): string =>
-      amountLine(amount, amount, startMs, endMs, timeFormat(this.#options))
-    if (this.#options.has('show-consumer-stats')) {
-      for (const [index, { clientId, reading }] of this.#members.entries()) {
-        this.#terminal.out(
-          `Share consumer ${index + 1} having client id ${clientId} consumption metrics- ${lineOf(reading.read)}\n`,
-        )
-      }
-    }
-    if (!this.#isStopped && this.#count < this.#wanted) this.#terminal.out(tooFewWarning(this.#options))
-    const bytes = this.#members.reduce((sum, { reading }) => sum + reading.read.bytes, 0)
-    this.#terminal.out(`${lineOf({ records: this.#count, bytes })}\n`)
+    warnIfTooFew(run, options, terminal)
+    const bytes = members.reduce((sum, { meter }) => sum + meter.bytes, 0)
+    terminal.out(`${totalLine(run.count, bytes)}\n`)
+    await Promise.all(members.map(({ consumer }) => consumer.commit()))
+    await Promise.all(members.map(({ consumer }) => consumer.close()))
+  } finally {
+    for (const { consumer } of members) consumer.abort()
   }
 }
 

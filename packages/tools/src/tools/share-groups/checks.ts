@@ -1,9 +1,12 @@
 /** Validates the option combinations of `kafka-share-groups`. */
-import { forbidWith, readOptions, requireOptions } from '../../options/option-checks.ts'
+import { checkResetMode, checkViews, requireGroups } from '../../groups/group-tool.ts'
+import type { GroupContext } from '../../groups/group-tool.ts'
+import { forbidEachOther, forbidWith, inBrackets, readOptions, requireOptions } from '../../options/option-checks.ts'
 import type { ParsedOptions } from '../../options/parse-options.ts'
 import { shareGroupsOptions } from './options.ts'
 
-export type ShareGroupsOptions = ParsedOptions<typeof shareGroupsOptions>
+type ShareGroupsOptions = ParsedOptions<typeof shareGroupsOptions>
+export type Context = GroupContext<typeof shareGroupsOptions>
 type Name = Extract<keyof typeof shareGroupsOptions, string>
 
 const ACTIONS: readonly Name[] = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets']
@@ -17,7 +20,10 @@ export function readShareGroupsOptions(args: readonly string[]): ShareGroupsOpti
     'alone',
   )
   requireOptions(options, 'bootstrap-server')
-  if (options.has('describe')) checkDescribe(options)
+  if (options.has('describe')) {
+    requireGroups(options, 'describe')
+    checkViews(options)
+  }
   if (options.has('delete')) {
     if (!options.has('group') && !options.has('all-groups'))
       options.refuse('Option [delete] takes the options [group] or [all-groups].')
@@ -29,40 +35,22 @@ export function readShareGroupsOptions(args: readonly string[]): ShareGroupsOpti
     options.refuse('Option [delete-offsets] takes the following options: [group], [topic]')
   }
   if (options.has('reset-offsets')) checkReset(options)
-  forbidWith(options, 'group', 'all-groups')
-  forbidWith(options, 'group', 'list')
+  forbidWith(options, 'group', 'all-groups', 'list')
   forbidWith(options, 'topic', 'list', 'describe')
-  if (ACTIONS.filter((action) => options.has(action)).length !== 1) {
+  if (options.countOf(...ACTIONS) !== 1) {
     options.refuse(`Command must include exactly one action: ${ACTIONS.map((action) => `--${action}`).join(', ')}.`)
   }
   return options
 }
 
-function checkDescribe(options: ShareGroupsOptions): void {
-  if (!options.has('group') && !options.has('all-groups'))
-    options.refuse('Option [describe] takes one of these options: [all-groups], [group]')
-  const views: readonly Name[] = ['members', 'offsets', 'state']
-  if (views.filter((view) => options.has(view)).length > 1) {
-    options.refuse(`Option [describe] takes at most one of these options: ${inBrackets(views)}`)
-  }
-  if (options.value('state') !== undefined) options.refuse('Option [describe] does not take a value for [state]')
-}
-
 function checkReset(options: ShareGroupsOptions): void {
-  if (options.has('dry-run') && options.has('execute'))
-    options.refuse('Option [reset-offsets] only accepts one of [execute] and [dry-run]')
-  if (!options.has('dry-run') && !options.has('execute'))
-    options.refuse('Option [reset-offsets] takes the option: [execute] or [dry-run]')
+  checkResetMode(options)
   if (!options.has('group')) options.refuse('Option [reset-offsets] takes the option: [group]')
   if (!options.has('topic') && !options.has('all-topics') && !options.has('from-file'))
     options.refuse('Option [reset-offsets] takes one of these options: [all-topics], [from-file], [topic]')
   forbidWith(options, 'topic', 'from-file')
   forbidWith(options, 'all-topics', 'from-file')
-  if (SCENARIOS.every((scenario) => !options.has(scenario)))
+  if (options.countOf(...SCENARIOS) === 0)
     options.refuse(`Option [reset-offsets] takes one of these options: ${inBrackets(SCENARIOS.toSorted())}`)
-  for (const scenario of SCENARIOS) forbidWith(options, scenario, ...SCENARIOS.filter((other) => other !== scenario))
-}
-
-function inBrackets(names: readonly Name[]): string {
-  return names.map((name) => `[${name}]`).join(', ')
+  forbidEachOther(options, SCENARIOS)
 }

@@ -1,70 +1,42 @@
-/** `--reset-offsets`: resets the offsets of an empty group, or previews the result. */
-import {
-  alterShareGroupOffsets,
-  BrokerError,
-  describeShareGroup,
-  describeShareGroupOffsets,
-  OffsetTime,
-} from '@kavka/client'
-import { ErrorCode } from '@kavka/protocol'
+import { alterShareGroupOffsets, describeShareGroup, describeShareGroupOffsets, OffsetTime } from '@kavka/client'
+import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
+import { ifGroupIsMissing, offsetsOfLeaders } from '../../groups/group-offsets.ts'
 import { inHashOrder, topicPartitionHash } from '../../text/java-hash-order.ts'
-import { Exit } from '../../tool.ts'
-import { offsetsAt, offsetsByCommonScenario } from '../consumer-groups/reset/new-offsets.ts'
-import type { NewOffset } from '../consumer-groups/reset/new-offsets.ts'
-import { printNewOffsets } from '../consumer-groups/reset/print-new-offsets.ts'
-import { csvOf } from '../consumer-groups/reset/reset-plan.ts'
+import { fail } from '../../tool.ts'
+import { offsetsByCommonScenario, printNewOffsets } from '../consumer-groups/reset/new-offsets.ts'
 import { knownPartitionsIn } from '../consumer-groups/topic-arguments.ts'
-import type { Context } from './context.ts'
+import type { Context } from './checks.ts'
 
+/** `--reset-offsets`: resets the offsets of an empty group, or previews the result. */
 export async function resetOffsets(context: Context): Promise<void> {
-  const { client, options, terminal, timeoutMs } = context
+  const { client, options, timeoutMs } = context
   const group = options.value('group')!
-  if (!(await isInactive(context, group))) throw new Exit(1, `Share group '${group}' is not empty.\n`)
-  const offsets = inHashOrder(await newOffsetsOf(context, group), topicPartitionHash)
+  // A missing group counts as inactive, because setting its offsets creates it.
+  const state = (await describeShareGroup(client, group, { timeoutMs }).catch(ifGroupIsMissing(null)))?.groupState
+  if (state !== undefined && state !== 'Empty' && state !== 'Dead') fail(`Share group '${group}' is not empty.`)
+  const partitions = await partitionsToReset(context, group)
+  const offsets = inHashOrder(
+    (await offsetsByCommonScenario(context, group, partitions)) ?? (await currentOffsets(context, group, partitions)),
+    topicPartitionHash,
+  )
   if (options.has('execute')) await alterShareGroupOffsets(client, group, offsets, { timeoutMs })
   const rows = offsets.map((one) => ({ group, ...one }))
-  if (options.has('export')) terminal.out(`${csvOf(rows, true)}\n`)
-  else printNewOffsets(rows, terminal)
+  printNewOffsets(context, rows)
 }
 
-/** A missing group counts as inactive, because setting its offsets creates it. */
-async function isInactive({ client, timeoutMs }: Context, group: string): Promise<boolean> {
-  try {
-    return ['Empty', 'Dead'].includes((await describeShareGroup(client, group, { timeoutMs })).groupState)
-  } catch (error) {
-    if (error instanceof BrokerError && error.code === ErrorCode.GROUP_ID_NOT_FOUND) return true
-    throw error
-  }
-}
-
-async function partitionsToReset(
-  { client, options, timeoutMs }: Context,
-  group: string,
-): Promise<readonly TopicPartition[]> {
+async function partitionsToReset({ client, options, timeoutMs }: Context, group: string) {
   if (options.has('topic')) return knownPartitionsIn(client, options.values('topic'), timeoutMs)
   return options.has('from-file') ? [] : describeShareGroupOffsets(client, group, { timeoutMs })
 }
 
-async function newOffsetsOf(context: Context, group: string): Promise<readonly NewOffset[]> {
-  const partitions = await partitionsToReset(context, group)
-  return (await offsetsByCommonScenario(context, group, partitions)) ?? currentOffsets(context, group, partitions)
-}
-
 /** A partition without a start offset is reset to its end. */
-async function currentOffsets(
-  context: Context,
-  group: string,
-  partitions: readonly TopicPartition[],
-): Promise<readonly NewOffset[]> {
-  const described = await describeShareGroupOffsets(context.client, group, {
-    timeoutMs: context.timeoutMs,
-    isComplete: true,
-  }).catch((error: unknown) => {
-    if (error instanceof BrokerError && error.code === ErrorCode.GROUP_ID_NOT_FOUND) return []
-    throw error
-  })
-  const starts = new Map(described.map(({ topic, partition, startOffset }) => [`${topic}-${partition}`, startOffset]))
-  const ends = await offsetsAt(context, partitions, OffsetTime.LATEST)
-  return ends.map((end) => ({ ...end, offset: starts.get(`${end.topic}-${end.partition}`) ?? end.offset }))
+async function currentOffsets(context: Context, group: string, partitions: readonly TopicPartition[]) {
+  const { client, timeoutMs } = context
+  const described = await describeShareGroupOffsets(client, group, { timeoutMs, isComplete: true }).catch(
+    ifGroupIsMissing([]),
+  )
+  const starts = new Map(described.map((one) => [topicPartitionName(one), one.startOffset]))
+  const ends = await offsetsOfLeaders(context, partitions, OffsetTime.LATEST)
+  return ends.map((end) => ({ ...end, offset: starts.get(topicPartitionName(end)) ?? end.offset }))
 }

@@ -17,7 +17,7 @@ import {
 import type { InitialController, NodeLayout } from '@kavka/kernel'
 import { uuidFromBytes } from '@kavka/protocol'
 import type { ParsedCommand } from '../../subcommands/parse-command.ts'
-import { Exit } from '../../tool.ts'
+import { fail } from '../../tool.ts'
 import type { StorageSettings } from './storage-settings.ts'
 
 /** Writes `meta.properties` and the initial voters to the metadata directory. Returns the text for the user. */
@@ -74,8 +74,4 @@ function nodeOf(properties: ReadonlyMap<string, string>): { readonly nodeId: num
   const layout = layoutOf(loaded.value.config, hostname())
   if (!layout.ok) fail(layout.error.map(describeConfigError).join('\n'))
   return { nodeId: loaded.value.config.nodeId, layout: layout.value }
-}
-
-function fail(message: string): never {
-  throw new Exit(1, `${message}\n`)
 }

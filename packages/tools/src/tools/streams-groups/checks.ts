@@ -1,10 +1,13 @@
 /** Validates the option combinations of `kafka-streams-groups`. */
-import { forbidWith, readOptions, requireOptions } from '../../options/option-checks.ts'
+import { checkResetMode, checkViews, requireGroups } from '../../groups/group-tool.ts'
+import type { GroupContext } from '../../groups/group-tool.ts'
+import { forbidEachOther, forbidWith, readOptions, requireOptions } from '../../options/option-checks.ts'
 import type { ParsedOptions } from '../../options/parse-options.ts'
 import { resetScenarios } from '../consumer-groups/reset/scenarios.ts'
 import { streamsGroupsOptions } from './options.ts'
 
-export type StreamsGroupsOptions = ParsedOptions<typeof streamsGroupsOptions>
+type StreamsGroupsOptions = ParsedOptions<typeof streamsGroupsOptions>
+export type Context = GroupContext<typeof streamsGroupsOptions>
 type Name = Extract<keyof typeof streamsGroupsOptions, string>
 
 const ACTIONS: readonly Name[] = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets']
@@ -18,7 +21,10 @@ export function readStreamsGroupsOptions(args: readonly string[]): StreamsGroups
     'alone',
   )
   requireOptions(options, 'bootstrap-server')
-  if (options.has('describe')) checkDescribe(options)
+  if (options.has('describe')) {
+    requireGroups(options, 'describe')
+    checkViews(options, ['members', 'offsets', 'state', 'topology'])
+  }
   if (options.has('delete')) {
     requireGroups(options, 'delete')
     if (options.has('input-topic') || options.has('all-input-topics')) {
@@ -30,30 +36,13 @@ export function readStreamsGroupsOptions(args: readonly string[]): StreamsGroups
   else if (options.has('dry-run') || options.has('execute'))
     options.refuse('Only Option [reset-offsets] accepts [execute] or [dry-run]')
   forbidWith(options, 'list', 'members', 'offsets')
-  forbidWith(options, 'group', 'all-groups')
-  forbidWith(options, 'group', 'list')
-  if (ACTIONS.filter((action) => options.has(action)).length !== 1) {
+  forbidWith(options, 'group', 'all-groups', 'list')
+  if (options.countOf(...ACTIONS) !== 1) {
     options.refuse(
       'Command must include exactly one action: --list, --describe, --delete, --reset-offsets, or --delete-offsets.',
     )
   }
   return options
-}
-
-function requireGroups(options: StreamsGroupsOptions, action: Name): void {
-  if (!options.has('group') && !options.has('all-groups'))
-    options.refuse(`Option [${action}] takes one of these options: [all-groups], [group]`)
-}
-
-function checkDescribe(options: StreamsGroupsOptions): void {
-  requireGroups(options, 'describe')
-  const views: readonly Name[] = ['members', 'offsets', 'state', 'topology']
-  if (views.filter((view) => options.has(view)).length > 1) {
-    options.refuse(
-      `Option [describe] takes at most one of these options: ${views.map((view) => `[${view}]`).join(', ')}`,
-    )
-  }
-  if (options.value('state') !== undefined) options.refuse('Option [describe] does not take a value for [state]')
 }
 
 function checkDeleteOffsets(options: StreamsGroupsOptions): void {
@@ -68,12 +57,9 @@ function checkDeleteOffsets(options: StreamsGroupsOptions): void {
 }
 
 function checkReset(options: StreamsGroupsOptions): void {
-  if (options.has('dry-run') && options.has('execute'))
-    options.refuse('Option [reset-offsets] only accepts one of [execute] and [dry-run]')
-  if (!options.has('dry-run') && !options.has('execute'))
-    options.refuse('Option [reset-offsets] takes the option: [execute] or [dry-run]')
+  checkResetMode(options)
   requireGroups(options, 'reset-offsets')
-  for (const scenario of SCENARIOS) forbidWith(options, scenario, ...SCENARIOS.filter((other) => other !== scenario))
+  forbidEachOther(options, SCENARIOS)
   for (const topics of ['delete-all-internal-topics', 'delete-internal-topic'] as const) {
     if (options.has(topics) && !options.has('execute'))
       options.refuse(`Option [${topics}] takes [execute] when [reset-offsets] is used.`)

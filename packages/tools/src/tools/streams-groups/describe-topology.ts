@@ -1,9 +1,10 @@
 /** `--describe --topology`: prints the processor graph in the format of Kafka Streams' `Topology.describe()`. */
 import { describeStreamsGroup } from '@kavka/client'
 import type { ResponseOf } from '@kavka/client'
+import { printError } from '../../groups/group-tool.ts'
+import { Exit } from '../../tool.ts'
+import type { Context } from './checks.ts'
 import { groupIdsOf } from './list-groups.ts'
-import { printError } from './print-error.ts'
-import type { Context } from './context.ts'
 
 type Description = NonNullable<ResponseOf<'StreamsGroupDescribe'>['groups'][number]['topologyDescription']>
 type TopologyNode = Description['subtopologies'][number]['nodes'][number]
@@ -11,18 +12,18 @@ type TopologyNode = Description['subtopologies'][number]['nodes'][number]
 const Status = { NOT_STORED: 1, ERROR: 2 } as const
 const NodeType = { SOURCE: 1, PROCESSOR: 2, SINK: 3 } as const
 
-/** Resolves with the exit code, which is 1 if a group has no description. */
-export async function describeTopologies(context: Context): Promise<number> {
+/** Exits with code 1 if a group has no description. */
+export async function describeTopologies(context: Context): Promise<void> {
   const { client, terminal, timeoutMs } = context
-  let exitCode = 0
+  let isComplete = true
   for (const groupId of await groupIdsOf(context)) {
     const group = await describeStreamsGroup(client, groupId, { timeoutMs, includeTopologyDescription: true })
     if (group.topologyDescription === null) {
       printError(terminal, missingText(groupId, group.topologyDescriptionStatus))
-      exitCode = 1
+      isComplete = false
     } else terminal.out(`${topologyText(group.topologyDescription)}\n`)
   }
-  return exitCode
+  if (!isComplete) throw new Exit(1, '')
 }
 
 function missingText(groupId: string, status: number): string {

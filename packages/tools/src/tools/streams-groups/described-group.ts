@@ -1,7 +1,7 @@
 import { describeStreamsGroup } from '@kavka/client'
 import type { BrokerView, ResponseOf } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
-import type { Context } from './context.ts'
+import type { Context } from './checks.ts'
 
 type Group = ResponseOf<'StreamsGroupDescribe'>['groups'][number]
 type TaskIds = Group['members'][number]['assignment']['activeTasks']

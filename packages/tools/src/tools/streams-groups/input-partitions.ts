@@ -2,8 +2,8 @@ import { fetchCommitted } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
 import { inHashOrder, topicPartitionHash } from '../../text/java-hash-order.ts'
 import { knownPartitionsIn } from '../consumer-groups/topic-arguments.ts'
+import type { Context } from './checks.ts'
 import { describeGroup, sourceTopics } from './described-group.ts'
-import type { Context } from './context.ts'
 
 /**
  * Returns the partitions of `--input-topic` or, for `--all-input-topics`, the source partitions with committed offsets.

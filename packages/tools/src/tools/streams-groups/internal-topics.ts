@@ -1,7 +1,9 @@
-import type { DescribedGroup } from './described-group.ts'
+import { deleteTopics, throwFirstError } from '@kavka/client'
+import { exceptionText } from '../../errors/java-exception.ts'
+import { printError } from '../../groups/group-tool.ts'
+import type { Context } from './checks.ts'
 import { sourceTopics } from './described-group.ts'
-import { printError } from './print-error.ts'
-import type { Context } from './context.ts'
+import type { DescribedGroup } from './described-group.ts'
 
 const ENDINGS =
   /-(changelog|repartition|subscription-(registration|response)-topic|KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\d+-topic)$/
@@ -28,4 +30,11 @@ export function internalTopicsOf({ terminal }: Context, group: DescribedGroup): 
         )
       return isOwn
     })
+}
+
+/** Resolves with the text of the first error, or null. */
+export function deleteInternalTopics({ client }: Context, topics: readonly string[]): Promise<string | null> {
+  return deleteTopics(client, topics)
+    .then(throwFirstError)
+    .then(() => null, exceptionText)
 }

@@ -4,7 +4,7 @@ import type { Terminal } from '../../tool.ts'
 import type { TopicsOptions } from './topics-action.ts'
 
 const actions = ['create', 'list', 'alter', 'describe', 'delete'] as const
-const reports = [
+export const reports = [
   'under-replicated-partitions',
   'under-min-isr-partitions',
   'at-min-isr-partitions',

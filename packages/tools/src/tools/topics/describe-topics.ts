@@ -1,11 +1,12 @@
+import type { ConfigEntry, Reassignment } from '@kavka/client'
 import { ConfigResourceType, javaStringHash } from '@kavka/protocol'
 import { configsInJavaOrder, sourceOf } from '../../admin/describe-configs.ts'
-import type { ConfigEntry, Reassignment } from '@kavka/client'
 import { describeFromMetadata, describeTopicsByName } from '../../admin/describe-topics.ts'
 import type { PartitionDescription, TopicDescription } from '../../admin/describe-topics.ts'
 import { ongoingReassignments } from '../../admin/reassignments.ts'
 import { inHashOrder } from '../../text/java-hash-order.ts'
 import { parseJavaUuid } from '../../text/uuid.ts'
+import { reports } from './check-options.ts'
 import { findExistingTopics } from './find-topics.ts'
 import type { TopicsAction, TopicsOptions } from './topics-action.ts'
 
@@ -24,7 +25,7 @@ export const describeTopics: TopicsAction = async ({ options, client, terminal }
     const configs = await configsInJavaOrder(client, { type: ConfigResourceType.TOPIC, name: topic.name })
     const reassignmentOf = ({ partition }: PartitionDescription) => reassignments.get(`${topic.name}-${partition}`)
     const partitions = topic.partitions.toSorted((a, b) => a.partition - b.partition)
-    if (isWholeTopicWanted(options))
+    if (options.countOf(...reports) === 0)
       terminal.out(describeTopic(topic, partitions[0]!, reassignmentOf(partitions[0]!), configs, options))
     if (options.has('topics-with-overrides')) continue
     for (const partition of partitions) {
@@ -55,17 +56,6 @@ async function findDescribed(
   )
   const byName = new Map(described.map((topic) => [topic.name, topic]))
   return inHashOrder(names, javaStringHash, names.length).flatMap((name) => byName.get(name) ?? [])
-}
-
-const reports = [
-  'under-replicated-partitions',
-  'under-min-isr-partitions',
-  'at-min-isr-partitions',
-  'unavailable-partitions',
-] as const
-
-function isWholeTopicWanted(options: TopicsOptions): boolean {
-  return !reports.some((report) => options.has(report))
 }
 
 function describeTopic(
@@ -101,7 +91,7 @@ function isWanted(
   const { isr, leaderId } = partition
   const isrMin = () => Number(configs.find(({ name }) => name === 'min.insync.replicas')?.value)
   return (
-    isWholeTopicWanted(options) ||
+    options.countOf(...reports) === 0 ||
     (options.has('under-replicated-partitions') && replicationFactorOf(partition, reassignment) > isr.length) ||
     (options.has('unavailable-partitions') && !live.has(leaderId)) ||
     (options.has('under-min-isr-partitions') && (leaderId < 0 || isr.length < isrMin())) ||

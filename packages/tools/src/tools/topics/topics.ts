@@ -1,5 +1,5 @@
+import { connectionOf, withClient } from '../../connection/with-client.ts'
 import { messageOf } from '../../errors/java-exception.ts'
-import { withClient } from '../../connection/with-client.ts'
 import { readOptions } from '../../options/option-checks.ts'
 import type { ParsedOptions } from '../../options/parse-options.ts'
 import { Exit } from '../../tool.ts'
@@ -9,8 +9,8 @@ import { checkTopicsOptions } from './check-options.ts'
 import { createTopic } from './create-topic.ts'
 import { deleteMatchingTopics } from './delete-topics.ts'
 import { describeTopics } from './describe-topics.ts'
-import { topicsOptions } from './options.ts'
 import { findTopics } from './find-topics.ts'
+import { topicsOptions } from './options.ts'
 import type { TopicsAction } from './topics-action.ts'
 
 const actions = {
@@ -29,11 +29,7 @@ export async function topics(args: readonly string[], terminal: Terminal): Promi
       : 'This tool helps to create, delete, describe, or change a topic.'
   const options = readOptions(topicsOptions, args, purpose, 'alone')
   checkTopicsOptions(options, terminal)
-  const connection = {
-    bootstrapServers: options.value('bootstrap-server'),
-    commandConfig: options.value('command-config'),
-  }
-  return withClient(connection, terminal, async (client) => {
+  return withClient(connectionOf(options), terminal, async (client) => {
     try {
       await actionOf(options)({ options, client, terminal })
       return 0

@@ -3,7 +3,8 @@ import type { KafkaClient, OpenTransaction } from '@kavka/client'
 import { ErrorCode, errorMessage } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import type { ParsedCommand } from '../../subcommands/parse-command.ts'
-import { fail, orFail } from './fail.ts'
+import { fail } from '../../tool.ts'
+import { orFail } from './fail.ts'
 
 /** `abort`: writes an abort marker directly, bypassing the coordinator. */
 export async function abortTransaction(client: KafkaClient, command: ParsedCommand): Promise<void> {

@@ -1,9 +1,5 @@
 import { messageOf } from '../../errors/java-exception.ts'
-import { Exit } from '../../tool.ts'
-
-export function fail(message: string): never {
-  throw new Exit(1, `${message}\n`)
-}
+import { fail } from '../../tool.ts'
 
 /** Returns the result of `work`. On error, exits the tool with a message that starts with `what`. */
 export async function orFail<Result>(what: string, work: Promise<Result>): Promise<Result> {

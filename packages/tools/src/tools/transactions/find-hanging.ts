@@ -4,8 +4,9 @@ import type { TopicPartition } from '@kavka/protocol'
 import { describeFromMetadata } from '../../admin/describe-topics.ts'
 import type { ParsedCommand } from '../../subcommands/parse-command.ts'
 import { formatTable } from '../../text/print-table.ts'
+import { fail } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
-import { fail, orFail } from './fail.ts'
+import { orFail } from './fail.ts'
 
 const MINUTE_MS = 60_000
 
@@ -36,33 +37,17 @@ export async function findHanging(client: KafkaClient, command: ParsedCommand, t
       .map((producer) => ({ ...where, producer })),
   )
   const hanging = candidates.length === 0 ? [] : await withoutCoordinator(client, candidates)
-  const header = [
-    'Topic',
-    'Partition',
-    'ProducerId',
-    'ProducerEpoch',
-    'CoordinatorEpoch',
-    'StartOffset',
-    'LastTimestamp',
-    'Duration(min)',
-  ]
-  terminal.out(
-    formatTable(
-      header,
-      hanging.map(({ producer, ...where }) =>
-        [
-          where.topic,
-          where.partition,
-          producer.producerId,
-          producer.producerEpoch,
-          producer.coordinatorEpoch,
-          producer.currentTxnStartOffset,
-          producer.lastTimestamp,
-          Math.trunc((nowMs - producer.lastTimestamp) / MINUTE_MS),
-        ].map(String),
-      ),
-    ),
-  )
+  const text = formatTable(hanging, {
+    Topic: (one) => one.topic,
+    Partition: (one) => one.partition,
+    ProducerId: ({ producer }) => producer.producerId,
+    ProducerEpoch: ({ producer }) => producer.producerEpoch,
+    CoordinatorEpoch: ({ producer }) => producer.coordinatorEpoch,
+    StartOffset: ({ producer }) => producer.currentTxnStartOffset,
+    LastTimestamp: ({ producer }) => producer.lastTimestamp,
+    'Duration(min)': ({ producer }) => Math.trunc((nowMs - producer.lastTimestamp) / MINUTE_MS),
+  })
+  terminal.out(text)
 }
 
 async function partitionsOf(

@@ -1,17 +1,19 @@
 import { existsSync } from 'node:fs'
 import { describeProducers, describeTransaction, listTransactions, terminateTransaction } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
+import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { withClient } from '../../connection/with-client.ts'
 import type { ParsedCommand } from '../../subcommands/parse-command.ts'
 import { readCommand } from '../../subcommands/read-command.ts'
 import { inHashOrder, topicPartitionHash } from '../../text/java-hash-order.ts'
 import { formatTable } from '../../text/print-table.ts'
+import { fail } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 import { abortTransaction } from './abort-transaction.ts'
+import { orFail } from './fail.ts'
 import { findHanging } from './find-hanging.ts'
 import { transactionsCommands } from './options.ts'
-import { fail, orFail } from './fail.ts'
 
 /** Kafka's tool exits with 1 after printing its help. */
 const HELP_EXIT_CODE = 1
@@ -50,13 +52,13 @@ async function printTransactions(client: KafkaClient, command: ParsedCommand, te
       ...(pattern === '' ? {} : { transactionalIdPattern: pattern }),
     }),
   )
-  const rows = listed.map(({ transactionalId, coordinatorId, producerId, state }) => [
-    transactionalId,
-    String(coordinatorId),
-    String(producerId),
-    state,
-  ])
-  terminal.out(formatTable(['TransactionalId', 'Coordinator', 'ProducerId', 'TransactionState'], rows))
+  const text = formatTable(listed, {
+    TransactionalId: (one) => one.transactionalId,
+    Coordinator: (one) => one.coordinatorId,
+    ProducerId: (one) => one.producerId,
+    TransactionState: (one) => one.state,
+  })
+  terminal.out(text)
 }
 
 async function printTransaction(client: KafkaClient, command: ParsedCommand, terminal: Terminal): Promise<void> {
@@ -65,36 +67,19 @@ async function printTransaction(client: KafkaClient, command: ParsedCommand, ter
     `Failed to describe transaction state of transactional-id \`${transactionalId}\``,
     describeTransaction(client, transactionalId),
   )
-  const { startTimeMs } = found
-  const durationMs = Math.trunc(client.scheduler.wallMs()) - startTimeMs
-  const header = [
-    'CoordinatorId',
-    'TransactionalId',
-    'ProducerId',
-    'ProducerEpoch',
-    'TransactionState',
-    'TransactionTimeoutMs',
-    'CurrentTransactionStartTimeMs',
-    'TransactionDurationMs',
-    'TopicPartitions',
-  ]
-  terminal.out(
-    formatTable(header, [
-      [
-        found.coordinatorId,
-        transactionalId,
-        found.producerId,
-        found.producerEpoch,
-        found.state,
-        found.timeoutMs,
-        startTimeMs < 0 ? 'None' : startTimeMs,
-        startTimeMs < 0 ? 'None' : durationMs,
-        inHashOrder(found.partitions, topicPartitionHash)
-          .map(({ topic, partition }) => `${topic}-${partition}`)
-          .join(','),
-      ].map(String),
-    ]),
-  )
+  const nowMs = Math.trunc(client.scheduler.wallMs())
+  const text = formatTable([found], {
+    CoordinatorId: (one) => one.coordinatorId,
+    TransactionalId: () => transactionalId,
+    ProducerId: (one) => one.producerId,
+    ProducerEpoch: (one) => one.producerEpoch,
+    TransactionState: (one) => one.state,
+    TransactionTimeoutMs: (one) => one.timeoutMs,
+    CurrentTransactionStartTimeMs: ({ startTimeMs }) => (startTimeMs < 0 ? 'None' : startTimeMs),
+    TransactionDurationMs: ({ startTimeMs }) => (startTimeMs < 0 ? 'None' : nowMs - startTimeMs),
+    TopicPartitions: (one) => inHashOrder(one.partitions, topicPartitionHash).map(topicPartitionName).join(','),
+  })
+  terminal.out(text)
 }
 
 async function printProducers(client: KafkaClient, command: ParsedCommand, terminal: Terminal): Promise<void> {
@@ -106,29 +91,15 @@ async function printProducers(client: KafkaClient, command: ParsedCommand, termi
     `Failed to describe producers for partition ${partition.topic}-${partition.partition} on ${where}`,
     asked,
   )
-  const header = [
-    'ProducerId',
-    'ProducerEpoch',
-    'LatestCoordinatorEpoch',
-    'LastSequence',
-    'LastTimestamp',
-    'CurrentTransactionStartOffset',
-  ]
-  terminal.out(
-    formatTable(
-      header,
-      found!.producers.map((one) =>
-        [
-          one.producerId,
-          one.producerEpoch,
-          one.coordinatorEpoch,
-          one.lastSequence,
-          one.lastTimestamp,
-          one.currentTxnStartOffset < 0 ? 'None' : one.currentTxnStartOffset,
-        ].map(String),
-      ),
-    ),
-  )
+  const text = formatTable(found!.producers, {
+    ProducerId: (one) => one.producerId,
+    ProducerEpoch: (one) => one.producerEpoch,
+    LatestCoordinatorEpoch: (one) => one.coordinatorEpoch,
+    LastSequence: (one) => one.lastSequence,
+    LastTimestamp: (one) => one.lastTimestamp,
+    CurrentTransactionStartOffset: (one) => (one.currentTxnStartOffset < 0 ? 'None' : one.currentTxnStartOffset),
+  })
+  terminal.out(text)
 }
 
 async function terminate(client: KafkaClient, command: ParsedCommand): Promise<void> {

@@ -9,7 +9,6 @@ export const brokersGroup: ArgumentGroup = {
   arguments: [
     {
       flags: ['--bootstrap-server'],
-      named: 'bootstrapServer',
       called: 'HOST1:PORT1[,HOST2:PORT2[...]]',
       required: true,
       help: 'The server(s) to connect to. Comma-separated list of Kafka brokers in the form HOST1:PORT1,HOST2:PORT2,...',
@@ -28,33 +27,23 @@ export const verifiableConsumerCommand: CommandTable = {
     { flags: ['--topic'], called: 'TOPIC', required: true, help: 'Consumes messages from this topic.' },
     {
       flags: ['--group-protocol'],
-      named: 'groupProtocol',
       called: 'GROUP-PROTOCOL',
       defaultsTo: 'classic',
       help: 'Group protocol (must be one of CLASSIC, CONSUMER)',
     },
     {
       flags: ['--group-remote-assignor'],
-      named: 'groupRemoteAssignor',
       called: 'GROUP-REMOTE-ASSIGNOR',
       help: 'Group remote assignor; only used if the group protocol is CONSUMER',
     },
-    {
-      flags: ['--group-id'],
-      named: 'groupId',
-      called: 'GROUP-ID',
-      required: true,
-      help: 'The group id of the consumer group',
-    },
+    { flags: ['--group-id'], called: 'GROUP-ID', required: true, help: 'The group id of the consumer group' },
     {
       flags: ['--group-instance-id'],
-      named: 'groupInstanceId',
       called: 'GROUP-INSTANCE-ID',
       help: 'A unique identifier of the consumer instance',
     },
     {
       flags: ['--max-messages'],
-      named: 'maxMessages',
       type: 'Integer',
       called: 'MAX-MESSAGES',
       defaultsTo: -1,
@@ -62,28 +51,20 @@ export const verifiableConsumerCommand: CommandTable = {
     },
     {
       flags: ['--session-timeout'],
-      named: 'sessionTimeout',
       type: 'Integer',
       called: 'TIMEOUT-MS',
       help: "Set the consumer's session timeout, note that this configuration is not supported when group protocol is consumer",
     },
     { flags: ['--verbose'], takes: 'flag', help: 'Enable to log individual consumed records' },
-    {
-      flags: ['--enable-autocommit'],
-      named: 'useAutoCommit',
-      takes: 'flag',
-      help: 'Enable offset auto-commit on consumer',
-    },
+    { flags: ['--enable-autocommit'], takes: 'flag', help: 'Enable offset auto-commit on consumer' },
     {
       flags: ['--reset-policy'],
-      named: 'resetPolicy',
       called: 'RESET-POLICY',
       defaultsTo: 'earliest',
       help: "Set reset policy (must be either 'earliest', 'latest', or 'none')",
     },
     {
       flags: ['--assignment-strategy'],
-      named: 'assignmentStrategy',
       called: 'ASSIGNMENT-STRATEGY',
       defaultsTo: 'org.apache.kafka.clients.consumer.RangeAssignor',
       help:
@@ -97,7 +78,6 @@ export const verifiableConsumerCommand: CommandTable = {
     },
     {
       flags: ['--command-config'],
-      named: 'commandConfigFile',
       called: 'CONFIG-FILE',
       help: 'Config properties file (config options shared with command line parameters will be overridden).',
     },

@@ -16,7 +16,6 @@ export const verifiableProducerCommand: CommandTable = {
       arguments: [
         {
           flags: ['--bootstrap-server'],
-          named: 'bootstrapServer',
           called: 'HOST1:PORT1[,HOST2:PORT2[...]]',
           help: 'REQUIRED: The server(s) to connect to. Comma-separated list of Kafka brokers in the form HOST1:PORT1,HOST2:PORT2,...',
         },
@@ -24,7 +23,6 @@ export const verifiableProducerCommand: CommandTable = {
     },
     {
       flags: ['--max-messages'],
-      named: 'maxMessages',
       type: 'Integer',
       called: 'MAX-MESSAGES',
       defaultsTo: -1,
@@ -52,7 +50,6 @@ export const verifiableProducerCommand: CommandTable = {
     },
     {
       flags: ['--message-create-time'],
-      named: 'createTime',
       type: 'Long',
       called: 'CREATE-TIME',
       defaultsTo: -1,
@@ -60,14 +57,12 @@ export const verifiableProducerCommand: CommandTable = {
     },
     {
       flags: ['--value-prefix'],
-      named: 'valuePrefix',
       type: 'Integer',
       called: 'VALUE-PREFIX',
       help: 'If specified, each produced value will have this prefix with a dot separator',
     },
     {
       flags: ['--repeating-keys'],
-      named: 'repeatingKeys',
       type: 'Integer',
       called: 'REPEATING-KEYS',
       help:
@@ -76,7 +71,6 @@ export const verifiableProducerCommand: CommandTable = {
     },
     {
       flags: ['--command-config'],
-      named: 'commandConfigFile',
       called: 'CONFIG-FILE',
       help: 'Config properties file (config options shared with command line parameters will be overridden).',
     },

@@ -10,16 +10,9 @@ export const verifiableShareConsumerCommand: CommandTable = {
   arguments: [
     brokersGroup,
     { flags: ['--topic'], called: 'TOPIC', required: true, help: 'Consumes messages from this topic.' },
-    {
-      flags: ['--group-id'],
-      named: 'groupId',
-      called: 'GROUP-ID',
-      required: true,
-      help: 'The group id of the share group',
-    },
+    { flags: ['--group-id'], called: 'GROUP-ID', required: true, help: 'The group id of the share group' },
     {
       flags: ['--max-messages'],
-      named: 'maxMessages',
       type: 'Integer',
       called: 'MAX-MESSAGES',
       defaultsTo: -1,
@@ -28,21 +21,18 @@ export const verifiableShareConsumerCommand: CommandTable = {
     { flags: ['--verbose'], takes: 'flag', help: 'Enable to log individual consumed records' },
     {
       flags: ['--acknowledgement-mode'],
-      named: 'acknowledgementMode',
       called: 'ACKNOWLEDGEMENT-MODE',
       defaultsTo: 'auto',
       help: "Acknowledgement mode for the share consumers (must be either 'auto', 'sync' or 'async')",
     },
     {
       flags: ['--offset-reset-strategy'],
-      named: 'offsetResetStrategy',
       called: 'OFFSET-RESET-STRATEGY',
       defaultsTo: '',
       help: "Share group offset reset strategy (must be either 'earliest' or 'latest')",
     },
     {
       flags: ['--command-config'],
-      named: 'commandConfig',
       called: 'CONFIG-FILE',
       help: 'Config properties file (config options shared with command line parameters will be overridden).',
     },

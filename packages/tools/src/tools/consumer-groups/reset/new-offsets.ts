@@ -1,28 +1,28 @@
-/** Computes the target offsets of `--reset-offsets` for the chosen scenario. */
-import { BrokerError, fetchCommitted, listOffsets, OffsetTime } from '@kavka/client'
+/** Computes the target offsets of `--reset-offsets` for the chosen scenario, and prints them. */
+import { BrokerError, OffsetTime } from '@kavka/client'
 import { parseIsoDuration, readTextFile } from '@kavka/kernel'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
+import { committedOffsetsOf, offsetsOfLeaders } from '../../../groups/group-offsets.ts'
+import { printTable } from '../../../groups/group-tables.ts'
+import { IllegalArgument, printError } from '../../../groups/group-tool.ts'
+import type { GroupContext } from '../../../groups/group-tool.ts'
 import { log } from '../../../log-line.ts'
 import type { OptionSpec } from '../../../options/option-table.ts'
 import type { ParsedOptions } from '../../../options/parse-options.ts'
-import type { Context } from '../context.ts'
-import { IllegalArgument } from '../illegal-argument.ts'
-import { knownPartitionsIn } from '../topic-arguments.ts'
+import { FITTED } from '../../../text/columns.ts'
+import type { Column } from '../../../text/columns.ts'
 import { parseDateTime } from './date-time.ts'
-import { parsePlan } from './reset-plan.ts'
+import { csvOf, parsePlan } from './reset-plan.ts'
+import type { GroupOffset } from './reset-plan.ts'
 import type { resetScenarios } from './scenarios.ts'
 
 export interface NewOffset extends TopicPartition {
   readonly offset: number
 }
 
-export async function newOffsetsOf(context: Context, group: string): Promise<readonly NewOffset[]> {
-  return offsetsByScenario(context, group, await partitionsToReset(context, group))
-}
-
 /** The context needed to request offsets from partition leaders. */
-type OffsetLookupContext = Pick<Context, 'client' | 'terminal' | 'timeoutMs'>
+type OffsetLookupContext = Pick<GroupContext, 'client' | 'terminal' | 'timeoutMs'>
 
 type Scenario = keyof typeof resetScenarios
 
@@ -40,13 +40,10 @@ export async function offsetsByCommonScenario(
   const { options } = context
   await checkPartitions(context, partitions)
   const offset = options.value('to-offset')
-  if (offset !== undefined)
-    return withinRange(
-      context,
-      partitions.map((one) => ({ ...one, offset })),
-    )
-  if (options.has('to-earliest')) return offsetsAt(context, partitions, OffsetTime.EARLIEST)
-  if (options.has('to-latest')) return offsetsAt(context, partitions, OffsetTime.LATEST)
+  const withOffset = (one: TopicPartition) => ({ ...one, offset: offset! })
+  if (offset !== undefined) return withinRange(context, partitions.map(withOffset))
+  if (options.has('to-earliest')) return offsetsOfLeaders(context, partitions, OffsetTime.EARLIEST)
+  if (options.has('to-latest')) return offsetsOfLeaders(context, partitions, OffsetTime.LATEST)
   const dateTime = options.value('to-datetime')
   if (dateTime !== undefined) return offsetsSince(context, partitions, parseDateTime(dateTime))
   const file = options.value('from-file')
@@ -74,16 +71,6 @@ export async function offsetsByScenario(
   )
 }
 
-async function partitionsToReset(
-  { client, options, timeoutMs }: Context,
-  group: string,
-): Promise<readonly TopicPartition[]> {
-  if (options.has('all-topics')) return fetchCommitted(client, group, null, { timeoutMs })
-  if (options.has('topic')) return knownPartitionsIn(client, options.values('topic'), timeoutMs)
-  if (!options.has('from-file')) options.refuse('One of the reset scopes should be defined: --all-topics, --topic.')
-  return []
-}
-
 async function checkPartitions(
   { client, timeoutMs }: OffsetLookupContext,
   partitions: readonly TopicPartition[],
@@ -107,36 +94,20 @@ async function checkPartitions(
     )
 }
 
-export async function offsetsAt(
-  { client, timeoutMs }: OffsetLookupContext,
-  partitions: readonly TopicPartition[],
-  time: number,
-): Promise<readonly NewOffset[]> {
-  const answers = await listOffsets(
-    client,
-    partitions.map(({ topic, partition }) => ({ topic, partition, time })),
-    { timeoutMs },
-  )
-  return answers.map(({ item: { topic, partition }, value, error }) => {
-    if (error !== null) throw error
-    return { topic, partition, offset: value!.offset }
-  })
-}
-
 /** A partition without a record at or after the time is reset to its end. */
 async function offsetsSince(
   context: OffsetLookupContext,
   partitions: readonly TopicPartition[],
   timeMs: number,
 ): Promise<readonly NewOffset[]> {
-  const found = await offsetsAt(context, partitions, Math.max(0, timeMs))
+  const found = await offsetsOfLeaders(context, partitions, Math.max(0, timeMs))
   const beyond = found.filter(({ offset }) => offset < 0)
   for (const { topic, partition } of beyond) {
     context.terminal.out(
       `\nWarn: Partition ${partition} from topic ${topic} is empty. Falling back to latest known offset.\n`,
     )
   }
-  return [...found.filter(({ offset }) => offset >= 0), ...(await offsetsAt(context, beyond, OffsetTime.LATEST))]
+  return [...found.filter(({ offset }) => offset >= 0), ...(await offsetsOfLeaders(context, beyond, OffsetTime.LATEST))]
 }
 
 async function shifted(
@@ -145,14 +116,14 @@ async function shifted(
   partitions: readonly TopicPartition[],
   shift: number,
 ): Promise<readonly NewOffset[]> {
-  const committed = await committedByName(context, group)
+  const committed = await committedOffsetsOf(context, group)
   return partitions.map((one) => {
     const current = committed.get(topicPartitionName(one))
     if (current === undefined)
       throw new IllegalArgument(
         `Cannot shift offset for partition ${topicPartitionName(one)} since there is no current committed offset`,
       )
-    return { ...one, offset: current + shift }
+    return { ...one, offset: current.offset + shift }
   })
 }
 
@@ -161,27 +132,12 @@ async function currentOffsets(
   group: string,
   partitions: readonly TopicPartition[],
 ): Promise<readonly NewOffset[]> {
-  const committed = await committedByName(context, group)
+  const committed = await committedOffsetsOf(context, group)
   const known = partitions
     .filter((one) => committed.has(topicPartitionName(one)))
-    .map((one) => ({ ...one, offset: committed.get(topicPartitionName(one))! }))
-  return [
-    ...known,
-    ...(await offsetsAt(
-      context,
-      partitions.filter((one) => !committed.has(topicPartitionName(one))),
-      OffsetTime.LATEST,
-    )),
-  ]
-}
-
-async function committedByName(
-  { client, timeoutMs }: ResetContext,
-  group: string,
-): Promise<ReadonlyMap<string, number>> {
-  return new Map(
-    (await fetchCommitted(client, group, null, { timeoutMs })).map((one) => [topicPartitionName(one), one.offset]),
-  )
+    .map((one) => ({ ...one, offset: committed.get(topicPartitionName(one))!.offset }))
+  const others = partitions.filter((one) => !committed.has(topicPartitionName(one)))
+  return [...known, ...(await offsetsOfLeaders(context, others, OffsetTime.LATEST))]
 }
 
 /** The file's group column is optional if the command names only one group. */
@@ -192,15 +148,15 @@ async function offsetsInFile(
   isOnlyGroup: boolean,
 ): Promise<readonly NewOffset[]> {
   const plan = parsePlan(readTextFile(file), isOnlyGroup ? group : null).filter((one) => one.group === group)
-  if (plan.length === 0) context.terminal.out(`\nError: No reset plan for group ${group} found\n`)
+  if (plan.length === 0) printError(context.terminal, `No reset plan for group ${group} found`)
   return withinRange(context, plan)
 }
 
 /** Clamps each offset to the partition's range. */
 async function withinRange(context: OffsetLookupContext, wanted: readonly NewOffset[]): Promise<readonly NewOffset[]> {
   const [starts, ends] = [
-    await offsetsAt(context, wanted, OffsetTime.EARLIEST),
-    await offsetsAt(context, wanted, OffsetTime.LATEST),
+    await offsetsOfLeaders(context, wanted, OffsetTime.EARLIEST),
+    await offsetsOfLeaders(context, wanted, OffsetTime.LATEST),
   ]
   return wanted.map(({ topic, partition, offset }, index) => {
     const possible = Math.min(Math.max(offset, starts[index]!.offset), ends[index]!.offset)
@@ -220,4 +176,19 @@ function spanOf(duration: string): number {
   const spanMs = parseIsoDuration(duration)
   if (spanMs === null) throw new Error('Text cannot be parsed to a Duration')
   return spanMs
+}
+
+/** Prints CSV for `--export`, and otherwise a table. The tool for streams groups has other widths. */
+export function printNewOffsets(
+  { options, terminal }: GroupContext,
+  rows: readonly GroupOffset[],
+  [nameWidth, offsetWidth]: readonly [Column<GroupOffset>[1], number] = [FITTED, 0],
+): void {
+  if (options.has('export')) return terminal.out(`${csvOf(rows, options.values('group').length === 1)}\n`)
+  printTable(terminal, rows, [
+    ['GROUP', nameWidth, ({ group }) => group],
+    ['TOPIC', nameWidth, ({ topic }) => topic],
+    ['PARTITION', 10, ({ partition }) => partition],
+    ['NEW-OFFSET', offsetWidth, ({ offset }) => offset],
+  ])
 }

@@ -1,12 +1,13 @@
 /** `--reset-offsets`: resets the offsets of empty groups, or previews the result. */
-import { BrokerError, commitOffsets, describeConsumerGroup } from '@kavka/client'
-import { ErrorCode, javaStringHash } from '@kavka/protocol'
+import { commitOffsets, describeConsumerGroup, fetchCommitted } from '@kavka/client'
+import { javaStringHash } from '@kavka/protocol'
+import { ifGroupIsMissing } from '../../../groups/group-offsets.ts'
+import { printError } from '../../../groups/group-tool.ts'
 import { inHashOrder, topicPartitionHash } from '../../../text/java-hash-order.ts'
-import type { Context } from '../context.ts'
+import type { Context } from '../checks.ts'
 import { groupIdsOf } from '../list-groups.ts'
-import { newOffsetsOf } from './new-offsets.ts'
-import { printNewOffsets } from './print-new-offsets.ts'
-import { csvOf } from './reset-plan.ts'
+import { knownPartitionsIn } from '../topic-arguments.ts'
+import { offsetsByScenario, printNewOffsets } from './new-offsets.ts'
 import type { GroupOffset } from './reset-plan.ts'
 
 export async function resetOffsets(context: Context): Promise<void> {
@@ -16,26 +17,34 @@ export async function resetOffsets(context: Context): Promise<void> {
   for (const group of groupIds) {
     for (const one of await resetGroup(context, group)) rows.push({ group, ...one })
   }
-  if (options.has('export')) terminal.out(`${csvOf(rows, options.values('group').length === 1)}\n`)
-  else printNewOffsets(rows, terminal, groupIds.length > 0)
+  if (groupIds.length === 0 && !options.has('export')) terminal.out('\n')
+  else printNewOffsets(context, rows)
 }
 
 async function resetGroup(context: Context, group: string): Promise<readonly Omit<GroupOffset, 'group'>[]> {
   const { client, options, terminal, timeoutMs } = context
   const state = await describeConsumerGroup(client, group, { timeoutMs }).then(
     (described) => described.state,
-    (error: unknown) => {
-      if (error instanceof BrokerError && error.code === ErrorCode.GROUP_ID_NOT_FOUND) return 'Dead'
-      throw error
-    },
+    ifGroupIsMissing('Dead'),
   )
   if (state !== 'Empty' && state !== 'Dead') {
-    terminal.out(
-      `\nError: Assignments can only be reset if the group '${group}' is inactive, but the current state is ${state}.\n`,
+    printError(
+      terminal,
+      `Assignments can only be reset if the group '${group}' is inactive, but the current state is ${state}.`,
     )
     return []
   }
-  const offsets = inHashOrder(await newOffsetsOf(context, group), topicPartitionHash)
+  const offsets = inHashOrder(
+    await offsetsByScenario(context, group, await partitionsToReset(context, group)),
+    topicPartitionHash,
+  )
   if (options.has('execute')) await commitOffsets(client, group, offsets, undefined, { timeoutMs })
   return offsets
+}
+
+async function partitionsToReset({ client, options, timeoutMs }: Context, group: string) {
+  if (options.has('all-topics')) return fetchCommitted(client, group, null, { timeoutMs })
+  if (options.has('topic')) return knownPartitionsIn(client, options.values('topic'), timeoutMs)
+  if (!options.has('from-file')) options.refuse('One of the reset scopes should be defined: --all-topics, --topic.')
+  return []
 }

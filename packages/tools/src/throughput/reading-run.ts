@@ -1,10 +1,11 @@
-/** Options shared by the consumer performance tests. */
-import { readPropertiesFile } from '@kavka/client'
+/** The options and the loop that the two consumer performance tests have in common. */
 import type { ClientProperties } from '@kavka/client'
+import { systemScheduler } from '@kavka/kernel'
+import type { CountedRun } from '../counted-run.ts'
 import { forbidWith, requireOneOf } from '../options/option-checks.ts'
 import { flag, helpOptions, integer, long, text } from '../options/option-table.ts'
 import type { ParsedOptions } from '../options/parse-options.ts'
-import { keyValues } from '../options/properties.ts'
+import { keyValues, propertiesIn } from '../options/properties.ts'
 import { formatDate } from '../text/date-format.ts'
 import type { Terminal } from '../tool.ts'
 
@@ -57,6 +58,8 @@ export function readingOptionsFor(called: {
   }
 }
 
+const POLL_MS = 100
+
 type Options = ParsedOptions<typeof readingOptions>
 
 export function checkReadingOptions(options: Options, terminal: Terminal): void {
@@ -70,7 +73,7 @@ export function checkReadingOptions(options: Options, terminal: Terminal): void 
 /** The consumer properties from the configuration file and `--command-property`. */
 export function givenProperties(options: Options): ClientProperties {
   const file = options.value('command-config') ?? options.value('consumer.config')
-  return { ...(file === undefined ? {} : readPropertiesFile(file)), ...keyValues(options.values('command-property')) }
+  return { ...propertiesIn(file), ...keyValues(options.values('command-property')) }
 }
 
 export function wantedCount(options: Options): number {
@@ -82,9 +85,28 @@ export function timeFormat(options: Options): (timeMs: number) => string {
   return (timeMs) => formatDate(timeMs, pattern)
 }
 
-export function tooFewWarning(options: Options): string {
-  return (
+/** Polls until the run has its records, or none has arrived for `--timeout`. */
+export async function readUntilIdle<Item>(
+  run: CountedRun,
+  options: Options,
+  consumer: { poll(waitMs: number): Promise<readonly Item[]> },
+  take: (records: readonly Item[]) => void,
+): Promise<void> {
+  const timeoutMs = options.value('timeout')
+  let lastReadMs = systemScheduler.wallMs()
+  while (run.isOn && systemScheduler.wallMs() - lastReadMs <= timeoutMs) {
+    const records = await consumer.poll(POLL_MS)
+    if (records.length === 0) continue
+    lastReadMs = systemScheduler.wallMs()
+    run.count += records.length
+    take(records)
+  }
+}
+
+export function warnIfTooFew(run: CountedRun, options: Options, terminal: Terminal): void {
+  if (!run.isOn) return
+  terminal.out(
     `WARNING: Exiting before consuming the expected number of records: timeout (${options.value('timeout')} ms) exceeded. ` +
-    'You can use the --timeout option to increase the timeout.\n'
+      'You can use the --timeout option to increase the timeout.\n',
   )
 }
