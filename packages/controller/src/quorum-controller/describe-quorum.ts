@@ -17,7 +17,7 @@ import type { MetadataImage } from '../metadata/image.ts'
 import type { QuorumState, ReplicaState } from '../quorum/driver-contract.ts'
 import type { VoterEndpoint } from '../raft/voters-record.ts'
 
-export const METADATA_TOPIC = '__cluster_metadata'
+const METADATA_TOPIC = '__cluster_metadata'
 
 const NODES_SINCE_VERSION = 2
 

@@ -1,4 +1,4 @@
-import { operations } from '../history/operation.ts'
+import { succeeded } from '../history/operation.ts'
 import type { Assigned, MemberCommit } from '../history/operation.ts'
 import type { Checker } from './checker.ts'
 
@@ -10,14 +10,8 @@ export const assignments: Checker = {
   name: 'K-ASSIGN',
   finds: 'two members of a group own one partition',
   check: (history) => {
-    const groups = Map.groupBy(
-      operations(history, 'assigned').filter(({ outcome }) => outcome === 'ok'),
-      ({ group }) => group,
-    )
-    const commits = Map.groupBy(
-      operations(history, 'member-commit').filter(({ outcome }) => outcome === 'ok'),
-      ({ group }) => group,
-    )
+    const groups = Map.groupBy(succeeded(history, 'assigned'), ({ group }) => group)
+    const commits = Map.groupBy(succeeded(history, 'member-commit'), ({ group }) => group)
     return [...groups].flatMap(([group, assigned]) => [
       ...ownedTwice(assigned),
       ...backwards(assigned),

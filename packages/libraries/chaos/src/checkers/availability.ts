@@ -1,5 +1,5 @@
-import { operations } from '../history/operation.ts'
-import type { History } from '../history/operation.ts'
+import { operations, succeeded } from '../history/operation.ts'
+import type { History, Timed } from '../history/operation.ts'
 import type { FaultWindow } from './checker.ts'
 
 export interface Unavailability {
@@ -8,39 +8,21 @@ export interface Unavailability {
 }
 
 /** Returns the longest gap between acknowledged writes in the window, over all partitions (K-AVAIL). */
-export function longestUnavailability(history: History, { fromMs, toMs }: FaultWindow): Unavailability | null {
-  const acknowledged = Map.groupBy(
-    operations(history, 'send').filter(({ outcome }) => outcome === 'ok'),
-    ({ key }) => key,
+export function longestUnavailability(history: History, window: FaultWindow): Unavailability | null {
+  const gaps = Array.from(
+    Map.groupBy(succeeded(history, 'send'), ({ key }) => key),
+    ([key, sends]) => ({ key, gapMs: longestGap(sends, window) }),
   )
-  let longest: Unavailability | null = null
-  for (const [key, sends] of acknowledged) {
-    const gapMs = longestGap(
-      sends.map(({ returnedMs }) => returnedMs),
-      fromMs,
-      toMs,
-    )
-    if (longest === null || gapMs > longest.gapMs) longest = { key, gapMs }
-  }
-  return longest
+  return gaps.toSorted((a, b) => b.gapMs - a.gapMs)[0] ?? null
 }
 
 /** Returns the longest time in which a consumer at the end of a partition received no record. */
-export function longestReadPauseMs(history: History, { fromMs, toMs }: FaultWindow): number {
+export function longestReadPauseMs(history: History, window: FaultWindow): number {
   const polls = operations(history, 'poll').filter(
     ({ process, offsets }) => process.startsWith('tail') && offsets.length > 0,
   )
   const byPartition = [...Map.groupBy(polls, ({ key }) => key).values()]
-  return Math.max(
-    0,
-    ...byPartition.map((ofKey) =>
-      longestGap(
-        ofKey.map(({ returnedMs }) => returnedMs),
-        fromMs,
-        toMs,
-      ),
-    ),
-  )
+  return Math.max(0, ...byPartition.map((ofKey) => longestGap(ofKey, window)))
 }
 
 /** K-AVAIL: a fault that leaves a majority and enough replicas must not block writes for longer than `gapMsMax`. */
@@ -58,8 +40,8 @@ export function unavailableTooLong(
 }
 
 /** A gap that overlaps the window counts in full, as the client experienced it. */
-function longestGap(returnedMs: readonly number[], fromMs: number, toMs: number): number {
-  const times = returnedMs.toSorted((a, b) => a - b)
+function longestGap(responses: readonly Timed[], { fromMs, toMs }: FaultWindow): number {
+  const times = responses.map(({ returnedMs }) => returnedMs).sort((a, b) => a - b)
   let longest = 0
   let previous: number | null = null
   for (const time of times) {

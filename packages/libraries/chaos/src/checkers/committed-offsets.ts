@@ -1,6 +1,7 @@
-import { operations } from '../history/operation.ts'
+import { operations, succeeded } from '../history/operation.ts'
 import type { CommitOffset, ReadCommitted } from '../history/operation.ts'
 import type { Checker } from './checker.ts'
+import { firstIndex } from './first-index.ts'
 
 interface Write {
   readonly offset: number
@@ -19,10 +20,7 @@ export const committedOffsets: Checker = {
   finds: 'a committed offset was lost, regressed or was never committed',
   check: (history) => {
     const commits = Map.groupBy(operations(history, 'commit'), ({ register }) => register)
-    const reads = Map.groupBy(
-      operations(history, 'committed').filter(({ outcome }) => outcome === 'ok'),
-      ({ register }) => register,
-    )
+    const reads = Map.groupBy(succeeded(history, 'committed'), ({ register }) => register)
     return [...reads].flatMap(([register, ofRegister]) =>
       checkRegister(register, commits.get(register) ?? [], ofRegister),
     )
@@ -39,8 +37,8 @@ function checkRegister(register: string, commits: readonly CommitOffset[], reads
     const write = writes.get(offset)
     if (write !== undefined) write.inForceMs = Math.min(write.inForceMs, returnedMs)
   }
-  const newest = new NewestInForce([...writes.values()])
-  return reads.flatMap((read) => problemOf(register, read, writes.get(read.offset), newest.before(read.invokedMs)))
+  const newestBefore = newestInForce([...writes.values()])
+  return reads.flatMap((read) => problemOf(register, read, writes.get(read.offset), newestBefore(read.invokedMs)))
 }
 
 function problemOf(register: string, read: ReadCommitted, write: Write | undefined, over: Write | null): string[] {
@@ -53,27 +51,13 @@ function problemOf(register: string, read: ReadCommitted, write: Write | undefin
   ]
 }
 
-/** Finds the most recently invoked write among those that took effect before a given time. */
-class NewestInForce {
-  readonly #byForce: readonly Write[]
-  readonly #newest: Write[] = []
-
-  constructor(writes: readonly Write[]) {
-    this.#byForce = writes.filter(({ inForceMs }) => inForceMs < Infinity).sort((a, b) => a.inForceMs - b.inForceMs)
-    for (const write of this.#byForce) {
-      const before = this.#newest.at(-1)
-      this.#newest.push(before === undefined || write.invokedMs > before.invokedMs ? write : before)
-    }
+/** Returns a lookup of the most recently invoked write among those that took effect before a given time. */
+function newestInForce(writes: readonly Write[]): (timeMs: number) => Write | null {
+  const byForce = writes.filter(({ inForceMs }) => inForceMs < Infinity).sort((a, b) => a.inForceMs - b.inForceMs)
+  const newest: Write[] = []
+  for (const write of byForce) {
+    const before = newest.at(-1)
+    newest.push(before === undefined || write.invokedMs > before.invokedMs ? write : before)
   }
-
-  before(timeMs: number): Write | null {
-    let low = 0
-    let high = this.#byForce.length
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if (this.#byForce[middle]!.inForceMs < timeMs) low = middle + 1
-      else high = middle
-    }
-    return low === 0 ? null : this.#newest[low - 1]!
-  }
+  return (timeMs) => newest[firstIndex(byForce, ({ inForceMs }) => inForceMs >= timeMs) - 1] ?? null
 }

@@ -1,7 +1,8 @@
 /** Checks that the end offset of a partition never decreases and that reads keep up with acknowledged writes. */
-import { operations } from '../history/operation.ts'
+import { operations, succeeded } from '../history/operation.ts'
 import type { History, Poll, Send } from '../history/operation.ts'
 import type { CheckContext, Checker } from './checker.ts'
+import { firstIndex } from './first-index.ts'
 
 interface EndSeen {
   readonly key: string
@@ -37,21 +38,14 @@ export const realtimeLag: Checker = {
   finds: 'a reader did not see what had been acknowledged long ago',
   check: (history, context) => {
     const sends = Map.groupBy(operations(history, 'send').filter(isPlaced), ({ key }) => key)
-    const polls = Map.groupBy(
-      operations(history, 'poll').filter(({ outcome }) => outcome === 'ok'),
-      ({ key }) => key,
-    )
+    const polls = Map.groupBy(succeeded(history, 'poll'), ({ key }) => key)
     return [...polls].flatMap(([key, ofKey]) => lags(key, ofKey, sends.get(key) ?? [], context))
   },
 }
 
 function endsSeen(history: History): EndSeen[] {
-  const latest = operations(history, 'latest')
-    .filter(({ outcome }) => outcome === 'ok')
-    .map((one) => ({ ...one, end: one.offset }))
-  const polls = operations(history, 'poll')
-    .filter(({ outcome }) => outcome === 'ok')
-    .map((one) => ({ ...one, end: one.highWatermark }))
+  const latest = succeeded(history, 'latest').map((one) => ({ ...one, end: one.offset }))
+  const polls = succeeded(history, 'poll').map((one) => ({ ...one, end: one.highWatermark }))
   return [...latest, ...polls].sort((a, b) => a.invokedMs - b.invokedMs)
 }
 
@@ -98,7 +92,7 @@ function lags(
   const earliestFrom = earliestReturns(byEnd)
   return polls.flatMap((poll) => {
     if (isDuring(faults, poll.invokedMs)) return []
-    const staleSince = earliestFrom[firstAtOrAfter(byEnd, poll.highWatermark)] ?? Infinity
+    const staleSince = earliestFrom[firstIndex(byEnd, ({ baseOffset }) => baseOffset >= poll.highWatermark)] ?? Infinity
     const healed = Math.max(-Infinity, ...faults.filter(({ toMs }) => toMs < poll.invokedMs).map(({ toMs }) => toMs))
     const lagMs = poll.invokedMs - Math.max(staleSince, healed)
     return lagMs > lagMsMax
@@ -115,15 +109,4 @@ function earliestReturns(byEnd: readonly PlacedSend[]): number[] {
   for (let index = earliest.length - 2; index >= 0; index--)
     earliest[index] = Math.min(earliest[index]!, earliest[index + 1]!)
   return earliest
-}
-
-function firstAtOrAfter(byEnd: readonly PlacedSend[], offset: number): number {
-  let low = 0
-  let high = byEnd.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (byEnd[middle]!.baseOffset < offset) low = middle + 1
-    else high = middle
-  }
-  return low
 }

@@ -1,4 +1,4 @@
-import { operations } from '../history/operation.ts'
+import { operations, succeeded } from '../history/operation.ts'
 import type { GroupCommit, GroupHold, GroupStart } from '../history/operation.ts'
 import type { Checker } from './checker.ts'
 
@@ -13,10 +13,7 @@ export const groupReading: Checker = {
     const placeOf = ({ group, key }: { readonly group: string; readonly key: string }): string => `${group}/${key}`
     const holds = Map.groupBy(operations(history, 'group-hold'), placeOf)
     const commits = Map.groupBy(operations(history, 'group-commit'), placeOf)
-    const starts = Map.groupBy(
-      operations(history, 'group-start').filter(({ outcome }) => outcome === 'ok'),
-      placeOf,
-    )
+    const starts = Map.groupBy(succeeded(history, 'group-start'), placeOf)
     return [
       ...[...holds].flatMap(([place, ofPlace]) => [
         ...heldTwice(place, ofPlace),

@@ -1,5 +1,5 @@
 /** Checks the leadership information that brokers report. */
-import { operations } from '../history/operation.ts'
+import { operations, succeeded } from '../history/operation.ts'
 import type { History, PartitionView } from '../history/operation.ts'
 import type { Checker } from './checker.ts'
 
@@ -38,11 +38,9 @@ export const dirtyLeader: Checker = {
 }
 
 function byPartition(history: History): Map<string, Sighting[]> {
-  const seen = operations(history, 'metadata')
-    .filter(({ outcome }) => outcome === 'ok')
-    .flatMap(({ broker, partitions, returnedMs }) =>
-      partitions.map((partition) => ({ ...partition, broker, atMs: returnedMs })),
-    )
+  const seen = succeeded(history, 'metadata').flatMap(({ broker, partitions, returnedMs }) =>
+    partitions.map((partition) => ({ ...partition, broker, atMs: returnedMs })),
+  )
   return Map.groupBy(seen, ({ key }) => key)
 }
 

@@ -32,43 +32,25 @@ export function didHappen(send: Send, { polled }: PartitionHistory): boolean {
 }
 
 function arrange(key: string, sends: readonly Send[], polls: readonly Poll[]): PartitionHistory {
-  const seen = new Sightings()
+  const [valuesAt, offsetSets] = [new Map<number, Set<number>>(), new Map<number, Set<number>>()]
+  const see = (offset: number, value: number): void => {
+    valuesAt.getOrInsertComputed(offset, () => new Set()).add(value)
+    offsetSets.getOrInsertComputed(value, () => new Set()).add(offset)
+  }
   const polled = new Set<number>()
   const writerOf = new Map<number, Send>()
   for (const poll of polls) {
-    poll.offsets.forEach((offset, index) => seen.add(offset, poll.values[index]!))
+    poll.offsets.forEach((offset, index) => see(offset, poll.values[index]!))
     for (const value of poll.values) polled.add(value)
   }
   for (const send of sends) {
     const { baseOffset, values } = send
     values.forEach((value, index) => {
       writerOf.set(value, send)
-      if (baseOffset !== null && send.outcome === 'ok') seen.add(baseOffset + index, value)
+      if (baseOffset !== null && send.outcome === 'ok') see(baseOffset + index, value)
     })
   }
-  return { key, sends, polls, polled, writerOf, ...seen.arranged() }
-}
-
-class Sightings {
-  readonly #valuesAt = new Map<number, Set<number>>()
-  readonly #offsetsOf = new Map<number, Set<number>>()
-
-  add(offset: number, value: number): void {
-    addTo(this.#valuesAt, offset, value)
-    addTo(this.#offsetsOf, value, offset)
-  }
-
-  arranged(): Pick<PartitionHistory, 'valuesAt' | 'offsetsOf' | 'denseIndex'> {
-    const inOrder = [...this.#valuesAt.keys()].sort((a, b) => a - b)
-    const offsetsOf = new Map(
-      [...this.#offsetsOf].map(([value, offsets]) => [value, [...offsets].sort((a, b) => a - b)]),
-    )
-    return { valuesAt: this.#valuesAt, offsetsOf, denseIndex: new Map(inOrder.map((offset, index) => [offset, index])) }
-  }
-}
-
-function addTo(sets: Map<number, Set<number>>, at: number, member: number): void {
-  const set = sets.get(at)
-  if (set === undefined) sets.set(at, new Set([member]))
-  else set.add(member)
+  const offsetsOf = new Map([...offsetSets].map(([value, offsets]) => [value, [...offsets].sort((a, b) => a - b)]))
+  const denseIndex = new Map([...valuesAt.keys()].sort((a, b) => a - b).map((offset, index) => [offset, index]))
+  return { key, sends, polls, polled, writerOf, valuesAt, offsetsOf, denseIndex }
 }

@@ -1,4 +1,4 @@
-import { operations } from '../history/operation.ts'
+import { operations, succeeded } from '../history/operation.ts'
 import type { Send, ShareDelivery, ShareStart } from '../history/operation.ts'
 import type { Checker } from './checker.ts'
 
@@ -19,10 +19,7 @@ export const shareDeliveries: Checker = {
   finds: 'a share group record was redelivered after it was accepted, miscounted, or never delivered',
   check: (history) => {
     const byRecord = Map.groupBy(operations(history, 'share-delivery'), recordOf)
-    const sends = Map.groupBy(
-      operations(history, 'send').filter(({ outcome }) => outcome === 'ok'),
-      ({ key }) => key,
-    )
+    const sends = Map.groupBy(succeeded(history, 'send'), ({ key }) => key)
     return [
       ...[...byRecord].flatMap(([record, deliveries]) => [
         ...afterTheEnd(record, deliveries),

@@ -1,3 +1,5 @@
+import type { Invocation } from './recorder.ts'
+
 /**
  * Errors that guarantee that a write did not happen. For any other error, the outcome is unknown. For example,
  * NOT_LEADER_OR_FOLLOWER can be returned for a batch that was appended and is awaiting replication.
@@ -21,6 +23,9 @@ const DEFINITE = new Set([
   'NOT_CONNECTED',
 ])
 
-export function isDefinite(error: string): boolean {
-  return DEFINITE.has(error)
+/** Completes a write with the error name of its response. */
+export function complete(operation: Invocation, error: string): void {
+  if (error === 'NONE') operation.ok()
+  else if (DEFINITE.has(error)) operation.fail(error)
+  else operation.info(error)
 }

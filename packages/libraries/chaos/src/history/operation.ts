@@ -171,3 +171,8 @@ export function operations<Kind extends OperationKind>(history: History, f: Kind
   const chosen = history.filter((one): one is Extract<Operation, { f: Kind }> => one.f === f)
   return chosen.sort((a, b) => a.invokedMs - b.invokedMs)
 }
+
+/** Like `operations`, but only those that succeeded. */
+export function succeeded<Kind extends OperationKind>(history: History, f: Kind): Extract<Operation, { f: Kind }>[] {
+  return operations(history, f).filter(({ outcome }) => outcome === 'ok')
+}

@@ -13,12 +13,8 @@ const DEATH_PROBABILITY = 0.01
 const POLL_MS = 500
 const RETRY_MS = 200
 /** Short timeouts, so that a crashed mover's partitions and open transaction are released quickly. */
-const TIMES = {
-  'transaction.timeout.ms': 10_000,
-  'request.timeout.ms': 5_000,
-  'default.api.timeout.ms': 20_000,
-  'delivery.timeout.ms': 20_000,
-}
+const TIMES = { 'request.timeout.ms': 5_000, 'default.api.timeout.ms': 20_000 }
+const PRODUCER_TIMES = { 'transaction.timeout.ms': 10_000, 'delivery.timeout.ms': 20_000 }
 
 export interface MoverOptions {
   readonly name: string
@@ -81,14 +77,9 @@ export class Mover {
 
   async #begin(): Promise<Life> {
     const { name, clientProperties, clientDeps, group, sessionMs, input } = this.#options
-    const common = { ...clientProperties, 'client.id': name }
+    const common = { ...clientProperties, ...TIMES, 'client.id': name }
     const producer = new Producer(
-      {
-        ...common,
-        'transactional.id': name,
-        'linger.ms': 0,
-        ...only(TIMES, ['transaction', 'request', 'default', 'delivery']),
-      },
+      { ...common, 'transactional.id': name, 'linger.ms': 0, ...PRODUCER_TIMES },
       clientDeps,
     )
     const consumer = new Consumer(
@@ -100,7 +91,6 @@ export class Mover {
         'auto.offset.reset': 'earliest',
         'isolation.level': 'read_committed',
         'max.poll.records': 20,
-        ...only(TIMES, ['request', 'default']),
       },
       clientDeps,
     )
@@ -173,10 +163,4 @@ export class Mover {
     this.#life?.producer.abort()
     this.#life = null
   }
-}
-
-function only<Value>(settings: Readonly<Record<string, Value>>, prefixes: readonly string[]): Record<string, Value> {
-  return Object.fromEntries(
-    Object.entries(settings).filter(([key]) => prefixes.some((prefix) => key.startsWith(prefix))),
-  )
 }

@@ -2,11 +2,11 @@
 import { Consumer, fetchCommitted, KafkaClient, offsetsAt, OffsetTime, Producer } from '@kavka/client'
 import type { ClientDeps, ClientProperties, ConsumerRecord } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
-import type { CheckResult } from '../checkers/checker.ts'
 import { resultOf } from '../checkers/checker.ts'
+import type { CheckResult } from '../checkers/checker.ts'
 import { SHORT_SESSION_MS } from '../cluster/cluster-profile.ts'
-import { createTestTopic } from '../workload/test-topic.ts'
 import { pauseMs } from '../waiting.ts'
+import { createTestTopic } from '../workload/test-topic.ts'
 import { Mover } from './mover.ts'
 import { checkTransfers } from './transfer-checks.ts'
 import { decodeOrder, decodePosting, encode } from './transfer.ts'
@@ -143,7 +143,7 @@ export class Transfers {
       if (typeof ends === 'string') return [resultOf('K-TXN-READ-BLOCK', [ends])]
       const committed = await fetchCommitted(client, this.#group, partitionsOf(this.#input, INPUT_PARTITIONS))
       const inputs = partitionsOf(this.#input, INPUT_PARTITIONS)
-      const orders = await this.#readAll(inputs, await endsOf(client, inputs, 'read_uncommitted'), untilMs)
+      const orders = await this.#readAll(inputs, await offsetsAt(client, inputs, OffsetTime.LATEST), untilMs)
       const postings = await this.#readAll(output, ends, untilMs)
       if (orders === null || postings === null)
         return [resultOf('K-TXN-READ-BLOCK', ['the postings could not be read in time'])]
@@ -181,8 +181,8 @@ export class Transfers {
     untilMs: number,
   ): Promise<readonly number[] | string> {
     for (;;) {
-      const ends = await endsOf(client, partitions, 'read_uncommitted')
-      const stable = await endsOf(client, partitions, 'read_committed')
+      const ends = await offsetsAt(client, partitions, OffsetTime.LATEST)
+      const stable = await offsetsAt(client, partitions, OffsetTime.LATEST, { isolationLevel: 'read_committed' })
       if (ends.every((end, index) => end === stable[index])) return ends
       if (performance.now() > untilMs) return `read_committed consumers reach only ${stable.join()} of ${ends.join()}`
       await pauseMs(POLL_MS)
@@ -267,12 +267,4 @@ export class Transfers {
 
 function partitionsOf(topic: string, count: number): TopicPartition[] {
   return Array.from({ length: count }, (_, partition) => ({ topic, partition }))
-}
-
-async function endsOf(
-  client: KafkaClient,
-  partitions: readonly TopicPartition[],
-  isolationLevel: 'read_committed' | 'read_uncommitted',
-): Promise<readonly number[]> {
-  return offsetsAt(client, partitions, OffsetTime.LATEST, { isolationLevel })
 }

@@ -1,6 +1,7 @@
 import { ClientError } from '@kavka/client'
 import type { BrokerConnection, RequestOf, ResponseOf } from '@kavka/client'
 import type { ApiName, Encodable } from '@kavka/protocol'
+import type { PartitionView } from '../history/operation.ts'
 import type { ClusterView } from './cluster-view.ts'
 
 /** The request was never sent, so it definitely had no effect. */
@@ -31,6 +32,14 @@ export class BrokerClient {
     } catch (error) {
       throw new NotConnectedError(String(error), { cause: error })
     }
+  }
+
+  /** Connects to the leader of a partition of the test topic. Returns null if there is none. */
+  async toLeader(partition: number): Promise<PartitionView | null> {
+    const known = this.#view.partition(`${this.#view.topic}-${partition}`)
+    if (known === null || known.leader < 0) return null
+    await this.to(known.leader)
+    return known
   }
 
   async request<Name extends ApiName>(

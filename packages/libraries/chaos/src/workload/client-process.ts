@@ -1,6 +1,8 @@
 import type { ClusterAccess } from '../cluster/cluster-access.ts'
 import type { ClusterProfile } from '../cluster/cluster-profile.ts'
 import type { HistoryRecorder } from '../history/recorder.ts'
+import { pauseMs } from '../waiting.ts'
+import { errorOf } from './broker-client.ts'
 import type { ClusterView } from './cluster-view.ts'
 
 /** The context shared by all workload processes. */
@@ -18,10 +20,37 @@ export interface WorkloadContext {
 }
 
 /** A client that runs until it is stopped. */
-export interface ClientProcess {
+export abstract class ClientProcess<Options = unknown> {
+  protected readonly options: Options
+  protected readonly context: WorkloadContext
+  protected isStopped = false
+
+  constructor(options: Options, context: WorkloadContext) {
+    this.options = options
+    this.context = context
+  }
+
   /** Resolves after `stop`, once all operations in flight have completed or failed. */
-  run(): Promise<void>
-  stop(): void
+  abstract run(): Promise<void>
+
+  stop(): void {
+    this.isStopped = true
+  }
+
+  /** Varies the pause, so that the processes do not run in step. */
+  protected pauseAbout(averageMs: number): Promise<void> {
+    return pauseMs(averageMs * (0.5 + this.context.random()))
+  }
+
+  /** Counts a failed connection or request, and then returns null. */
+  protected async attempt<Result>(work: Promise<Result>): Promise<Result | null> {
+    try {
+      return await work
+    } catch (error) {
+      countError(this.context, errorOf(error))
+      return null
+    }
+  }
 }
 
 export function countError({ errors }: WorkloadContext, error: string): void {

@@ -1,10 +1,15 @@
 import type { RequestOf, ResponseOf } from '@kavka/client'
 import { errorName } from '@kavka/protocol'
 import type { ApiName, Encodable } from '@kavka/protocol'
-import { BrokerClient, NotConnectedError } from './broker-client.ts'
+import { complete } from '../history/definite-errors.ts'
+import type { Invocation } from '../history/recorder.ts'
+import { BrokerClient, errorOf, NotConnectedError } from './broker-client.ts'
+import { countError } from './client-process.ts'
 import type { WorkloadContext } from './client-process.ts'
 
 const GROUP = 0
+
+type Commit = { readonly memberId: string } & Readonly<Record<'epoch' | 'partition' | 'offset', number>>
 
 /**
  * A connection to a group's current coordinator. Call `forget` after any error that may indicate a coordinator change.
@@ -21,12 +26,17 @@ export class CoordinatorClient {
     this.#client = new BrokerClient(context.view)
   }
 
-  /**
-   * Finds the coordinator and connects. Throws NotConnectedError if no broker is reachable or there is no coordinator.
-   */
-  async connect(): Promise<void> {
-    if (this.#coordinator < 0) this.#coordinator = await this.#find()
-    await this.#client.to(this.#coordinator)
+  /** Connects to the coordinator and runs `work`. Counts a failed connection or request, and then returns null. */
+  async attempt<Result>(work: () => Promise<Result>): Promise<Result | null> {
+    try {
+      if (this.#coordinator < 0) this.#coordinator = await this.#find()
+      await this.#client.to(this.#coordinator)
+      return await work()
+    } catch (error) {
+      countError(this.#context, errorOf(error))
+      this.forget()
+      return null
+    }
   }
 
   async request<Name extends ApiName>(
@@ -35,6 +45,46 @@ export class CoordinatorClient {
     body: Encodable<RequestOf<Name>>,
   ): Promise<ResponseOf<Name>> {
     return this.#client.request(name, versionMax, body)
+  }
+
+  /** Commits an offset of the test topic, and completes `operation`. Returns the error name. */
+  async commit(
+    version: number,
+    operation: Invocation,
+    { memberId, epoch, partition, offset }: Commit,
+  ): Promise<string> {
+    const partitions = [
+      { partitionIndex: partition, committedOffset: offset, committedLeaderEpoch: -1, committedMetadata: '' },
+    ]
+    try {
+      const { topics } = await this.request('OffsetCommit', version, {
+        groupId: this.#group,
+        generationIdOrMemberEpoch: epoch,
+        memberId,
+        topics: [{ name: this.#context.view.topic, partitions }],
+      })
+      const error = errorName(topics[0]!.partitions[0]!.errorCode)
+      complete(operation, error)
+      return error
+    } catch (error) {
+      operation.info(errorOf(error))
+      throw error
+    }
+  }
+
+  /** Returns the committed offset of a partition of the test topic, or an error name. */
+  async committed(
+    version: number,
+    partition: number,
+    reader: object,
+    requireStable: boolean,
+  ): Promise<number | string> {
+    const topics = [{ name: this.#context.view.topic, partitionIndexes: [partition] }]
+    const body = { groups: [{ groupId: this.#group, ...reader, topics }], requireStable }
+    const answer = (await this.request('OffsetFetch', version, body)).groups[0]!
+    const found = answer.topics[0]?.partitions[0]
+    const error = errorName(answer.errorCode || (found?.errorCode ?? 0))
+    return error === 'NONE' && found !== undefined ? found.committedOffset : error
   }
 
   forget(): void {

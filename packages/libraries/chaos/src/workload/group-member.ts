@@ -1,11 +1,8 @@
 import { errorName } from '@kavka/protocol'
 import type { JoinGroupResponse } from '@kavka/protocol'
-import { isDefinite } from '../history/definite-errors.ts'
-import { errorOf } from './broker-client.ts'
-import { countError } from './client-process.ts'
-import type { ClientProcess, WorkloadContext } from './client-process.ts'
-import { CoordinatorClient } from './coordinator-client.ts'
 import { pauseMs } from '../waiting.ts'
+import { ClientProcess, countError } from './client-process.ts'
+import { CoordinatorClient } from './coordinator-client.ts'
 
 /** Not `consumer`, because monitoring tools would fail to decode the assignments. */
 const PROTOCOL_TYPE = 'kavka-chaos'
@@ -27,42 +24,24 @@ interface Membership {
 }
 
 /** A classic consumer group member that commits offsets for its partitions and occasionally leaves. */
-export class GroupMember implements ClientProcess {
-  readonly #options: MemberOptions
-  readonly #context: WorkloadContext
-  readonly #client: CoordinatorClient
+export class GroupMember extends ClientProcess<MemberOptions> {
+  readonly #client = new CoordinatorClient(this.options.group, this.context)
   #memberId = ''
   #offset = 0
-  #stopped = false
-
-  constructor(options: MemberOptions, context: WorkloadContext) {
-    this.#options = options
-    this.#context = context
-    this.#client = new CoordinatorClient(options.group, context)
-  }
-
-  stop(): void {
-    this.#stopped = true
-  }
 
   async run(): Promise<void> {
-    while (!this.#stopped) {
-      try {
-        await this.#client.connect()
+    while (!this.isStopped) {
+      await this.#client.attempt(async () => {
         const membership = await this.#join()
         if (membership !== null) await this.#live(membership)
-      } catch (error) {
-        countError(this.#context, errorOf(error))
-        this.#client.forget()
-      }
+      })
       await pauseMs(EVERY_MS)
     }
-    this.#client.forget()
   }
 
   async #join(): Promise<Membership | null> {
-    const { group, name } = this.#options
-    const operation = this.#context.history.draft({
+    const { group, name } = this.options
+    const operation = this.context.history.draft({
       f: 'assigned',
       process: name,
       group,
@@ -72,7 +51,7 @@ export class GroupMember implements ClientProcess {
     })
     const joined = await this.#client.request('JoinGroup', 7, {
       groupId: group,
-      sessionTimeoutMs: this.#context.profile.classicSessionMs,
+      sessionTimeoutMs: this.context.profile.classicSessionMs,
       rebalanceTimeoutMs: REBALANCE_MS,
       memberId: this.#memberId,
       protocolType: PROTOCOL_TYPE,
@@ -86,7 +65,7 @@ export class GroupMember implements ClientProcess {
       memberId: joined.memberId,
       protocolType: PROTOCOL_TYPE,
       protocolName: 'range',
-      assignments: joined.leader === joined.memberId ? shares(joined, this.#options.partitions) : [],
+      assignments: joined.leader === joined.memberId ? shares(joined, this.options.partitions) : [],
     })
     if (synced.errorCode !== 0) return this.#refused('sync', errorName(synced.errorCode))
     const partitions = [...synced.assignment]
@@ -99,9 +78,9 @@ export class GroupMember implements ClientProcess {
   }
 
   async #live(membership: Membership): Promise<void> {
-    const { group } = this.#options
-    while (!this.#stopped) {
-      if (this.#context.random() < LEAVE_SHARE) return this.#leave()
+    const { group } = this.options
+    while (!this.isStopped) {
+      if (this.context.random() < LEAVE_SHARE) return this.#leave()
       for (const partition of membership.partitions) await this.#commit(membership, partition)
       const { errorCode } = await this.#client.request('Heartbeat', 4, {
         groupId: group,
@@ -112,61 +91,28 @@ export class GroupMember implements ClientProcess {
         this.#refused('heartbeat', errorName(errorCode))
         return
       }
-      await pauseMs(EVERY_MS * (0.5 + this.#context.random()))
+      await this.pauseAbout(EVERY_MS)
     }
     await this.#leave()
   }
 
   async #leave(): Promise<void> {
     await this.#client.request('LeaveGroup', 4, {
-      groupId: this.#options.group,
+      groupId: this.options.group,
       members: [{ memberId: this.#memberId }],
     })
     this.#memberId = ''
   }
 
   async #commit({ memberId, generation }: Membership, partition: number): Promise<void> {
-    const { history, view } = this.#context
-    const { group, name } = this.#options
-    const operation = history.invoke({
-      f: 'member-commit',
-      process: name,
-      group,
-      member: memberId,
-      generation,
-      key: `${group}/${partition}`,
-    })
-    try {
-      const { topics } = await this.#client.request('OffsetCommit', 8, {
-        groupId: group,
-        generationIdOrMemberEpoch: generation,
-        memberId,
-        topics: [
-          {
-            name: view.topic,
-            partitions: [
-              {
-                partitionIndex: partition,
-                committedOffset: this.#offset++,
-                committedLeaderEpoch: -1,
-                committedMetadata: '',
-              },
-            ],
-          },
-        ],
-      })
-      const error = errorName(topics[0]!.partitions[0]!.errorCode)
-      if (error === 'NONE') operation.ok()
-      else if (isDefinite(error)) operation.fail(error)
-      else operation.info(error)
-    } catch (error) {
-      operation.info(errorOf(error))
-      throw error
-    }
+    const { group, name } = this.options
+    const owner = { process: name, group, member: memberId, generation }
+    const operation = this.context.history.invoke({ f: 'member-commit', ...owner, key: `${group}/${partition}` })
+    await this.#client.commit(8, operation, { memberId, epoch: generation, partition, offset: this.#offset++ })
   }
 
   #refused(what: string, error: string): null {
-    countError(this.#context, `${what} ${error}`)
+    countError(this.context, `${what} ${error}`)
     if (error === 'UNKNOWN_MEMBER_ID') this.#memberId = ''
     if (/COORDINATOR/.test(error)) this.#client.forget()
     return null

@@ -7,14 +7,12 @@ import { ClassicMembership, ConsumerMembership, StreamsMembership } from '@kavka
 import type { Membership, PartitionName } from '@kavka/coordinator'
 import { errorName } from '@kavka/protocol'
 import { mayCrashMembers } from '../cluster/cluster-profile.ts'
-import { isDefinite } from '../history/definite-errors.ts'
 import type { Invocation } from '../history/recorder.ts'
-import { BrokerClient, errorOf } from './broker-client.ts'
-import { countError } from './client-process.ts'
-import type { ClientProcess, WorkloadContext } from './client-process.ts'
+import { pauseMs } from '../waiting.ts'
+import { BrokerClient } from './broker-client.ts'
+import { ClientProcess, countError } from './client-process.ts'
 import { CoordinatorClient } from './coordinator-client.ts'
 import { fetchOnce } from './fetch-once.ts'
-import { pauseMs } from '../waiting.ts'
 
 const POLL_INTERVAL_MS = 50
 const REBALANCE_MS = 3_000
@@ -49,29 +47,17 @@ interface Reading {
   position: number | null
 }
 
-export class GroupReader implements ClientProcess {
-  readonly #options: GroupReaderOptions
-  readonly #context: WorkloadContext
-  readonly #membershipClient: CoordinatorClient
-  readonly #offsetsClient: CoordinatorClient
-  readonly #leaders: BrokerClient
+export class GroupReader extends ClientProcess<GroupReaderOptions> {
+  readonly #membershipClient = new CoordinatorClient(this.options.group, this.context)
+  readonly #offsetsClient = new CoordinatorClient(this.options.group, this.context)
+  readonly #leaders = new BrokerClient(this.context.view)
   readonly #readings = new Map<PartitionName, Reading>()
   readonly #sureAtMs = new Map<PartitionName, number>()
-  #membership: Membership
   #lives = 0
-  #isStopped = false
-
-  constructor(options: GroupReaderOptions, context: WorkloadContext) {
-    this.#options = options
-    this.#context = context
-    this.#membershipClient = new CoordinatorClient(options.group, context)
-    this.#offsetsClient = new CoordinatorClient(options.group, context)
-    this.#leaders = new BrokerClient(context.view)
-    this.#membership = this.#begin()
-  }
+  #membership = this.#begin()
 
   get group(): string {
-    return this.#options.group
+    return this.options.group
   }
 
   /** Returns the last time at which the member was certain to be the partition's sole owner. */
@@ -79,27 +65,21 @@ export class GroupReader implements ClientProcess {
     return this.#sureAtMs.get(partition) ?? -Infinity
   }
 
-  stop(): void {
-    this.#isStopped = true
-  }
-
   async run(): Promise<void> {
     await Promise.all([this.#takePart(), this.#read()])
     for (const partition of [...this.#readings.keys()]) this.#release(partition)
-    this.#membershipClient.forget()
-    this.#offsetsClient.forget()
     this.#leaders.close()
   }
 
   #begin(): Membership {
-    const { group, name, partitions, speaks } = this.#options
-    const { view, random } = this.#context
+    const { group, name, partitions, speaks } = this.options
+    const { view, random } = this.context
     const options = {
       groupId: group,
       instanceId: null,
       topics: [view.topic],
       regex: null,
-      sessionTimeoutMs: this.#context.profile.classicSessionMs,
+      sessionTimeoutMs: this.context.profile.classicSessionMs,
       rebalanceTimeoutMs: REBALANCE_MS,
       certainMs: CERTAIN_MS,
     }
@@ -116,8 +96,8 @@ export class GroupReader implements ClientProcess {
   }
 
   async #takePart(): Promise<void> {
-    const { random, nowMs } = this.#context
-    while (!this.#isStopped) {
+    const { random, nowMs } = this.context
+    while (!this.isStopped) {
       await pauseMs(POLL_INTERVAL_MS)
       if (random() < END_SHARE) await this.#end()
       const membership = this.#membership
@@ -134,21 +114,14 @@ export class GroupReader implements ClientProcess {
   /** Sends a membership request. Returns null if there is no request or no response. */
   async #say(request: ReturnType<Membership['leaveRequest']>): Promise<{ readonly errorCode: number } | null> {
     if (request === null) return null
-    try {
-      await this.#membershipClient.connect()
-      const answer = (await this.#membershipClient.request(
-        request.api,
-        versions[request.api],
-        request.body as never,
-      )) as { readonly errorCode: number }
-      if (answer.errorCode !== 0) countError(this.#context, `${request.api} ${errorName(answer.errorCode)}`)
-      if (/COORDINATOR/.test(errorName(answer.errorCode))) this.#membershipClient.forget()
-      return answer
-    } catch (error) {
-      countError(this.#context, errorOf(error))
-      this.#membershipClient.forget()
-      return null
-    }
+    const client = this.#membershipClient
+    const answer = (await client.attempt(() =>
+      client.request(request.api, versions[request.api], request.body as never),
+    )) as { readonly errorCode: number } | null
+    if (answer === null || answer.errorCode === 0) return answer
+    countError(this.context, `${request.api} ${errorName(answer.errorCode)}`)
+    if (/COORDINATOR/.test(errorName(answer.errorCode))) client.forget()
+    return answer
   }
 
   /** Leaves the group or simulates a crash, then starts a new incarnation. */
@@ -156,12 +129,12 @@ export class GroupReader implements ClientProcess {
     for (const partition of [...this.#readings.keys()]) this.#release(partition)
     const former = this.#membership
     this.#membership = this.#begin()
-    const { profile, random, nowMs } = this.#context
+    const { profile, random, nowMs } = this.context
     const request = former.leaveRequest('for-good')
     if (request === null || (mayCrashMembers(profile) && random() < 0.5)) return
     for (
       const untilMs = nowMs() + LEAVE_MS_MAX;
-      !this.#isStopped && nowMs() < untilMs;
+      !this.isStopped && nowMs() < untilMs;
       await pauseMs(POLL_INTERVAL_MS)
     ) {
       const response = await this.#say(request)
@@ -171,15 +144,15 @@ export class GroupReader implements ClientProcess {
 
   /** Reconciles the partitions being read with the latest assignment. */
   #compare(): void {
-    const { group } = this.#options
-    const { history, nowMs } = this.#context
+    const { group } = this.options
+    const { history, nowMs } = this.context
     const { memberId, owned } = this.#membership
     for (const partition of [...this.#readings.keys()]) if (!owned.has(partition)) this.#release(partition)
     for (const partition of owned) {
       if (this.#readings.has(partition) || !this.#membership.isSureOf(partition, nowMs())) continue
       const hold = history.draft({
         f: 'group-hold',
-        process: this.#options.name,
+        process: this.options.name,
         group,
         member: memberId,
         key: partition,
@@ -196,10 +169,10 @@ export class GroupReader implements ClientProcess {
   }
 
   async #read(): Promise<void> {
-    while (!this.#isStopped) {
+    while (!this.isStopped) {
       for (const [partition, reading] of [...this.#readings]) {
-        if (this.#membership.isSureOf(partition, this.#context.nowMs())) {
-          reading.sureMs = this.#context.nowMs()
+        if (this.#membership.isSureOf(partition, this.context.nowMs())) {
+          reading.sureMs = this.context.nowMs()
           this.#sureAtMs.set(partition, reading.sureMs)
         }
         await this.#readOne(partition, reading)
@@ -209,89 +182,63 @@ export class GroupReader implements ClientProcess {
         for (const partition of revoked) this.#release(partition)
         this.#membership.letGo()
       }
-      await pauseMs(POLL_INTERVAL_MS * this.#context.slowdown)
+      await pauseMs(POLL_INTERVAL_MS * this.context.slowdown)
     }
   }
 
   async #readOne(partition: PartitionName, reading: Reading): Promise<void> {
     const membership = this.#membership
-    try {
-      reading.position ??= await this.#startOf(partition, membership)
-      if (reading.position === null) return
-      const next = await this.#fetch(partition, reading.position)
-      if (next === reading.position || this.#readings.get(partition) !== reading) return
-      reading.position = next
-      await this.#commit(partition, next, membership)
-    } catch (error) {
-      countError(this.#context, errorOf(error))
-      this.#offsetsClient.forget()
-    }
+    reading.position ??= await this.#startOf(partition, membership)
+    if (reading.position === null) return
+    const next = await this.attempt(this.#fetch(partition, reading.position))
+    if (next === null || next === reading.position || this.#readings.get(partition) !== reading) return
+    reading.position = next
+    await this.#commit(partition, next, membership)
   }
 
   async #startOf(key: PartitionName, { protocol, memberId, epoch }: Membership): Promise<number | null> {
-    const { history, view } = this.#context
-    const { group, name } = this.#options
-    await this.#offsetsClient.connect()
-    const operation = history.draft({ f: 'group-start', process: name, group, member: memberId, key, offset: -1 })
+    const { group, name } = this.options
+    const owner = { process: name, group, member: memberId, key }
     const reader = protocol === 'classic' ? { memberId: null, memberEpoch: -1 } : { memberId, memberEpoch: epoch }
-    const { groups } = await this.#offsetsClient.request('OffsetFetch', 9, {
-      groups: [{ groupId: group, ...reader, topics: [{ name: view.topic, partitionIndexes: [numberOf(key)] }] }],
-      requireStable: true,
+    return this.#offsetsClient.attempt(async () => {
+      const operation = this.context.history.draft({ f: 'group-start', ...owner, offset: -1 })
+      const offset = await this.#offsetsClient.committed(9, numberOf(key), reader, true)
+      if (typeof offset === 'number') {
+        operation.ok({ offset })
+        return Math.max(0, offset)
+      }
+      if (/COORDINATOR/.test(offset)) this.#offsetsClient.forget()
+      return null
     })
-    const found = groups[0]!.topics[0]?.partitions[0]
-    const error = errorName(groups[0]!.errorCode || (found?.errorCode ?? 0))
-    if (error === 'NONE' && found !== undefined) {
-      operation.ok({ offset: found.committedOffset })
-      return Math.max(0, found.committedOffset)
-    }
-    if (/COORDINATOR/.test(error)) this.#offsetsClient.forget()
-    return null
   }
 
   /** Fetches once and returns the next offset to read. */
   async #fetch(key: PartitionName, offset: number): Promise<number> {
-    const { view } = this.#context
-    const partition = view.partition(key)
-    if (partition === null || partition.leader < 0) return offset
-    await this.#leaders.to(partition.leader)
+    const { view } = this.context
+    const partition = await this.#leaders.toLeader(numberOf(key))
+    if (partition === null) return offset
     const position = { topic: view.topic, partition: numberOf(key), offset, leaderEpoch: partition.leaderEpoch }
     const fetched = await fetchOnce(this.#leaders, position, { waitMsMax: 0, bytesMax: 2 ** 16 })
     return 'error' in fetched ? offset : (fetched.next ?? offset)
   }
 
+  /** Takes the epoch before it connects, because the member may lose the partition meanwhile. */
   async #commit(key: PartitionName, offset: number, { memberId, epoch }: Membership): Promise<void> {
-    const { history, view } = this.#context
-    const { group, name } = this.#options
-    await this.#offsetsClient.connect()
-    const operation = history.invoke({ f: 'group-commit', process: name, group, member: memberId, key, offset })
-    try {
-      const { topics } = await this.#offsetsClient.request('OffsetCommit', 9, {
-        groupId: group,
-        generationIdOrMemberEpoch: epoch,
-        memberId,
-        topics: [
-          {
-            name: view.topic,
-            partitions: [
-              {
-                partitionIndex: numberOf(key),
-                committedOffset: offset,
-                committedLeaderEpoch: -1,
-                committedMetadata: '',
-              },
-            ],
-          },
-        ],
+    const { group, name: process } = this.options
+    const client = this.#offsetsClient
+    await client.attempt(async () => {
+      const operation = this.context.history.invoke({
+        f: 'group-commit',
+        process,
+        group,
+        member: memberId,
+        key,
+        offset,
       })
-      const error = errorName(topics[0]!.partitions[0]!.errorCode)
-      if (error === 'NONE') return operation.ok()
-      countError(this.#context, `group commit ${error}`)
-      if (/COORDINATOR/.test(error)) this.#offsetsClient.forget()
-      return isDefinite(error) ? operation.fail(error) : operation.info(error)
-    } catch (error) {
-      operation.info(errorOf(error))
-      throw error
-    }
+      const error = await client.commit(9, operation, { memberId, epoch, partition: numberOf(key), offset })
+      if (error !== 'NONE') countError(this.context, `group commit ${error}`)
+      if (/COORDINATOR/.test(error)) client.forget()
+    })
   }
 }
 

@@ -1,10 +1,5 @@
-import { errorName } from '@kavka/protocol'
-import { isDefinite } from '../history/definite-errors.ts'
-import { errorOf } from './broker-client.ts'
-import { countError } from './client-process.ts'
-import type { ClientProcess, WorkloadContext } from './client-process.ts'
+import { ClientProcess, countError } from './client-process.ts'
 import { CoordinatorClient } from './coordinator-client.ts'
-import { pauseMs } from '../waiting.ts'
 
 const EVERY_MS = 60
 const NO_GENERATION = -1
@@ -15,127 +10,56 @@ export interface RegisterOptions {
 }
 
 /** Sequentially commits unique offsets for a group without members. */
-export class OffsetCommitter implements ClientProcess {
-  readonly #options: RegisterOptions
-  readonly #context: WorkloadContext
-  readonly #client: CoordinatorClient
-  #stopped = false
+export class OffsetCommitter extends ClientProcess<RegisterOptions> {
+  readonly #client = new CoordinatorClient(this.options.group, this.context)
   #next = 0
 
-  constructor(options: RegisterOptions, context: WorkloadContext) {
-    this.#options = options
-    this.#context = context
-    this.#client = new CoordinatorClient(options.group, context)
-  }
-
-  stop(): void {
-    this.#stopped = true
-  }
-
   async run(): Promise<void> {
-    while (!this.#stopped) {
-      try {
-        await this.#client.connect()
-        await this.#commit()
-      } catch (error) {
-        countError(this.#context, errorOf(error))
-        this.#client.forget()
-      }
-      await pauseMs(EVERY_MS * this.#context.slowdown * (0.5 + this.#context.random()))
+    while (!this.isStopped) {
+      await this.#client.attempt(() => this.#commit())
+      await this.pauseAbout(EVERY_MS * this.context.slowdown)
     }
-    this.#client.forget()
   }
 
   async #commit(): Promise<void> {
-    const { history, view } = this.#context
-    const { group, partition } = this.#options
-    const offset = this.#next++
-    const operation = history.invoke({
-      f: 'commit',
-      process: `commit ${registerOf(this.#options)}`,
-      register: registerOf(this.#options),
-      offset,
-    })
-    let error: string
-    try {
-      const { topics } = await this.#client.request('OffsetCommit', 8, {
-        groupId: group,
-        generationIdOrMemberEpoch: NO_GENERATION,
-        memberId: '',
-        topics: [
-          {
-            name: view.topic,
-            partitions: [
-              { partitionIndex: partition, committedOffset: offset, committedLeaderEpoch: -1, committedMetadata: '' },
-            ],
-          },
-        ],
-      })
-      error = errorName(topics[0]!.partitions[0]!.errorCode)
-      if (error === 'NONE') return operation.ok()
-      countError(this.#context, `commit ${error}`)
-    } catch (thrown) {
-      error = errorOf(thrown)
-    }
+    const [register, offset] = [registerOf(this.options), this.#next++]
+    const operation = this.context.history.invoke({ f: 'commit', process: `commit ${register}`, register, offset })
+    const commit = { memberId: '', epoch: NO_GENERATION, partition: this.options.partition, offset }
+    const error = await this.#client.commit(8, operation, commit)
+    if (error === 'NONE') return
+    countError(this.context, `commit ${error}`)
     this.#client.forget()
-    return isDefinite(error) ? operation.fail(error) : operation.info(error)
   }
 }
 
 /** Polls the committed offset. */
-export class OffsetReader implements ClientProcess {
-  readonly #options: RegisterOptions
-  readonly #context: WorkloadContext
-  readonly #client: CoordinatorClient
-  #stopped = false
-
-  constructor(options: RegisterOptions, context: WorkloadContext) {
-    this.#options = options
-    this.#context = context
-    this.#client = new CoordinatorClient(options.group, context)
-  }
-
-  stop(): void {
-    this.#stopped = true
-  }
+export class OffsetReader extends ClientProcess<RegisterOptions> {
+  readonly #client = new CoordinatorClient(this.options.group, this.context)
 
   async run(): Promise<void> {
-    while (!this.#stopped) {
+    while (!this.isStopped) {
       await this.read()
-      await pauseMs(EVERY_MS * this.#context.slowdown * (0.5 + this.#context.random()))
+      await this.pauseAbout(EVERY_MS * this.context.slowdown)
     }
-    this.#client.forget()
   }
 
   /** Returns true if the coordinator responded. */
   async read(): Promise<boolean> {
-    const { history, view } = this.#context
-    const { group, partition } = this.#options
-    try {
-      await this.#client.connect()
-      const operation = history.draft({
+    const register = registerOf(this.options)
+    const answer = await this.#client.attempt(async () => {
+      const operation = this.context.history.draft({
         f: 'committed',
-        process: `read ${registerOf(this.#options)}`,
-        register: registerOf(this.#options),
+        process: `read ${register}`,
+        register,
         offset: -1,
       })
-      const { groups } = await this.#client.request('OffsetFetch', 8, {
-        groups: [{ groupId: group, topics: [{ name: view.topic, partitionIndexes: [partition] }] }],
-        requireStable: false,
-      })
-      const answer = groups[0]!
-      const found = answer.topics[0]?.partitions[0]
-      const error = errorName(answer.errorCode !== 0 ? answer.errorCode : (found?.errorCode ?? 0))
-      if (error === 'NONE' && found !== undefined) {
-        operation.ok({ offset: found.committedOffset })
-        return true
-      }
-      countError(this.#context, `offset fetch ${error}`)
-    } catch (error) {
-      countError(this.#context, errorOf(error))
-    }
-    this.#client.forget()
-    return false
+      const offset = await this.#client.committed(8, this.options.partition, {}, false)
+      if (typeof offset === 'number') operation.ok({ offset })
+      else countError(this.context, `offset fetch ${offset}`)
+      return offset
+    })
+    if (typeof answer === 'string') this.#client.forget()
+    return typeof answer === 'number'
   }
 }
 

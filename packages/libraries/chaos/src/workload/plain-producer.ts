@@ -1,8 +1,6 @@
-import { isDefinite } from '../history/definite-errors.ts'
-import { BrokerClient, errorOf } from './broker-client.ts'
-import { countError } from './client-process.ts'
-import type { ClientProcess, WorkloadContext } from './client-process.ts'
-import { pauseMs } from '../waiting.ts'
+import { complete } from '../history/definite-errors.ts'
+import { BrokerClient } from './broker-client.ts'
+import { ClientProcess, countError } from './client-process.ts'
 import { produceOnce } from './produce-once.ts'
 import { batchOf, valueOf } from './values.ts'
 
@@ -14,48 +12,22 @@ export interface ProducerOptions {
 }
 
 /** A non-idempotent producer that never retries, so a rejected batch must never appear in the log. */
-export class PlainProducer implements ClientProcess {
-  readonly #options: ProducerOptions
-  readonly #context: WorkloadContext
-  readonly #client: BrokerClient
-  #stopped = false
+export class PlainProducer extends ClientProcess<ProducerOptions> {
+  readonly #client = new BrokerClient(this.context.view)
   #nextIndex = 0
 
-  constructor(options: ProducerOptions, context: WorkloadContext) {
-    this.#options = options
-    this.#context = context
-    this.#client = new BrokerClient(context.view)
-  }
-
-  stop(): void {
-    this.#stopped = true
-  }
-
   async run(): Promise<void> {
-    while (!this.#stopped) {
-      const { random } = this.#context
-      if (await this.#connected()) await this.#send(1 + Math.floor(random() * 4))
-      await pauseMs(this.#options.everyMs * (0.5 + random()))
+    while (!this.isStopped) {
+      if (await this.attempt(this.#client.toLeader(this.options.partition)))
+        await this.#send(1 + Math.floor(this.context.random() * 4))
+      await this.pauseAbout(this.options.everyMs)
     }
     this.#client.close()
   }
 
-  async #connected(): Promise<boolean> {
-    const { view } = this.#context
-    const leader = view.partition(`${view.topic}-${this.#options.partition}`)?.leader ?? -1
-    if (leader < 0) return false
-    try {
-      await this.#client.to(leader)
-      return true
-    } catch (error) {
-      countError(this.#context, errorOf(error))
-      return false
-    }
-  }
-
   async #send(count: number): Promise<void> {
-    const { history, view } = this.#context
-    const { writer, partition } = this.#options
+    const { history, view } = this.context
+    const { writer, partition } = this.options
     const values = Array.from({ length: count }, () => valueOf(writer, this.#nextIndex++))
     const operation = history.invoke({
       f: 'send',
@@ -68,7 +40,7 @@ export class PlainProducer implements ClientProcess {
     })
     const answer = await produceOnce(this.#client, view.topic, partition, batchOf(values, null))
     if ('baseOffset' in answer) return operation.ok({ baseOffset: answer.baseOffset })
-    countError(this.#context, answer.error)
-    return isDefinite(answer.error) ? operation.fail(answer.error) : operation.info(answer.error)
+    countError(this.context, answer.error)
+    complete(operation, answer.error)
   }
 }

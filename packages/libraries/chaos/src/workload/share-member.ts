@@ -7,9 +7,8 @@ import type { ShareRecord } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
 import { mayCrashMembers } from '../cluster/cluster-profile.ts'
 import type { Invocation } from '../history/recorder.ts'
-import { countError } from './client-process.ts'
-import type { ClientProcess, WorkloadContext } from './client-process.ts'
 import { pauseMs } from '../waiting.ts'
+import { ClientProcess, countError } from './client-process.ts'
 
 const POLL_MS = 300
 const WORK_MS_MAX = 200
@@ -36,54 +35,42 @@ export interface ShareMemberOptions {
   readonly manner: 'fickle' | 'accepts'
 }
 
-export class ShareMember implements ClientProcess {
-  readonly #options: ShareMemberOptions
-  readonly #context: WorkloadContext
+export class ShareMember extends ClientProcess<ShareMemberOptions> {
   /** Acknowledgments whose result is pending. */
   readonly #said = new Map<string, Invocation>()
-  #isStopped = false
-
-  constructor(options: ShareMemberOptions, context: WorkloadContext) {
-    this.#options = options
-    this.#context = context
-  }
-
-  stop(): void {
-    this.#isStopped = true
-  }
 
   async run(): Promise<void> {
-    while (!this.#isStopped) {
-      const { access, profile, random } = this.#context
+    while (!this.isStopped) {
+      const { access, profile, random } = this.context
       const consumer = new ShareConsumer(
         {
           ...access.properties,
-          'group.id': this.#options.group,
-          'client.id': this.#options.name,
+          'group.id': this.options.group,
+          'client.id': this.options.name,
           'request.timeout.ms': '3000',
           'share.acknowledgement.mode': 'explicit',
         },
-        [this.#context.view.topic],
+        [this.context.view.topic],
         { connect: access.connect },
       )
       consumer.onAcknowledged((partition, offsets, error) => this.#heard(partition, offsets, error))
       try {
         await this.#live(consumer)
-        if (this.#isStopped || !mayCrashMembers(profile) || random() < 0.5) await consumer.close()
+        if (this.isStopped || !mayCrashMembers(profile) || random() < 0.5) await consumer.close()
       } catch (error) {
-        countError(this.#context, nameOf(error))
+        countError(this.context, nameOf(error))
       } finally {
         consumer.abort()
         this.#forget()
       }
-      if (!this.#isStopped) await pauseMs(POLL_MS)
+      if (!this.isStopped) await pauseMs(POLL_MS)
     }
   }
 
   async #live(consumer: ShareConsumer): Promise<void> {
-    const { random } = this.#context
-    const isFickle = this.#options.manner === 'fickle'
-    while (!this.#isStopped) {
+    const { random } = this.context
+    const isFickle = this.options.manner === 'fickle'
+    while (!this.isStopped) {
       const records = await consumer.poll(POLL_MS)
       if (isFickle) await pauseMs(random() ** 3 * WORK_MS_MAX)
       const isLast = isFickle && random() < END_SHARE
@@ -96,9 +83,9 @@ export class ShareMember implements ClientProcess {
   }
 
   #settle(consumer: ShareConsumer, record: ShareRecord, said: keyof typeof types | 'nothing'): void {
-    const { group, name } = this.#options
+    const { group, name } = this.options
     const key = `${record.topic}-${record.partition}`
-    const delivery = this.#context.history.invoke({
+    const delivery = this.context.history.invoke({
       f: 'share-delivery',
       process: name,
       group,
@@ -115,7 +102,7 @@ export class ShareMember implements ClientProcess {
   }
 
   #heard({ topic, partition }: TopicPartition, offsets: readonly number[], error: Error | null): void {
-    if (error !== null) countError(this.#context, `acknowledgment ${nameOf(error)}`)
+    if (error !== null) countError(this.context, `acknowledgment ${nameOf(error)}`)
     for (const offset of offsets) {
       const place = `${topic}-${partition} ${offset}`
       const delivery = this.#said.get(place)

@@ -168,7 +168,7 @@ async function processesOf(options: WorkloadOptions, context: WorkloadContext): 
       producerEpoch: -1,
     })
     processes.push(
-      new IdempotentProducer({ writer: partition * 2, partition, everyMs }, { producerId, producerEpoch }, context),
+      new IdempotentProducer({ writer: partition * 2, partition, everyMs, producerId, producerEpoch }, context),
       new PlainProducer({ writer: partition * 2 + 1, partition, everyMs }, context),
       new Reader({ name: `tail ${partition}`, partition, moves: 'tail' }, context),
       new Reader({ name: `anywhere ${partition}`, partition, moves: 'anywhere' }, context),
@@ -191,7 +191,7 @@ async function processesOf(options: WorkloadOptions, context: WorkloadContext): 
     processes.push(
       new ShareMember({ group: shareGroupOf(options), name: `sharer ${sharer}`, manner: 'fickle' }, context),
     )
-  if (hasQuorum) processes.push(new QuorumWatcher(context))
+  if (hasQuorum) processes.push(new QuorumWatcher(null, context))
   processes.push(
     new EndWatcher({ name: 'ends 1', partitions }, context),
     new EndWatcher({ name: 'ends 2', partitions }, context),
