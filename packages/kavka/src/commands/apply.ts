@@ -1,7 +1,7 @@
-import type { Command } from 'commander'
 import type { ShownPlan } from '@kavka/operations'
+import type { Command } from 'commander'
 import { planText } from '../output/plan-text.ts'
-import { print } from '../output/print.ts'
+import { jsonText, print } from '../output/print.ts'
 import type { RegistryClient } from '../registry/registry-client.ts'
 import { clientCommand } from '../session/client-options.ts'
 import { addRegistryOption } from '../session/registry-options.ts'
@@ -60,7 +60,7 @@ export function addExportCommand(program: Command): void {
     )
     for (const gap of gaps) warnOnce(gap)
     // YAML escapes control characters itself, and any other escape would change a name.
-    await print(options.json === true ? `${JSON.stringify(content, null, 2)}\n` : text)
+    await print(options.json === true ? jsonText(content) : text)
   })
 }
 

@@ -1,16 +1,16 @@
-import type { Command } from 'commander'
 import { addressText, parseBrokerAddress } from '@kavka/client'
-import type { BrokerAddress, ClientProperties } from '@kavka/client'
+import type { BrokerAddress } from '@kavka/client'
 import { bucketSettingsOf, propertiesOfEnvironment } from '@kavka/kernel'
+import type { Command } from 'commander'
 import type { Finding } from '../doctor/advice.ts'
 import { expectedMarker } from '../doctor/expected-marker.ts'
 import type { ExpectedMarker } from '../doctor/expected-marker.ts'
-import type { Probe } from '../doctor/probe.ts'
 import type { LoadedNodeSettings } from '../node/node-settings.ts'
-import { clientCommand } from '../session/client-options.ts'
+import { jsonText } from '../output/print.ts'
+import { appended, clientCommand } from '../session/client-options.ts'
 import type { ClientOptions } from '../session/client-options.ts'
 import { clientPropertiesOf } from '../session/client-properties.ts'
-import { asUsageError } from '../session/failures.ts'
+import { orUsageError } from '../session/failures.ts'
 import { UsageError } from '../usage-error.ts'
 
 const MARKS = { fine: '✓', problem: '✗', remark: '·' } as const
@@ -24,12 +24,7 @@ interface DoctorOptions extends ClientOptions {
 export function addDoctorCommand(program: Command): void {
   clientCommand(program, 'doctor [file]', 'diagnose problems with client connections and the bucket, and suggest fixes')
     .option('--bucket', 'test only the bucket; no node needs to run')
-    .option(
-      '--override <key=value>',
-      'override a node setting; may be repeated',
-      (one, before: string[]) => [...before, one],
-      [],
-    )
+    .option('--override <key=value>', 'override a node setting; may be repeated', appended, [])
     .addHelpText(
       'after',
       '\nGiven a node properties file, the check starts at its listeners. If the file, a KAFKA_* variable or --override\n' +
@@ -65,9 +60,7 @@ export function addDoctorCommand(program: Command): void {
       const verdict =
         problems === 0 ? allClear.join(' ') : `${problems} ${problems === 1 ? 'problem' : 'problems'} found.`
       const lines = findings.map(({ kind, address, text }) => `${MARKS[kind]} ${address}  ${text}\n`)
-      process.stdout.write(
-        options.json === true ? `${JSON.stringify(findings, null, 2)}\n` : `${lines.join('')}\n${verdict}\n`,
-      )
+      process.stdout.write(options.json === true ? jsonText(findings) : `${lines.join('')}\n${verdict}\n`)
     })
 }
 
@@ -113,15 +106,8 @@ async function examineListeners(node: LoadedNodeSettings | null, options: Client
   const properties = clientPropertiesOf(brokers ? { ...options, brokers } : options)
   const addresses = advertised ?? addressesOf(String(properties['bootstrap.servers']))
   const [{ examine }, { probeWith }] = await Promise.all([import('../doctor/examine.ts'), import('../doctor/probe.ts')])
-  return examine(addresses, probeOf(properties, probeWith))
-}
-
-function probeOf(properties: ClientProperties, probeWith: (properties: ClientProperties) => Probe): Probe {
-  try {
-    return probeWith(properties)
-  } catch (error) {
-    throw asUsageError(error)
-  }
+  const probe = orUsageError(() => probeWith(properties))
+  return examine(addresses, probe)
 }
 
 function addressesOf(brokers: string): readonly BrokerAddress[] {

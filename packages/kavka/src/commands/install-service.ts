@@ -32,6 +32,6 @@ export function addInstallServiceCommand(program: Command): void {
       const problem = flags.dryRun === true ? null : systemdProblem()
       if (problem !== null) throw new UsageError(`kavka: ${problem}`)
       const [verb, prepare] = uninstall === true ? ['Remove', uninstallService] : ['Install', installService]
-      await runLocalChange(flags, `${verb} ${name}.service`, () => prepare(options), String)
+      await runLocalChange(flags, `${verb} ${name}.service`, () => prepare(options))
     })
 }

@@ -1,15 +1,16 @@
 import { createReadStream, fstatSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { buffer } from 'node:stream/consumers'
-import { Option } from 'commander'
-import type { Command } from 'commander'
 import { Producer } from '@kavka/client'
 import type { ClientProperties, KafkaClient } from '@kavka/client'
 import { TombstoneRouter } from '@kavka/records'
+import { Option } from 'commander'
+import type { Command } from 'commander'
+import { jsonText } from '../output/print.ts'
 import type { EncodeOptions } from '../registry/record-codecs.ts'
 import { appended, clientCommand, wholeNumber } from '../session/client-options.ts'
 import { clientPropertiesOf } from '../session/client-properties.ts'
-import { asUsageError } from '../session/failures.ts'
+import { asUsageError, orUsageError } from '../session/failures.ts'
 import { reach } from '../session/reach.ts'
 import { addRegistryOption } from '../session/registry-options.ts'
 import { RETRY_NOTICES } from '../session/retry-notices.ts'
@@ -90,9 +91,7 @@ export function addProduceCommand(program: Command): void {
         const outcome = await writeAll(producer, topic, input, convert, openRouter)
         if (outcome.failure !== null) throw produceError(topic, outcome, outcome.failure)
         const { written } = outcome
-        process.stdout.write(
-          options.json === true ? `${JSON.stringify(jsonOf(topic, written), null, 2)}\n` : textOf(topic, written),
-        )
+        process.stdout.write(options.json === true ? jsonText(jsonOf(topic, written)) : textOf(topic, written))
       } catch (error) {
         throw asUsageError(error, topic)
       } finally {
@@ -173,9 +172,5 @@ function standardInput(): AsyncIterable<Buffer> {
 
 function producerOf(properties: ClientProperties): Producer {
   const stickyBytes = properties['batch.size'] === undefined ? STICKY_BYTES : undefined
-  try {
-    return new Producer({ 'batch.size': BATCH_BYTES, ...properties }, RETRY_NOTICES, stickyBytes)
-  } catch (error) {
-    throw asUsageError(error)
-  }
+  return orUsageError(() => new Producer({ 'batch.size': BATCH_BYTES, ...properties }, RETRY_NOTICES, stickyBytes))
 }

@@ -1,6 +1,7 @@
 /** Converts the JSON lines and the tombstone keys of `kavka produce` to records. */
 import type { ProducerRecord } from '@kavka/client'
 import { InvalidInput, readJsonLine } from '@kavka/records'
+import type { RecordLine } from '@kavka/records'
 import { pairsOf } from '../session/client-options.ts'
 
 export interface InputOptions {
@@ -16,8 +17,6 @@ export interface InputOptions {
 
 export { InvalidInput }
 
-type Fields = Omit<ProducerRecord, 'topic'>
-
 /**
  * Returns the function that converts a line to a record, or to null for a blank line between JSON records.
  * `partitionCount` returns null while the topic is unknown.
@@ -28,7 +27,11 @@ export function recordParser(
   partitionCount: () => number | null,
 ): (line: Buffer) => ProducerRecord | InvalidInput | null {
   const headers = headersOf(options)
-  const fieldsOf = options.inputFormat === 'json' ? jsonFields : tombstoneFields
+  const fieldsOf = (bytes: Buffer): Partial<RecordLine> | null => {
+    if (options.inputFormat !== 'json') return { key: bytes }
+    const line = readJsonLine(bytes)
+    return line?.kind === 'record' ? line : null
+  }
   const partitionOf = (source: number | undefined): number | undefined => {
     if (options.partition !== undefined || options.repartition === true || source === undefined)
       return options.partition
@@ -44,7 +47,7 @@ export function recordParser(
       return {
         topic,
         key: fields.key ?? null,
-        value: options.emptyAsNull === true && fields.value?.length === 0 ? null : fields.value,
+        value: options.emptyAsNull === true && fields.value?.length === 0 ? null : (fields.value ?? null),
         headers: fields.headers === undefined ? headers : [...fields.headers, ...headers],
         ...(partition === undefined ? {} : { partition }),
         ...(fields.timestamp === undefined ? {} : { timestamp: fields.timestamp }),
@@ -61,21 +64,4 @@ export function headersOf({ header = [] }: InputOptions): readonly { key: string
   return header
     .flatMap((one) => Object.entries(pairsOf([one], '--header')))
     .map(([key, value]) => ({ key, value: Buffer.from(value) }))
-}
-
-function tombstoneFields(line: Buffer): Fields {
-  return { key: line, value: null }
-}
-
-function jsonFields(bytes: Buffer): Fields | null {
-  const line = readJsonLine(bytes)
-  if (line?.kind !== 'record') return null
-  const { key, value, headers, partition, timestamp } = line
-  return {
-    key,
-    value,
-    headers,
-    ...(partition === undefined ? {} : { partition }),
-    ...(timestamp === undefined ? {} : { timestamp }),
-  }
 }

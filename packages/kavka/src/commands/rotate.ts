@@ -79,12 +79,7 @@ function rotateSecret(directory: string, steps: Steps): Promise<void> {
     const text = `Step 1 of 2: the properties files now have the old and the new secret.
 Copy each file to its host, and do a rolling restart. Then run: ${commandName()} rotate secret ${directory} --finish
 `
-    return runLocalChange(
-      steps,
-      'Add a new cluster secret',
-      () => startSecretRotation(secured()),
-      () => text,
-    )
+    return runLocalChange(steps, 'Add a new cluster secret', () => startSecretRotation(secured()), text)
   }
   const textOf = (warning: string): string => {
     const usesSecretForTokens = secured().members.some(
@@ -118,21 +113,11 @@ Copy it to every node and every client. Move ${AUTHORITY_KEY_FILE} to a safe pla
     const text = `Step 2 of 3: the new CA has issued ${pathOf('node-*.pem')}.
 Copy each certificate to its node, which reloads it within five seconds. Then run: ${command} --finish
 `
-    return runLocalChange(
-      steps,
-      'Switch to the new CA',
-      () => switchToNewAuthority(secured()),
-      () => text,
-    )
+    return runLocalChange(steps, 'Switch to the new CA', () => switchToNewAuthority(secured()), text)
   }
   const text = `Step 1 of 3: ${pathOf(AUTHORITY_FILE)} now trusts the old and the new CA. The new CA's key is in ${NEXT_KEY_FILE}.
 Copy ${AUTHORITY_FILE} to every node and every client. Nodes reload it within five seconds, but most clients need a restart.
 A node or client without it cannot connect after the next step. Then run: ${command} --switch
 `
-  return runLocalChange(
-    steps,
-    'Create and trust a new CA',
-    () => trustNewAuthority(secured()),
-    () => text,
-  )
+  return runLocalChange(steps, 'Create and trust a new CA', () => trustNewAuthority(secured()), text)
 }

@@ -1,8 +1,8 @@
-import { Option } from 'commander'
-import type { Command } from 'commander'
 import { describeTop, TOP_ORDERS } from '@kavka/operations'
 import type { Top, TopQuery } from '@kavka/operations'
-import { section, table } from '../output/table.ts'
+import { Option } from 'commander'
+import type { Command } from 'commander'
+import { paragraphs, section, table } from '../output/table.ts'
 import type { Cell } from '../output/table.ts'
 import { watchableCommand, wholeNumber } from '../session/client-options.ts'
 import type { ClientOptions } from '../session/client-options.ts'
@@ -34,7 +34,7 @@ function topText({ clients, users, topics, partitions, brokers, missingBrokers }
   const notes = missingBrokers.map(({ broker, reason }) => `The traffic of broker ${broker} is missing: ${reason}.\n`)
   if (brokers.length === 0) return notes.join('')
   if (clients === null) notes.push('Clients and users are hidden: they require Describe on the cluster.\n')
-  return [
+  return paragraphs(
     clients &&
       rateSection('CLIENTS', ['CLIENT-ID', 'USER', 'HOST', 'REQUESTS/S'], clients, (one) => [
         one.clientId,
@@ -50,9 +50,7 @@ function topText({ clients, users, topics, partitions, brokers, missingBrokers }
       one.recordsInPerSecond,
     ]),
     notes.join(''),
-  ]
-    .filter(Boolean)
-    .join('\n')
+  )
 }
 
 function rateSection<Row extends { readonly bytesInPerSecond: number; readonly bytesOutPerSecond: number }>(

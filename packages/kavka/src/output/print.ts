@@ -1,4 +1,5 @@
 import { fstatSync } from 'node:fs'
+import { visibleText } from '@kavka/kernel'
 import { UsageError } from '../usage-error.ts'
 
 /**
@@ -20,4 +21,13 @@ export function print(text: string | Uint8Array): Promise<boolean> {
 export function isOutputPiped(): boolean {
   const stats = fstatSync(process.stdout.fd)
   return stats.isFIFO() || stats.isSocket()
+}
+
+export function jsonText(value: unknown): string {
+  return `${JSON.stringify(value, null, 2)}\n`
+}
+
+/** Writes a line to standard error. */
+export function note(line: string): void {
+  process.stderr.write(`${visibleText(line)}\n`)
 }

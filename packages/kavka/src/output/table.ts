@@ -6,20 +6,23 @@ export type Cell = string | number | boolean | null
 export function table(heads: readonly string[], rows: readonly (readonly Cell[])[]): string {
   const texts = [heads, ...rows.map((row) => row.map(cellText))]
   const widths = heads.map((_, column) => texts.reduce((widest, row) => Math.max(widest, row[column]!.length), 0))
-  return texts
-    .map(
-      (row) =>
-        `${row
-          .map((cell, column) => cell.padEnd(widths[column]!))
-          .join('  ')
-          .trimEnd()}\n`,
-    )
-    .join('')
+  const lineOf = (row: readonly string[]): string => row.map((cell, column) => cell.padEnd(widths[column]!)).join('  ')
+  return texts.map((row) => `${lineOf(row).trimEnd()}\n`).join('')
 }
 
 /** A titled section, for output with several parts. */
 export function section(title: string, body: string): string {
   return `${title}\n${'='.repeat(title.length)}\n${body}`
+}
+
+/** Empty if there are no rows. */
+export function tableSection(title: string, heads: readonly string[], rows: readonly (readonly Cell[])[]): string {
+  return rows.length === 0 ? '' : section(title, table(heads, rows))
+}
+
+/** Separates the parts that are not empty by an empty line. */
+export function paragraphs(...parts: readonly (string | false | null)[]): string {
+  return parts.filter(Boolean).join('\n')
 }
 
 function cellText(cell: Cell): string {

@@ -1,6 +1,6 @@
 import { checkedCredentials, mergedProperties, misspellingWarnings } from '@kavka/client'
 import type { ClientProperties } from '@kavka/client'
-import { asUsageError } from './failures.ts'
+import { orUsageError } from './failures.ts'
 import { propertySourcesOf } from './property-sources.ts'
 import type { Environment } from './property-sources.ts'
 import type { RegistryOptions } from './registry-options.ts'
@@ -11,11 +11,8 @@ export function clientPropertiesOf(options: RegistryOptions, environment: Enviro
   const { brokers, profile, given } = propertySourcesOf(options, environment)
   const merged = mergedProperties({ 'client.id': 'kavka-cli' }, profile?.properties ?? {}, ...given)
   const registry = options.registry || environment['KAVKA_SCHEMA_REGISTRY_URL'] || merged['schema.registry.url']
-  try {
-    const properties = checkedCredentials({ ...merged, 'bootstrap.servers': brokers }, registry !== undefined)
-    for (const warning of misspellingWarnings(properties)) warnOnce(warning)
-    return properties
-  } catch (error) {
-    throw asUsageError(error)
-  }
+  const withBrokers = { ...merged, 'bootstrap.servers': brokers }
+  const properties = orUsageError(() => checkedCredentials(withBrokers, registry !== undefined))
+  for (const warning of misspellingWarnings(properties)) warnOnce(warning)
+  return properties
 }

@@ -20,7 +20,7 @@ test('a denial on a group names the principal, the group and the remedy', () => 
 })
 
 test('a denial on the cluster is explained, also in a list of outcomes', async () => {
-  const outcome = { about: 'bob', errorCode: CLUSTER_AUTHORIZATION_FAILED, errorMessage: null }
+  const outcome = { name: 'bob', errorCode: CLUSTER_AUTHORIZATION_FAILED, errorMessage: null }
   const error = await Promise.try(() => throwIfAnyFailed([outcome], 'created')).catch((thrown: unknown) => thrown)
   expect(messageOf(error)).toMatch(/User:alice lacks a permission on the cluster; .*acl create User:alice --cluster/)
 })

@@ -1,8 +1,8 @@
 import { ErrorCode } from '@kavka/protocol'
 import { throwIfAnyFailed } from './failures.ts'
 
-const outcome = (about: string, errorCode: number = ErrorCode.NONE, errorMessage: string | null = null) => ({
-  about,
+const outcome = (name: string, errorCode: number = ErrorCode.NONE, errorMessage: string | null = null) => ({
+  name,
   errorCode,
   errorMessage,
 })

@@ -23,6 +23,15 @@ export function asUsageError(error: unknown, about: string | null = null): unkno
   return requestError(`kavka: ${subject}${errorMessageOf(error)}`, codeOf(error), about)
 }
 
+/** Returns the result of `work`, and throws its expected failures as UsageErrors. */
+export function orUsageError<Result>(work: () => Result, about: string | null = null): Result {
+  try {
+    return work()
+  } catch (error) {
+    throw asUsageError(error, about)
+  }
+}
+
 /** For a command that uses both a group and topics, so that its error names the resource that was denied. */
 export function isGroupDenial(error: unknown): boolean {
   return codeOf(error) === ErrorCode.GROUP_AUTHORIZATION_FAILED
@@ -40,37 +49,22 @@ export function errorMessageOf(error: Error): string {
   return error.brokerMessage || (ERROR_MESSAGES[error.code] ?? error.message)
 }
 
-export interface NamedOutcome extends Outcome {
-  readonly about: string
-}
-
-/** Resolves with the broker's error code and message. Rethrows other errors. */
-export async function outcomeOf(work: Promise<unknown>): Promise<Outcome> {
-  try {
-    await work
-    return { errorCode: ErrorCode.NONE, errorMessage: null }
-  } catch (error) {
-    if (!(error instanceof BrokerError)) throw error
-    return { errorCode: error.code, errorMessage: error.brokerMessage }
-  }
-}
-
 /**
  * Throws if any operation failed, listing both failures and successes. `done` is the verb for a success, such as
  * "created".
  */
-export function throwIfAnyFailed(outcomes: readonly NamedOutcome[], done: string): void {
+export function throwIfAnyFailed(outcomes: readonly (Outcome & { readonly name: string })[], done: string): void {
   const refused = outcomes.filter(({ errorCode }) => errorCode !== ErrorCode.NONE)
   if (refused.length === 0) return
   const sentences = refused.map(
-    ({ about, errorCode, errorMessage }) =>
-      `${about}: ${errorMessageOf(new BrokerError(errorCode, errorMessage)).replace(/\.$/, '')}`,
+    ({ name, errorCode, errorMessage }) =>
+      `${name}: ${errorMessageOf(new BrokerError(errorCode, errorMessage)).replace(/\.$/, '')}`,
   )
-  const others = outcomes.filter((outcome) => !refused.includes(outcome)).map(({ about }) => about)
+  const others = outcomes.filter((outcome) => !refused.includes(outcome)).map(({ name }) => name)
   throw requestError(
     `kavka: ${[...sentences, ...(others.length === 0 ? [] : [`successfully ${done}: ${others.join(', ')}`])].join('; ')}`,
     refused[0]!.errorCode,
-    refused[0]!.about,
+    refused[0]!.name,
   )
 }
 

@@ -1,11 +1,11 @@
 /** Runs a command that changes files on this host. Its plan has the same form as that of a change to a cluster. */
 import { existsSync } from 'node:fs'
-import type { Command } from 'commander'
 import { visibleText } from '@kavka/kernel'
 import { planId } from '@kavka/operations'
 import type { Effect, Refusal, ShownPlan } from '@kavka/operations'
+import type { Command } from 'commander'
 import { commandRefusalText, planText } from '../output/plan-text.ts'
-import { print } from '../output/print.ts'
+import { jsonText, print } from '../output/print.ts'
 import { UsageError } from '../usage-error.ts'
 
 export interface LocalOptions {
@@ -53,12 +53,10 @@ export async function runLocalChange<Result>(
   options: LocalOptions,
   summary: string,
   prepare: () => LocalChange<Result> | Promise<LocalChange<Result>>,
-  textOf: (result: Result) => string,
+  textOf: string | ((result: Result) => string) = String,
 ): Promise<void> {
   const printPlan = (plan: ShownPlan): Promise<boolean> =>
-    print(
-      options.json === true ? `${JSON.stringify(plan, null, 2)}\n` : `${planText(plan)}Dry run: nothing was changed.\n`,
-    )
+    print(options.json === true ? jsonText(plan) : `${planText(plan)}Dry run: nothing was changed.\n`)
   if (options.dryRun === true) {
     const plan = planOf(summary, await Promise.try(prepare).catch(refused))
     if (plan.refusals.length > 0) process.exitCode = 1
@@ -68,7 +66,8 @@ export async function runLocalChange<Result>(
   const change = await prepare()
   const plan = planOf(summary, change)
   if (plan.refusals.length > 0) throw new UsageError(`kavka: ${plan.refusals.map(commandRefusalText).join('\n')}`)
-  const text = textOf(await change.apply())
+  const result = await change.apply()
+  const text = typeof textOf === 'string' ? textOf : textOf(result)
   if (options.json === true) process.stderr.write(visibleText(text))
   await (options.json === true ? printPlan(plan) : print(text))
 }

@@ -4,10 +4,10 @@ import type { ClientProperties } from '@kavka/client'
 import { isLoopbackHost } from '@kavka/kernel'
 import { expandUnits } from '../units.ts'
 import { UsageError } from '../usage-error.ts'
-import type { ClientOptions } from './client-options.ts'
 import { pairsOf } from './client-options.ts'
+import type { ClientOptions } from './client-options.ts'
 import { DEFAULT_BROKERS, withDefaultPort } from './default-brokers.ts'
-import { asUsageError } from './failures.ts'
+import { orUsageError } from './failures.ts'
 import { profileNamed, profilesFile, readProfiles, readProfilesIfAny } from './profiles.ts'
 import type { Profile } from './profiles.ts'
 import { warnOnce } from './warn-once.ts'
@@ -94,9 +94,5 @@ function propertiesOfProfile({ commandConfig, properties }: Profile): ClientProp
 }
 
 export function propertiesIn(file: string): ClientProperties {
-  try {
-    return mergedProperties(readPropertiesFile(file))
-  } catch (error) {
-    throw asUsageError(error)
-  }
+  return orUsageError(() => mergedProperties(readPropertiesFile(file)))
 }

@@ -1,13 +1,14 @@
 /** Runs a change of `@kavka/operations` as a command. */
-import type { Command } from 'commander'
 import { applyChange, isDestructive, outdatedText, planChange } from '@kavka/operations'
 import type { Change, ShownPlan } from '@kavka/operations'
+import type { Command } from 'commander'
 import { confirm, willPrompt } from '../output/confirm.ts'
 import type { ConfirmOptions } from '../output/confirm.ts'
 import { commandRefusalText, planText } from '../output/plan-text.ts'
 import { UsageError } from '../usage-error.ts'
 import { clientCommand } from './client-options.ts'
 import type { ClientOptions } from './client-options.ts'
+import { runAndPrint } from './session.ts'
 import type { CommandResult } from './session.ts'
 
 export interface ChangeOptions extends ClientOptions, ConfirmOptions {
@@ -40,6 +41,16 @@ export async function runChange<Input extends object, Evidence, Steps, Result, C
   const applied = await applyChange(client, change, { ...input, ...shown?.pinned }, shown?.id)
   if (applied.kind === 'applied') return resultOf(applied.result, applied.plan)
   throw applied.kind === 'refused' ? refusalOf(applied.plan) : new UsageError(`kavka: ${outdatedText(applied.plan)}`)
+}
+
+/** Connects, runs the change and prints its result. */
+export function changeAndPrint<Input extends object, Evidence, Steps, Result>(
+  options: ChangeOptions,
+  change: Change<Input, Evidence, Steps, Result>,
+  input: Input,
+  resultOf: (result: Result, plan: ShownPlan<Input, Steps>) => CommandResult,
+): Promise<void> {
+  return runAndPrint(options, (client) => runChange(client, options, change, input, resultOf))
 }
 
 function refusalOf({ refusals }: Pick<ShownPlan, 'refusals'>): UsageError {

@@ -1,12 +1,14 @@
 import { KafkaClient } from '@kavka/client'
 import type { ClientDeps, ClientProperties } from '@kavka/client'
 import { visibleText } from '@kavka/kernel'
-import { print } from '../output/print.ts'
+import { jsonText, note, print } from '../output/print.ts'
+import { objectTable } from '../output/table.ts'
+import type { Cell } from '../output/table.ts'
 import { UsageError } from '../usage-error.ts'
 import type { ClientOptions } from './client-options.ts'
 import { clientPropertiesOf } from './client-properties.ts'
 import { withRemedy } from './denials.ts'
-import { asUsageError } from './failures.ts'
+import { asUsageError, orUsageError } from './failures.ts'
 import type { Environment } from './property-sources.ts'
 import { reach } from './reach.ts'
 import { RETRY_NOTICES } from './retry-notices.ts'
@@ -28,8 +30,16 @@ export async function runAndPrint(
   const { embedding } = options
   if (embedding !== undefined) return embedding.done((await work(embedding.client)).json)
   if (options.watch === true) return withClient(options, (client) => watch(client, options, work))
-  const { json, text } = await withClient(options, work)
-  await print(options.json === true ? `${JSON.stringify(json, null, 2)}\n` : visibleText(text))
+  await printResult(options, await withClient(options, work))
+}
+
+export async function printResult(options: { readonly json?: boolean }, { json, text }: CommandResult): Promise<void> {
+  await print(options.json === true ? jsonText(json) : visibleText(text))
+}
+
+/** A result whose JSON is the rows. Their properties are in column order. */
+export function tableResult(heads: readonly string[], rows: readonly Readonly<Record<string, Cell>>[]): CommandResult {
+  return { json: rows, text: objectTable(heads, rows) }
 }
 
 /** Repeats `work` until the output is closed. After the first result, errors are only printed. */
@@ -49,7 +59,7 @@ async function watch(
     result = await work(client).catch((error: unknown) => {
       const failure = withRemedy(asUsageError(error), client.config)
       if (!(failure instanceof UsageError)) throw error
-      process.stderr.write(`${visibleText(failure.message)}\n`)
+      note(failure.message)
       return null
     })
   }
@@ -73,9 +83,5 @@ export async function withClient<Result>(
 }
 
 export function clientOf(properties: ClientProperties, deps: ClientDeps = RETRY_NOTICES): KafkaClient {
-  try {
-    return new KafkaClient(properties, deps)
-  } catch (error) {
-    throw asUsageError(error)
-  }
+  return orUsageError(() => new KafkaClient(properties, deps))
 }

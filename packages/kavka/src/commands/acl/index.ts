@@ -1,11 +1,11 @@
-import type { Command } from 'commander'
 import { BrokerError, listAcls } from '@kavka/client'
 import type { Acl, KafkaClient } from '@kavka/client'
 import { ACLS_DISABLED, createAclsChange, deleteAclsChange } from '@kavka/operations'
 import { ErrorCode } from '@kavka/protocol'
+import type { Command } from 'commander'
 import { objectTable } from '../../output/table.ts'
 import { appended, clientCommand } from '../../session/client-options.ts'
-import { changeCommand, runChange } from '../../session/run-change.ts'
+import { changeAndPrint, changeCommand, runChange } from '../../session/run-change.ts'
 import type { ChangeOptions } from '../../session/run-change.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { UsageError } from '../../usage-error.ts'
@@ -38,9 +38,7 @@ export function addAclCommands(program: Command): void {
     .option('--deny', 'deny the operations instead of allowing them')
     .action((principals: readonly string[], options: AclOptions) => {
       const acls = aclsToCreate(principals, options)
-      return runAndPrint(options, (client) =>
-        runChange(client, options, createAclsChange, { acls }, () => ({ json: acls, text: textOf(acls) })),
-      )
+      return changeAndPrint(options, createAclsChange, { acls }, () => ({ json: acls, text: textOf(acls) }))
     })
   aclCommand(acl, 'delete [principals...]', 'delete the ALLOW ACLs that match the given principals and options exactly')
     .option('--deny', 'delete DENY ACLs instead')

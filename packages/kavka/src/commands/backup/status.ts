@@ -1,19 +1,19 @@
-import { formatDuration } from '@kavka/kernel'
-import type { Command } from 'commander'
-import { ClientError, describeConfigs } from '@kavka/client'
+import { describeConfigs, noneIfFailed } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
+import { formatDuration } from '@kavka/kernel'
 import { backupStatus, isBackupStale, numbered } from '@kavka/operations'
 import type { BackupStatus } from '@kavka/operations'
 import { ConfigResourceType } from '@kavka/protocol'
-import { section, table } from '../../output/table.ts'
+import type { Command } from 'commander'
+import { paragraphs, table, tableSection } from '../../output/table.ts'
 import { watchableCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { errorMessageOf } from '../../session/failures.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { formatSize } from '../../units.ts'
-import { DOWNLOAD_LIMIT, downloadLimitNotes, ENABLE_COMMAND, pointJson, progressText, timeText } from './texts.ts'
-import { staleNotes } from './stale-partitions.ts'
 import { lossesText } from './restore-warnings.ts'
+import { staleNotes } from './stale-partitions.ts'
+import { DOWNLOAD_LIMIT, downloadLimitNotes, ENABLE_COMMAND, pointJson, progressText, timeText } from './texts.ts'
 
 /** A `pending` backup has no restore point yet. An `idle` one is not meant to create any. */
 type State = 'ok' | 'partial' | 'disabled' | 'idle' | 'pending' | 'stale' | 'failing'
@@ -40,21 +40,16 @@ export function addBackupStatusCommand(backup: Command): void {
       ]
         .map((note) => `${note}\n`)
         .join('')
-      return { json: summary, text: [overviewText(summary), restoresText(status), notes].filter(Boolean).join('\n') }
+      return { json: summary, text: paragraphs(overviewText(summary), restoresText(status), notes) }
     }),
   )
 }
 
 async function restoreLimitNotes(client: KafkaClient, { restores, enabledOn, disabledOn }: BackupStatus) {
   if (restores.every(({ state }) => state === 'complete')) return []
-  try {
-    const resource = { type: ConfigResourceType.BROKER, name: String(enabledOn[0] ?? disabledOn[0]) }
-    const configs = await describeConfigs(client, resource, { timeoutMs: SETTINGS_TIMEOUT_MS })
-    return downloadLimitNotes(Number(configs.find(({ name }) => name === DOWNLOAD_LIMIT)?.value))
-  } catch (error) {
-    if (error instanceof ClientError) return []
-    throw error
-  }
+  const resource = { type: ConfigResourceType.BROKER, name: String(enabledOn[0] ?? disabledOn[0]) }
+  const configs = await describeConfigs(client, resource, { timeoutMs: SETTINGS_TIMEOUT_MS }).catch(noneIfFailed)
+  return downloadLimitNotes(Number(configs.find(({ name }) => name === DOWNLOAD_LIMIT)?.value))
 }
 
 function summaryOf(status: BackupStatus) {
@@ -128,7 +123,7 @@ function restoresText({ restores }: BackupStatus): string {
     one.state,
     progressText(one),
   ])
-  return rows.length === 0 ? '' : section('RESTORES', table(['FROM', 'POINT', 'SCOPE', 'STATE', 'PROGRESS'], rows))
+  return tableSection('RESTORES', ['FROM', 'POINT', 'SCOPE', 'STATE', 'PROGRESS'], rows)
 }
 
 function notesOf(summary: Summary): string[] {

@@ -1,7 +1,7 @@
-import type { Command } from 'commander'
 import { otherProcesses, placementControlChange, placementStatus, withAllProcesses } from '@kavka/operations'
 import { placementIntent } from '@kavka/protocol'
-import { changeCommand, runChange } from '../../session/run-change.ts'
+import type { Command } from 'commander'
+import { changeAndPrint, changeCommand } from '../../session/run-change.ts'
 import type { ChangeOptions } from '../../session/run-change.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { operationCommand, runOperation } from '../placement/operation-command.ts'
@@ -58,12 +58,10 @@ export function addDecommissionCommands(broker: Command): void {
     'stop the decommission of brokers, or let decommissioned brokers register again',
   ).action((texts: readonly string[], options: ChangeOptions) => {
     const brokers = [...new Set(texts.map(brokerId))]
-    return runAndPrint(options, (client) =>
-      runChange(client, options, placementControlChange, { kind: 'recommission', brokers }, () => ({
-        json: { brokers },
-        text: `Broker ${brokers.join(', ')} accepts replicas. Fill it with \`kavka cluster rebalance\`; if it has left the quorum, \`kavka quorum add\` makes it a voter again.\n`,
-      })),
-    )
+    return changeAndPrint(options, placementControlChange, { kind: 'recommission', brokers }, () => ({
+      json: { brokers },
+      text: `Broker ${brokers.join(', ')} accepts replicas. Fill it with \`kavka cluster rebalance\`; if it has left the quorum, \`kavka quorum add\` makes it a voter again.\n`,
+    }))
   })
 }
 

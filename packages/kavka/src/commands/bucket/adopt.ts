@@ -1,9 +1,8 @@
-import type { Command } from 'commander'
 import { adoptBucketChange } from '@kavka/operations'
+import type { Command } from 'commander'
 import { wholeNumber } from '../../session/client-options.ts'
-import { changeCommand, runChange } from '../../session/run-change.ts'
+import { changeAndPrint, changeCommand } from '../../session/run-change.ts'
 import type { ChangeOptions } from '../../session/run-change.ts'
-import { runAndPrint } from '../../session/session.ts'
 
 export function addAdoptCommand(parent: Command): void {
   changeCommand(parent, 'adopt', 'make a new or emptied bucket at kavka.bucket.url the bucket of this cluster')
@@ -13,11 +12,9 @@ export function addAdoptCommand(parent: Command): void {
       wholeNumber('--via'),
     )
     .action((options: ChangeOptions & { readonly via?: number }) =>
-      runAndPrint(options, (client) =>
-        runChange(client, options, adoptBucketChange, { via: options.via }, ({ broker, bucket }) => ({
-          json: { broker, bucket },
-          text: `${bucket} on broker ${broker} is the bucket of this cluster.\nRun \`kavka bucket check\` to find the objects that it lacks. If it lacks the backup, run \`kavka backup now --full\`.`,
-        })),
-      ),
+      changeAndPrint(options, adoptBucketChange, { via: options.via }, ({ broker, bucket }) => ({
+        json: { broker, bucket },
+        text: `${bucket} on broker ${broker} is the bucket of this cluster.\nRun \`kavka bucket check\` to find the objects that it lacks. If it lacks the backup, run \`kavka backup now --full\`.`,
+      })),
     )
 }

@@ -1,7 +1,7 @@
 /** Adds up the responses of a bucket check, and explains its findings. */
 import { counted } from '@kavka/operations'
 import type { CheckBucketResponse } from '@kavka/protocol'
-import { section, table } from '../../output/table.ts'
+import { paragraphs, tableSection } from '../../output/table.ts'
 import { formatSize } from '../../units.ts'
 import { explained, FaultGroup } from './fault-advice.ts'
 
@@ -123,22 +123,19 @@ export class CheckReport {
         UNKNOWN_KINDS[kind] ?? kind,
       ])
     const orphanRows = this.#orphans.slice(0, SHOWN_MAX).map(({ key, sizeBytes }) => [key, formatSize(sizeBytes)])
-    return [
+    return paragraphs(
       `${lines.filter((line) => line !== false).join('\n')}\n`,
       ...this.#groups
         .values()
         .take(SHOWN_MAX)
         .map((group) => group.text()),
-      orphans > 0 && section('ORPHANS', table(['KEY', 'SIZE'], orphanRows)),
-      unknown.length > 0 &&
-        section('UNKNOWN PREFIXES (never deleted)', table(['PREFIX', 'OBJECTS', 'SIZE', 'REASON'], unknownRows)),
+      tableSection('ORPHANS', ['KEY', 'SIZE'], orphanRows),
+      tableSection('UNKNOWN PREFIXES (never deleted)', ['PREFIX', 'OBJECTS', 'SIZE', 'REASON'], unknownRows),
       unknown.some(({ kind }) => kind === 'backup') &&
         unknown.some(({ kind }) => kind !== 'backup') &&
         'Another backup may keep its tiered records under the other unknown prefixes. Keep them as long as you keep that backup.\n',
       Math.max(this.#groups.size, orphans, unknown.length) > SHOWN_MAX &&
         `Only the first ${SHOWN_MAX} findings of each kind are shown. --json lists up to ${KEPT_MAX}.\n`,
-    ]
-      .filter((part) => part !== false)
-      .join('\n')
+    )
   }
 }

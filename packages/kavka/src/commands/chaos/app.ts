@@ -1,16 +1,18 @@
-import { accessSync, constants, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Command } from 'commander'
 import { APP_EXPERIMENTS, appPage, appText, EXIT_CODES, testApplication } from '@kavka/chaos'
 import type { Outcome } from '@kavka/chaos'
-import { makeDirectory, systemRandom, systemScheduler, visibleText } from '@kavka/kernel'
+import { systemRandom, systemScheduler } from '@kavka/kernel'
+import type { Command } from 'commander'
 import { commandName } from '../../command-name.ts'
 import { stopSignal } from '../../node/stop-signal.ts'
-import { print } from '../../output/print.ts'
+import { note } from '../../output/print.ts'
 import { table } from '../../output/table.ts'
+import { printResult } from '../../session/session.ts'
 import { UsageError } from '../../usage-error.ts'
 import { APP_DEFAULTS, appOptionsOf, repeatArguments } from './app-flags.ts'
 import type { AppFlags } from './app-flags.ts'
+import { prepareReportDirectory } from './report-directory.ts'
 
 /** `kavka chaos app`: runs the user's program against a temporary cluster with faults. */
 export function addAppCommand(chaos: Command): void {
@@ -42,7 +44,7 @@ export function addAppCommand(chaos: Command): void {
       try {
         process.exitCode = EXIT_CODES[await run(command, flags)]
       } catch (error) {
-        process.stderr.write(`${visibleText(error instanceof UsageError ? error.message : `kavka: ${error}`)}\n`)
+        note(error instanceof UsageError ? error.message : `kavka: ${error}`)
         process.exitCode = EXIT_CODES.inconclusive
       }
     })
@@ -50,12 +52,7 @@ export function addAppCommand(chaos: Command): void {
 
 async function run(command: readonly string[], flags: AppFlags): Promise<Outcome> {
   const options = appOptionsOf(command, flags)
-  try {
-    makeDirectory(flags.report)
-    accessSync(flags.report, constants.W_OK)
-  } catch (error) {
-    throw new UsageError(`kavka: cannot write to ${flags.report} (${(error as Error).message}); change --report`)
-  }
+  prepareReportDirectory(flags.report)
   const { startSandbox } = await import('../../testing/bundle-entry.ts')
   const interruption = new AbortController()
   void stopSignal(() => process.exit(EXIT_CODES.inconclusive)).then(() => interruption.abort())
@@ -69,10 +66,6 @@ async function run(command: readonly string[], flags: AppFlags): Promise<Outcome
   })
   const report = join(flags.report, 'report.html')
   writeFileSync(report, appPage(result, systemScheduler.wallMs()))
-  await print(
-    flags.json
-      ? `${JSON.stringify({ ...result, report }, null, 2)}\n`
-      : `\n${appText(result, table)}Report: ${report}\n`,
-  )
+  await printResult(flags, { json: { ...result, report }, text: `\n${appText(result, table)}Report: ${report}\n` })
   return result.outcome
 }

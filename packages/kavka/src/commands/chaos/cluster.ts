@@ -1,6 +1,4 @@
 import { randomBytes, randomInt } from 'node:crypto'
-import { accessSync, constants } from 'node:fs'
-import type { Command } from 'commander'
 import {
   errorText,
   EXIT_CODES,
@@ -12,15 +10,17 @@ import {
   writeReport,
 } from '@kavka/chaos'
 import type { ChaosCluster, ChaosOptions, DiscoveredDeployment, Outcome } from '@kavka/chaos'
-import { makeDirectory, visibleText } from '@kavka/kernel'
+import type { Command } from 'commander'
 import { stopSignal } from '../../node/stop-signal.ts'
 import { confirm } from '../../output/confirm.ts'
-import { print } from '../../output/print.ts'
+import { jsonText, note, print } from '../../output/print.ts'
 import { clientCommand, pairsOf } from '../../session/client-options.ts'
+import { printResult } from '../../session/session.ts'
 import { addClusterTestOptions, chosenNemeses, DURATION_MS_MAX, isDeployed, PARTITIONS_MAX } from './cluster-options.ts'
 import type { ClusterTestOptions } from './cluster-options.ts'
 import { connectDeployed, findDeployment } from './deployed-cluster.ts'
 import { commandLines, deploymentLines, planText } from './plan-text.ts'
+import { prepareReportDirectory } from './report-directory.ts'
 import { TemporaryCluster } from './temporary-cluster.ts'
 
 /** With the start and the final read, a run takes about a minute. */
@@ -55,15 +55,12 @@ export function addClusterTestCommand(chaos: Command): void {
     process.stderr.on('error', () => {})
     const outcome = await testCluster(options).catch(async (error: unknown): Promise<Outcome> => {
       if (error instanceof DryRun) {
-        await print(
-          options.json === true ? `${JSON.stringify(error.json, null, 2)}\n` : 'Dry run: nothing was changed.\n',
-        )
+        await print(options.json === true ? jsonText(error.json) : 'Dry run: nothing was changed.\n')
         return 'passed'
       }
       const reason = errorText(error).replace(/^kavka: /, '')
       note(`kavka: ${reason}`)
-      if (options.json === true)
-        await print(`${JSON.stringify({ outcome: 'inconclusive', obstacles: [reason] }, null, 2)}\n`)
+      if (options.json === true) await print(jsonText({ outcome: 'inconclusive', obstacles: [reason] }))
       return 'inconclusive'
     })
     process.exitCode = EXIT_CODES[outcome]
@@ -87,7 +84,7 @@ async function runTest(
 ): Promise<Outcome> {
   // Port-forwards end in an exit handler, which the default action of a signal would skip.
   for (const signal of SIGNALS) process.on(signal, exit)
-  checkWritable(options.report)
+  prepareReportDirectory(options.report)
   const { cluster, warnings } = isDeployed(options)
     ? await connectDeployed(options, deployment)
     : { cluster: await TemporaryCluster.create(options.report), warnings: [] }
@@ -115,11 +112,8 @@ async function runTest(
       note(`kavka: cannot write the report: ${errorText(error)}`)
       return null
     })
-    await print(
-      options.json === true
-        ? `${JSON.stringify({ ...verdict, report }, null, 2)}\n`
-        : visibleText(`\n${verdictText(verdict)}\nReport: ${report ?? 'not written'}\n`),
-    )
+    const text = `\n${verdictText(verdict)}\nReport: ${report ?? 'not written'}\n`
+    await printResult(options, { json: { ...verdict, report }, text })
     return verdict.outcome
   } finally {
     noteNodesDown(cluster)
@@ -173,19 +167,4 @@ function exit(): never {
 function noteNodesDown(cluster: ChaosCluster): void {
   if (!(cluster instanceof ExternalCluster)) return
   for (const command of cluster.pendingCommands()) note(`A node may still be down. Run: ${command}`)
-}
-
-function checkWritable(directory: string): void {
-  try {
-    makeDirectory(directory)
-    accessSync(directory, constants.W_OK)
-  } catch (error) {
-    throw new Error(`cannot write to ${directory} (${errorText(error)}); choose another directory with --report`, {
-      cause: error,
-    })
-  }
-}
-
-function note(text: string): void {
-  process.stderr.write(`${visibleText(text)}\n`)
 }

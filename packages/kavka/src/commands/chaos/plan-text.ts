@@ -1,6 +1,6 @@
 /** Describes a chaos test before it changes anything. */
 import type { ChaosCluster, ChaosOptions, DiscoveredDeployment, RunLimits } from '@kavka/chaos'
-import { ClientError, describeQuorum, describeTopicSetting } from '@kavka/client'
+import { describeQuorum, describeTopicSetting, nullIfFailed } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { formatDuration } from '@kavka/kernel'
 import { counted, listed, numbered } from '@kavka/operations'
@@ -53,17 +53,10 @@ export async function outageWarnings(client: KafkaClient): Promise<string[]> {
 }
 
 async function quorumWarnings(client: KafkaClient): Promise<string[]> {
-  try {
-    const { voters } = await describeQuorum(client)
-    if (voters.length >= 3 || voters.every(({ id }) => client.cluster.broker(id) === null)) return []
-    return [
-      line('Warning', `a quorum of ${counted(voters.length, 'controller')} cannot elect leaders while one is down`),
-    ]
-  } catch (error) {
-    // A cluster with ZooKeeper has no quorum, and the health check reports other failures.
-    if (error instanceof ClientError) return []
-    throw error
-  }
+  // A cluster with ZooKeeper has no quorum, and the health check reports other failures.
+  const voters = (await describeQuorum(client).catch(nullIfFailed))?.voters ?? []
+  if (voters.length >= 3 || voters.every(({ id }) => client.cluster.broker(id) === null)) return []
+  return [line('Warning', `a quorum of ${counted(voters.length, 'controller')} cannot elect leaders while one is down`)]
 }
 
 async function topicWarnings(client: KafkaClient): Promise<string[]> {

@@ -12,7 +12,7 @@ import { commandName } from '../../command-name.ts'
 import { settingsOf } from '../../node/node-settings.ts'
 import { readSettingsFile } from '../../node/properties-files.ts'
 import { confirm } from '../../output/confirm.ts'
-import { print } from '../../output/print.ts'
+import { jsonText, print } from '../../output/print.ts'
 import { hasSecuredLines, withoutSecuredLines, withSettings } from '../../secure/properties-text.ts'
 import { phaseOf } from '../../secure/protections.ts'
 import { accessOf, writeSecret } from '../../secure/secret-files.ts'
@@ -72,7 +72,7 @@ export async function prepareGrowth(
     host: addresses[index]!.host,
     file: files[index]!,
   }))
-  if (json === true) await print(`${JSON.stringify(written, null, 2)}\n`)
+  if (json === true) await print(jsonText(written))
   else await print(dryRun === true ? `Would write ${files.join(' and ')}.\n` : instructions(directory, first, written))
 }
 

@@ -1,5 +1,5 @@
 /** The findings of `kavka cluster health` that do not affect its exit code. */
-import { ClientError } from '@kavka/client'
+import { noneIfFailed } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { PROCESS_ID_STEP, visibleLine } from '@kavka/kernel'
 import { brokersByHost, describeLinks, linkFindings, listed } from '@kavka/operations'
@@ -26,14 +26,9 @@ export async function healthWarnings(
   const mayShareHosts = isSettled && brokers.some((id) => id >= PROCESS_ID_STEP)
   const hasController = !verdicts.some(({ kind }) => kind === 'no-controller')
   const checks = [...(mayShareHosts ? [checkHosts(client)] : []), ...(hasController ? [checkLinks(client)] : [])]
-  const found = await Promise.all(checks.map((check) => check.catch(noWarnings)))
+  // A failure to gather the facts yields no warning, so that it cannot fail the health check.
+  const found = await Promise.all(checks.map((check) => check.catch(noneIfFailed)))
   return [...notices.map(({ cause, fix }) => `${cause} ${fix}`), ...found.flat()]
-}
-
-/** A failure to gather the facts yields no warning, so that it cannot fail the health check. */
-function noWarnings(error: unknown): string[] {
-  if (error instanceof ClientError) return []
-  throw error
 }
 
 const HAVE_VERDICTS = new Set(['partition-stopped', 'copy-differs', 'late-writes'])

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { table } from '../../output/table.ts'
+import { objectTable } from '../../output/table.ts'
 import { clientCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
@@ -19,10 +19,7 @@ export function addListConfigCommand(config: Command): void {
         const text =
           rows.length === 0
             ? `All settings of ${kind} ${name} have default values. Use --all to list them.\n`
-            : table(
-                ['KEY', 'VALUE', 'SOURCE'],
-                rows.map((row) => Object.values(row)),
-              )
+            : objectTable(['KEY', 'VALUE', 'SOURCE'], rows)
         return { json: rows, text }
       }),
     )

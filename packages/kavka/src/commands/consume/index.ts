@@ -1,11 +1,11 @@
-import { Option } from 'commander'
-import type { Command } from 'commander'
 import { Consumer } from '@kavka/client'
 import { RecordPrinter, withTransactionMarks } from '@kavka/records'
+import { Option } from 'commander'
+import type { Command } from 'commander'
 import { appendedPartition, clientCommand, wholeNumber } from '../../session/client-options.ts'
 import { clientPropertiesOf } from '../../session/client-properties.ts'
 import { withRemedy } from '../../session/denials.ts'
-import { asUsageError, isGroupDenial } from '../../session/failures.ts'
+import { asUsageError, isGroupDenial, orUsageError } from '../../session/failures.ts'
 import { reach } from '../../session/reach.ts'
 import { addRegistryOption } from '../../session/registry-options.ts'
 import { RETRY_NOTICES } from '../../session/retry-notices.ts'
@@ -97,7 +97,7 @@ async function consume(topics: readonly string[], options: ConsumeOptions): Prom
   const template = RecordPrinter.ofTemplate(options.format ?? null, options.null ?? (isTerminal ? '<null>' : ''))
   if (!template.ok) throw new UsageError(`kavka: ${template.error}`)
   const selection = await selectionOf(options)
-  const consumer = consumerOf(properties)
+  const consumer = orUsageError(() => new Consumer(properties, RETRY_NOTICES))
   const stop = new AbortController()
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => stop.abort())
   // A closed pipe, as in `kavka consume orders | head -1`, is not an error.
@@ -146,12 +146,4 @@ function groupProperties({ group, offset, partition }: ConsumeOptions): Record<s
     )
   }
   return { 'group.id': group, 'auto.offset.reset': reset, 'enable.auto.commit': 'false' }
-}
-
-function consumerOf(properties: ConstructorParameters<typeof Consumer>[0]): Consumer {
-  try {
-    return new Consumer(properties, RETRY_NOTICES)
-  } catch (error) {
-    throw asUsageError(error)
-  }
 }

@@ -1,8 +1,8 @@
-import type { Command } from 'commander'
 import { addressText } from '@kavka/client'
 import { counted, describeGroupLag } from '@kavka/operations'
 import type { GroupLag } from '@kavka/operations'
-import { section, table } from '../../output/table.ts'
+import type { Command } from 'commander'
+import { paragraphs, table, tableSection } from '../../output/table.ts'
 import { watchableCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
@@ -88,24 +88,12 @@ function textOf(group: GroupLag): string {
   ])
   const { column, offset, reset } = type === 'share' ? START_OFFSETS : COMMITTED_OFFSETS
   const uncommitted = partitions.filter(({ committed, lag }) => committed === null && lag === null).length
-  return [
+  const memberRows = members.map((member) => Object.values(member))
+  return paragraphs(
     table([summary.group, ''], [...Object.entries(summary).slice(1), ...evidence]),
-    ...(members.length === 0
-      ? []
-      : [
-          section(
-            'MEMBERS',
-            table(
-              ['MEMBER', 'CLIENT', 'HOST', 'PARTITIONS'],
-              members.map((member) => Object.values(member)),
-            ),
-          ),
-        ]),
-    ...(rows.length === 0
-      ? []
-      : [section('PARTITIONS', table(['TOPIC', 'PARTITION', column, 'END', 'LAG', 'MEMBER'], rows))]),
-    ...(uncommitted === 0
-      ? []
-      : [`No ${offset} for ${uncommitted} of ${partitions.length} partitions: consumers start there at ${reset}.\n`]),
-  ].join('\n')
+    tableSection('MEMBERS', ['MEMBER', 'CLIENT', 'HOST', 'PARTITIONS'], memberRows),
+    tableSection('PARTITIONS', ['TOPIC', 'PARTITION', column, 'END', 'LAG', 'MEMBER'], rows),
+    uncommitted > 0 &&
+      `No ${offset} for ${uncommitted} of ${partitions.length} partitions: consumers start there at ${reset}.\n`,
+  )
 }

@@ -1,13 +1,12 @@
-import type { Command } from 'commander'
 import type { KafkaClient } from '@kavka/client'
 import { planChange, seekGroupChange } from '@kavka/operations'
 import type { OffsetMove } from '@kavka/operations'
+import type { Command } from 'commander'
 import { planText } from '../../output/plan-text.ts'
-import { objectTable } from '../../output/table.ts'
 import { appended, appendedPartition } from '../../session/client-options.ts'
 import { changeCommand, runChange } from '../../session/run-change.ts'
 import type { ChangeOptions } from '../../session/run-change.ts'
-import { runAndPrint } from '../../session/session.ts'
+import { runAndPrint, tableResult } from '../../session/session.ts'
 import type { CommandResult } from '../../session/session.ts'
 import { failureOfGroup, warnOfEffects } from './group-messages.ts'
 
@@ -61,5 +60,5 @@ async function seek(client: KafkaClient, group: string, options: SeekOptions): P
 
 function tableOf(moves: readonly OffsetMove[]): CommandResult {
   const rows = moves.map(({ topic, partition, before, after }) => ({ topic, partition, before, after }))
-  return { json: rows, text: objectTable(['TOPIC', 'PARTITION', 'BEFORE', 'AFTER'], rows) }
+  return tableResult(['TOPIC', 'PARTITION', 'BEFORE', 'AFTER'], rows)
 }

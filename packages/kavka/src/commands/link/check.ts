@@ -1,12 +1,13 @@
-import type { Command } from 'commander'
 import { alterLink, counted } from '@kavka/operations'
 import type { LinkCheck } from '@kavka/protocol'
+import type { Command } from 'commander'
+import { paragraphs } from '../../output/table.ts'
 import { clientCommand } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { formatSize } from '../../units.ts'
 import { definitionFields, withDefinitionOptions } from './link-options.ts'
 import type { DefinitionOptions } from './link-options.ts'
-import { findingList, optionalSection, paragraphs, shortList, shortTable, total } from './texts.ts'
+import { findingList, optionalSection, shortList, shortTable, total } from './texts.ts'
 
 export function addCheckLinkCommand(link: Command): void {
   withDefinitionOptions(

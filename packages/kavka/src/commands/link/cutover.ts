@@ -1,7 +1,8 @@
-import type { Command } from 'commander'
 import { alterLink, counted } from '@kavka/operations'
 import { ACCEPTABLE_LINK_FINDINGS } from '@kavka/protocol'
 import type { LinkCutover, LinkFinding } from '@kavka/protocol'
+import type { Command } from 'commander'
+import { paragraphs } from '../../output/table.ts'
 import { clientCommand } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { durationOf, selectedTopics, withPreviewOptions, withTopicOption } from './link-options.ts'
@@ -13,7 +14,6 @@ import {
   forSameCluster,
   lagText,
   optionalSection,
-  paragraphs,
   shortList,
   shortTable,
   statusHint,
@@ -133,12 +133,8 @@ export function cutoverText(action: Action, name: string, cutover: LinkCutover, 
   return paragraphs(
     details(action, cutover),
     `${past} ${scopeText(cutover)}. ${outcome}`,
-    missing === 0
-      ? ''
-      : `The copy is incomplete: the source has ${counted(missing, 'record')} more. See the findings.\n`,
-    cutover.hasUncheckedPartitions === true
-      ? 'The source may have records that were not copied. See the findings.\n'
-      : '',
+    missing !== 0 && `The copy is incomplete: the source has ${counted(missing, 'record')} more. See the findings.\n`,
+    cutover.hasUncheckedPartitions === true && 'The source may have records that were not copied. See the findings.\n',
   )
 }
 

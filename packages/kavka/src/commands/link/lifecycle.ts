@@ -1,15 +1,15 @@
-import type { Command } from 'commander'
 import type { KafkaClient } from '@kavka/client'
 import { counted, describeLinks, linkChange, linkProblemTexts, listed } from '@kavka/operations'
 import type { AlterLinkRequest } from '@kavka/protocol'
-import { objectTable } from '../../output/table.ts'
-import { changeCommand, runChange } from '../../session/run-change.ts'
+import type { Command } from 'commander'
+import { objectTable, paragraphs } from '../../output/table.ts'
+import { changeAndPrint, changeCommand, runChange } from '../../session/run-change.ts'
 import type { ChangeOptions } from '../../session/run-change.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { UsageError } from '../../usage-error.ts'
 import { definitionFields, scopeFields, withDefinitionOptions } from './link-options.ts'
 import type { DefinitionOptions } from './link-options.ts'
-import { optionalSection, paragraphs, shortList, statusHint } from './texts.ts'
+import { optionalSection, shortList, statusHint } from './texts.ts'
 
 export function addCreateLinkCommand(link: Command): void {
   withDefinitionOptions(
@@ -67,29 +67,20 @@ async function changedFields(
 }
 
 export function addLinkStateCommands(link: Command): void {
-  changeCommand(link, 'pause <link>', 'stop copying until the link is resumed; its topics stay read-only').action(
-    (name: string, options: ChangeOptions) =>
-      runAndPrint(options, (client) =>
-        runChange(client, options, linkChange(), { action: 'pause', name }, () => resultOf(name, 'paused')),
-      ),
+  const add = (usage: string, description: string, run: (name: string, options: ChangeOptions) => Promise<void>) =>
+    changeCommand(link, usage, description).action(run)
+  add('pause <link>', 'stop copying until the link is resumed; its topics stay read-only', (name, options) =>
+    changeAndPrint(options, linkChange(), { action: 'pause', name }, () => resultOf(name, 'paused')),
   )
-  changeCommand(link, 'resume <link>', 'continue copying after a pause').action(
-    (name: string, options: ChangeOptions) =>
-      runAndPrint(options, (client) =>
-        runChange(client, options, linkChange<'resume'>(), { action: 'resume', name }, ({ problems }) => {
-          const { json, text } = resultOf(name, 'resumed')
-          return {
-            json: { ...json, problems },
-            text: paragraphs(text, optionalSection('PROBLEMS', shortList(linkProblemTexts(problems)))),
-          }
-        }),
-      ),
+  add('resume <link>', 'continue copying after a pause', (name, options) =>
+    changeAndPrint(options, linkChange<'resume'>(), { action: 'resume', name }, ({ problems }) => {
+      const { json, text } = resultOf(name, 'resumed')
+      const trouble = optionalSection('PROBLEMS', shortList(linkProblemTexts(problems)))
+      return { json: { ...json, problems }, text: paragraphs(text, trouble) }
+    }),
   )
-  changeCommand(link, 'delete <link>', 'delete a link after a promotion or failover; its topics remain').action(
-    (name: string, options: ChangeOptions) =>
-      runAndPrint(options, (client) =>
-        runChange(client, options, linkChange(), { action: 'delete', name }, () => resultOf(name, 'deleted')),
-      ),
+  add('delete <link>', 'delete a link after a promotion or failover; its topics remain', (name, options) =>
+    changeAndPrint(options, linkChange(), { action: 'delete', name }, () => resultOf(name, 'deleted')),
   )
 }
 

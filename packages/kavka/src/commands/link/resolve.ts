@@ -1,13 +1,14 @@
-import type { Command } from 'commander'
 import { alterLink, counted, LINK_CHOICE_EFFECTS } from '@kavka/operations'
 import { LINK_CHOICES, topicPartitionName } from '@kavka/protocol'
 import type { LinkChoice, LinkResults } from '@kavka/protocol'
+import type { Command } from 'commander'
+import { paragraphs } from '../../output/table.ts'
 import { clientCommand } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { selectedTopics, withPreviewOptions, withTopicOption } from './link-options.ts'
 import type { PreviewOptions, SelectionOptions } from './link-options.ts'
 import { runPreviewed } from './previewed.ts'
-import { DRY_RUN, paragraphs, shortTable, statusHint, warningList } from './texts.ts'
+import { DRY_RUN, shortTable, statusHint, warningList } from './texts.ts'
 
 export function addResolveCommand(link: Command): void {
   const command = clientCommand(link, 'resolve <link>', 'continue copying stopped partitions').addArgument(

@@ -1,6 +1,7 @@
-import type { Command } from 'commander'
 import { alterLink } from '@kavka/operations'
 import type { LinkReturn } from '@kavka/protocol'
+import type { Command } from 'commander'
+import { jsonText } from '../../output/print.ts'
 import { clientCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
@@ -38,5 +39,5 @@ function connectOffsets(cluster: string, { partitions }: LinkReturn): string {
     partition: { cluster, topic, partition },
     offset: offset === 0 ? null : { offset: offset - 1 },
   }))
-  return `${JSON.stringify({ offsets }, null, 2)}\n`
+  return jsonText({ offsets })
 }

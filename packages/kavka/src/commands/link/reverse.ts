@@ -1,14 +1,15 @@
-import type { Command } from 'commander'
 import { alterLink, counted } from '@kavka/operations'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkRewinds } from '@kavka/protocol'
+import type { Command } from 'commander'
 import { willPrompt } from '../../output/confirm.ts'
+import { paragraphs } from '../../output/table.ts'
 import { clientCommand } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { definitionFields, durationOf, withDefinitionOptions, withPreviewOptions } from './link-options.ts'
 import type { DefinitionOptions, PreviewOptions } from './link-options.ts'
 import { runPreviewed } from './previewed.ts'
-import { DRY_RUN, paragraphs, shortTable, statusHint, total, warningList } from './texts.ts'
+import { DRY_RUN, shortTable, statusHint, total, warningList } from './texts.ts'
 
 export function addReverseCommand(link: Command): void {
   const command = clientCommand(

@@ -5,7 +5,7 @@ import { rowsOf } from '@kavka/kernel'
 import { formatLoginModule, issuerSettingsOf, loadTlsMaterial } from '@kavka/security'
 import type { TlsSettings } from '@kavka/security'
 import { withDefaultPort } from '../../session/default-brokers.ts'
-import { asUsageError } from '../../session/failures.ts'
+import { orUsageError } from '../../session/failures.ts'
 import { UsageError } from '../../usage-error.ts'
 
 export interface SourceOptions {
@@ -61,12 +61,8 @@ export async function sourcePropertiesOf(
 /** Java's clients ignore the blanks around every value, including a password. */
 function readSourceConfig(path: string): Readonly<Record<string, string>> {
   const file = readPropertiesFile(path)
-  try {
-    const entries = Object.entries(checkedCredentials(file))
-    return Object.fromEntries(entries.map(([name, value]) => [name, String(value).trim()]))
-  } catch (error) {
-    throw asUsageError(error, '--source-config')
-  }
+  const entries = Object.entries(orUsageError(() => checkedCredentials(file), '--source-config'))
+  return Object.fromEntries(entries.map(([name, value]) => [name, String(value).trim()]))
 }
 
 /** The login module's options can name stores for the token endpoint. */

@@ -11,10 +11,10 @@ import {
 } from '@kavka/operations'
 import type { CutoverStep, LinkGroup } from '@kavka/operations'
 import type { LinkStatus, LinkTopicStatus } from '@kavka/protocol'
-import { section, table } from '../../output/table.ts'
+import { paragraphs, section, table } from '../../output/table.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { formatSize } from '../../units.ts'
-import { findingList, forSameCluster, lagText, omitted, optionalSection, paragraphs, shortTable } from './texts.ts'
+import { findingList, forSameCluster, lagText, omitted, optionalSection, shortTable } from './texts.ts'
 
 export interface StatusOptions extends ClientOptions {
   readonly partitions?: true

@@ -1,12 +1,12 @@
-import type { Command } from 'commander'
 import { cutoverChecklist, describeLinks, linkFindings, linkProblemsOf } from '@kavka/operations'
-import { objectTable } from '../../output/table.ts'
+import type { Command } from 'commander'
+import { objectTable, paragraphs } from '../../output/table.ts'
 import { watchableCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { statusText, stoppedCount, unreachableText } from './status-text.ts'
 import type { StatusOptions } from './status-text.ts'
-import { lagText, paragraphs, total } from './texts.ts'
+import { lagText, total } from './texts.ts'
 
 const NO_LINKS = 'There are no cluster links yet: kavka link create NAME --from HOST:PORT creates one.\n'
 

@@ -41,10 +41,6 @@ export function optionalSection(title: string, body: string): string {
   return body === '' ? '' : section(title, body)
 }
 
-export function paragraphs(...parts: readonly string[]): string {
-  return parts.filter((part) => part !== '').join('\n')
-}
-
 export function lagText(ms: number | null): string | null {
   if (ms === null) return null
   return ms < 10_000 ? formatAsSeconds(ms) : formatDuration(ms)
@@ -58,9 +54,8 @@ export function total(parts: readonly (number | null)[]): number | null {
 /** A link's user works with two clusters, so a suggested command selects the same one. `-X` can hold secrets. */
 export function forSameCluster(command: string, { brokers, profile, commandConfig }: ClientOptions): string {
   const flags = Object.entries({ '--brokers': brokers, '--profile': profile, '--command-config': commandConfig })
-  return [command, ...flags.flatMap(([flag, value]) => (value === undefined ? [] : [flag, shellQuote(value)]))].join(
-    ' ',
-  )
+  const words = flags.flatMap(([flag, value]) => (value === undefined ? [] : [flag, shellQuote(value)]))
+  return [command, ...words].join(' ')
 }
 
 export function statusHint(name: string, options: ClientOptions): string {

@@ -1,10 +1,11 @@
-import type { Command } from 'commander'
 import { alterLink } from '@kavka/operations'
+import type { Command } from 'commander'
+import { paragraphs } from '../../output/table.ts'
 import { clientCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { absentTopics, readConnector } from './connector-file.ts'
-import { paragraphs, shortList, warningList } from './texts.ts'
+import { shortList, warningList } from './texts.ts'
 import { verificationText } from './verify.ts'
 
 export function addVerifyReturnCommand(link: Command): void {
@@ -20,13 +21,8 @@ export function addVerifyReturnCommand(link: Command): void {
       return runAndPrint(options, async (client) => {
         const found = await alterLink(client, 'verify-return', { name, topicPattern, excludePattern })
         const { partitions, warnings } = found
-        const obstacles =
-          found.obstacles.length > 0
-            ? found.obstacles
-            : absentTopics(
-                connector,
-                partitions.map(({ topic }) => topic),
-              )
+        const topics = partitions.map(({ topic }) => topic)
+        const obstacles = found.obstacles.length > 0 ? found.obstacles : absentTopics(connector, topics)
         const isComplete = obstacles.length === 0 && partitions.every(({ verdict }) => verdict === 'equal')
         if (!isComplete) process.exitCode = 1
         const text = paragraphs(

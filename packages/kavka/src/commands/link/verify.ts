@@ -1,12 +1,13 @@
-import type { Command } from 'commander'
 import { alterLink, counted } from '@kavka/operations'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkVerification } from '@kavka/protocol'
+import type { Command } from 'commander'
+import { paragraphs } from '../../output/table.ts'
 import { clientCommand } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { selectedTopics, withTopicOption } from './link-options.ts'
 import type { SelectionOptions } from './link-options.ts'
-import { paragraphs, shortList, shortTable, total } from './texts.ts'
+import { shortList, shortTable, total } from './texts.ts'
 
 type Partitions = LinkVerification['partitions']
 

@@ -1,7 +1,7 @@
 /** Plans and progress as text. */
 import { formatDuration } from '@kavka/kernel'
 import type { PlacementOperation, PlacementPlanReport, PlacementProgress, PlacementStatusReport } from '@kavka/protocol'
-import { table } from '../../output/table.ts'
+import { paragraphs, table } from '../../output/table.ts'
 import { formatSize } from '../../units.ts'
 
 /** `--json` has all of them. */
@@ -39,11 +39,11 @@ export function planText(plan: PlacementPlanReport, throttleBytesPerSecond: numb
     ...plan.settings.map(({ topic, name, value }) => `Then sets ${name}=${value} for ${topic ?? 'the cluster'}.`),
     ...plan.warnings.map((warning) => `Warning: ${warning}`),
   ].filter((note) => note !== false)
-  return [
+  return paragraphs(
     table(['BROKER', 'RACK', 'REPLICAS', 'LEADERS', 'SIZE'], brokers),
-    ...(rows.length === 0 ? [] : [table(['PARTITION', 'FROM', 'TO', 'TO COPY'], rows) + more]),
-    ...(notes.length === 0 ? [] : [`${notes.join('\n')}\n`]),
-  ].join('\n')
+    rows.length > 0 && table(['PARTITION', 'FROM', 'TO', 'TO COPY'], rows) + more,
+    notes.length > 0 && `${notes.join('\n')}\n`,
+  )
 }
 
 export function titleOf({ type, brokers, topics, replicationFactor, isAutomatic }: PlacementOperation): string {

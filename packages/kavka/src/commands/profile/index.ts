@@ -1,7 +1,8 @@
 import { resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import type { Command } from 'commander'
 import { parseBrokerAddress } from '@kavka/client'
+import type { Command } from 'commander'
+import { jsonText } from '../../output/print.ts'
 import { table } from '../../output/table.ts'
 import { appended, pairsOf } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
@@ -28,12 +29,12 @@ export function addProfileCommands(program: Command): void {
   withPlanOptions(profile.command('use <name>'))
     .description('make a profile the current one')
     .action((name: string, options: LocalOptions) =>
-      runLocalChange(options, `Use profile ${name}`, () => selection(name), String),
+      runLocalChange(options, `Use profile ${name}`, () => selection(name)),
     )
   withPlanOptions(profile.command('delete <name>'))
     .description('delete a profile')
     .action((name: string, options: LocalOptions) =>
-      runLocalChange(options, `Delete profile ${name}`, () => deletion(name), String),
+      runLocalChange(options, `Delete profile ${name}`, () => deletion(name)),
     )
 }
 
@@ -45,7 +46,7 @@ function addCreate(profile: Command): void {
     .option('-X, --property <key=value>', 'Kafka client property; may be repeated', appended)
     .option('--replace', 'overwrite a profile that has this name and other settings')
     .action((name: string, options: CreateOptions) =>
-      runLocalChange(options, `Create profile ${name}`, () => creation(name, options), String),
+      runLocalChange(options, `Create profile ${name}`, () => creation(name, options)),
     )
 }
 
@@ -134,6 +135,6 @@ function addList(profile: Command): void {
               ['PROFILE', 'BROKERS', 'IN USE'],
               rows.map(({ used, ...row }) => [...Object.values(row), used ? 'yes' : '']),
             )
-      process.stdout.write(json === true ? `${JSON.stringify(rows, null, 2)}\n` : text)
+      process.stdout.write(json === true ? jsonText(rows) : text)
     })
 }

@@ -1,12 +1,12 @@
-import { Option } from 'commander'
-import type { Command } from 'commander'
 import { addressText, describeQuorum } from '@kavka/client'
 import type { QuorumDescription } from '@kavka/client'
 import { votersChange } from '@kavka/operations'
+import { Option } from 'commander'
+import type { Command } from 'commander'
 import { table } from '../../output/table.ts'
 import { watchableCommand, wholeNumber } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
-import { changeCommand, runChange } from '../../session/run-change.ts'
+import { changeAndPrint, changeCommand } from '../../session/run-change.ts'
 import type { ChangeOptions } from '../../session/run-change.ts'
 import { runAndPrint } from '../../session/session.ts'
 import type { RecoverOptions } from './recover.ts'
@@ -43,12 +43,10 @@ function change(action: 'add' | 'remove', texts: readonly string[], options: Cha
   const onChanged = (line: string): void => {
     if (options.json !== true) process.stdout.write(`${line}\n`)
   }
-  return runAndPrint(options, (client) =>
-    runChange(client, options, votersChange, { action, nodes, onChanged }, (after, { steps }) => {
-      const converted = after.isDynamic && steps.converts ? 'The quorum is now dynamic (kraft.version=1).\n' : ''
-      return { json: after, text: `${converted}${toleranceOf(after)}\n` }
-    }),
-  )
+  return changeAndPrint(options, votersChange, { action, nodes, onChanged }, (after, { steps }) => {
+    const converted = after.isDynamic && steps.converts ? 'The quorum is now dynamic (kraft.version=1).\n' : ''
+    return { json: after, text: `${converted}${toleranceOf(after)}\n` }
+  })
 }
 
 function textOf(quorum: QuorumDescription): string {

@@ -18,6 +18,7 @@ import {
 import type { StoredLog } from '@kavka/node'
 import { nodeId, uuidFromBytes } from '@kavka/protocol'
 import { readNodeSettings } from '../../node/node-settings.ts'
+import { jsonText } from '../../output/print.ts'
 import { UsageError } from '../../usage-error.ts'
 
 export interface RecoverOptions {
@@ -52,7 +53,7 @@ export async function recover(file: string, { from, execute, json }: RecoverOpti
     checkSource(own, source)
     if (json === true) {
       const plan = { voter: layout.isController ? config.nodeId : null, logs: logs.map(positionJson), risks: RISKS }
-      return void process.stdout.write(`${JSON.stringify(plan, null, 2)}\n`)
+      return void process.stdout.write(jsonText(plan))
     }
     if (execute !== true) {
       const next = layout.isController
@@ -82,12 +83,8 @@ function positionOf(log: StoredLog): string {
 }
 
 function positionJson(log: StoredLog) {
-  const {
-    identity: { nodeId: node, clusterId },
-    lastEpoch: epoch,
-    endOffset: offset,
-    voterIds: voters,
-  } = log
+  const { identity, lastEpoch: epoch, endOffset: offset, voterIds: voters } = log
+  const { nodeId: node, clusterId } = identity
   return { node, clusterId, logId: describeLog(identityOf(log)), epoch, offset, voters }
 }
 

@@ -1,10 +1,10 @@
-import type { Command } from 'commander'
 import { describeQuotas } from '@kavka/client'
 import type { KafkaClient, Quota, QuotaEntity } from '@kavka/client'
 import { alterQuotasChange, quotaEntityText } from '@kavka/operations'
+import type { Command } from 'commander'
 import { table } from '../../output/table.ts'
 import { clientCommand } from '../../session/client-options.ts'
-import { changeCommand, runChange } from '../../session/run-change.ts'
+import { changeAndPrint, changeCommand, runChange } from '../../session/run-change.ts'
 import type { ChangeOptions } from '../../session/run-change.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { UsageError } from '../../usage-error.ts'
@@ -33,9 +33,7 @@ export function addQuotaCommands(program: Command): void {
   ).action((settings: readonly string[], options: QuotaOptions) => {
     const entity = requiredEntity(options)
     const quotas = [{ entity, values: quotaValues(settings) }]
-    return runAndPrint(options, (client) =>
-      runChange(client, options, alterQuotasChange, { quotas }, () => ({ json: quotas[0], text: textOf(quotas) })),
-    )
+    return changeAndPrint(options, alterQuotasChange, { quotas }, () => ({ json: quotas[0], text: textOf(quotas) }))
   })
   quotaCommand(
     quota,

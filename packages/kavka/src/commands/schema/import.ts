@@ -129,27 +129,15 @@ function effectsOf({ additions, deletions, configs, modes }: ImportSteps): reado
       : [{ kind, text: `${verb} ${counted(names.length, noun)}: ${enumerated(names)}.`, count: names.length }]
   const [added, deleted] = [additions.map(versionKey), deletions.map(versionKey)]
   const isLive = new Set(deleted).difference(new Set(added))
+  const imported = deleted.filter((key) => !isLive.has(key))
+  const scopes = configs.map(([scope]) => scope || 'the global config')
+  const modeTexts = modes.map(([subject, mode]) => `${subject} to ${mode}`)
   return [
     ...effect('creates', 'Imports', 'version', added),
-    ...effect(
-      'affects',
-      'Soft-deletes, as in the source,',
-      'imported version',
-      deleted.filter((key) => !isLive.has(key)),
-    ),
+    ...effect('affects', 'Soft-deletes, as in the source,', 'imported version', imported),
     ...effect('deletes', 'Soft-deletes, as in the source,', 'existing version', [...isLive]),
-    ...effect(
-      'changes',
-      'Changes',
-      'config',
-      configs.map(([scope]) => scope || 'the global config'),
-    ),
-    ...effect(
-      'changes',
-      'Sets',
-      'subject mode',
-      modes.map(([subject, mode]) => `${subject} to ${mode}`),
-    ),
+    ...effect('changes', 'Changes', 'config', scopes),
+    ...effect('changes', 'Sets', 'subject mode', modeTexts),
   ]
 }
 

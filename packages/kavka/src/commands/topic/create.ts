@@ -1,16 +1,15 @@
-import { Option } from 'commander'
-import type { Command } from 'commander'
-import { ClientError, describeConfigs } from '@kavka/client'
+import { describeConfigs, nullIfFailed } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { brokerConfigKeys } from '@kavka/kernel'
 import { createTopicsChange } from '@kavka/operations'
 import { ConfigResourceType } from '@kavka/protocol'
-import { objectTable } from '../../output/table.ts'
+import { Option } from 'commander'
+import type { Command } from 'commander'
 import { appended, pairsOf, wholeNumber } from '../../session/client-options.ts'
 import { throwIfAnyFailed } from '../../session/failures.ts'
 import { changeCommand, runChange } from '../../session/run-change.ts'
 import type { ChangeOptions } from '../../session/run-change.ts'
-import { runAndPrint } from '../../session/session.ts'
+import { runAndPrint, tableResult } from '../../session/session.ts'
 import type { CommandResult } from '../../session/session.ts'
 
 interface CreateOptions extends ChangeOptions {
@@ -55,10 +54,7 @@ async function create(client: KafkaClient, names: readonly string[], options: Cr
   const input = { topics, ifNotExists, continueOnError: true }
   const result = await runChange(client, options, createTopicsChange, input, (outcomes) => {
     const attempted = outcomes.filter(({ exists }) => !exists)
-    throwIfAnyFailed(
-      attempted.map((one) => ({ ...one, about: one.name })),
-      'created',
-    )
+    throwIfAnyFailed(attempted, 'created')
     replicas = attempted[0]?.replicationFactor ?? 0
     const rows = outcomes.map((one) => ({
       topic: one.name,
@@ -66,28 +62,22 @@ async function create(client: KafkaClient, names: readonly string[], options: Cr
       partitions: one.exists ? null : one.numPartitions,
       replicas: one.exists ? null : one.replicationFactor,
     }))
-    return { json: rows, text: objectTable(['TOPIC', 'STATUS', 'PARTITIONS', 'REPLICAS'], rows) }
+    return tableResult(['TOPIC', 'STATUS', 'PARTITIONS', 'REPLICAS'], rows)
   })
   // A single node is usually meant to stay one, so it gets no note.
   const mayGrow = replicationFactor === undefined && replicas > 1 && options.json !== true
-  const wanted = mayGrow ? await defaultFactor(client) : 0
+  const wanted = mayGrow ? ((await defaultFactor(client).catch(nullIfFailed)) ?? 0) : 0
   const note = `\nNote: The default replication factor is ${wanted}. Kavka adds the missing replicas when more brokers join.\n`
   return wanted > replicas ? { ...result, text: result.text + note } : result
 }
 
-/** Returns 0 if the brokers' settings cannot be read, because the topics were created anyway. */
+/** The caller ignores a failure, because the topics were created anyway. */
 async function defaultFactor(client: KafkaClient): Promise<number> {
   const { kavkaDefaultReplicationFactor, defaultReplicationFactor } = brokerConfigKeys
   const limits = { timeoutMs: 2_000, shouldGiveUp: () => true }
-  try {
-    const [broker] = (await client.refresh([], limits)).brokers
-    if (broker === undefined) return 0
-    const configs = await describeConfigs(client, { type: ConfigResourceType.BROKER, name: `${broker.nodeId}` }, limits)
-    const valueOf = (key: { readonly name: string }) =>
-      Number(configs.find(({ name }) => name === key.name)?.value ?? 0)
-    return valueOf(kavkaDefaultReplicationFactor) || valueOf(defaultReplicationFactor)
-  } catch (error) {
-    if (error instanceof ClientError) return 0
-    throw error
-  }
+  const [broker] = (await client.refresh([], limits)).brokers
+  if (broker === undefined) return 0
+  const configs = await describeConfigs(client, { type: ConfigResourceType.BROKER, name: `${broker.nodeId}` }, limits)
+  const valueOf = (key: { readonly name: string }) => Number(configs.find(({ name }) => name === key.name)?.value ?? 0)
+  return valueOf(kavkaDefaultReplicationFactor) || valueOf(defaultReplicationFactor)
 }

@@ -1,15 +1,15 @@
-import type { Command } from 'commander'
 import type { KafkaClient, TopicView } from '@kavka/client'
 import { counted, existingTopics, logBounds, numbered } from '@kavka/operations'
 import { ConfigResourceType } from '@kavka/protocol'
-import { section, table } from '../../output/table.ts'
+import type { Command } from 'commander'
+import { paragraphs, section, table, tableSection } from '../../output/table.ts'
 import { watchableCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { warnOnce } from '../../session/warn-once.ts'
 import { formatSize } from '../../units.ts'
-import { logDirsOf } from '../log-dirs.ts'
 import { describedConfigs } from '../config/described-configs.ts'
+import { logDirsOf } from '../log-dirs.ts'
 import { remoteSizes } from './tier-sizes.ts'
 
 interface PartitionRow {
@@ -117,10 +117,9 @@ function textOf({ topic, id, configs, partitions }: Described): string {
     ...(remoteBytes === undefined ? [] : [formatSize(remoteBytes)]),
   ])
   const sizes = partitions[0]?.remoteBytes === undefined ? ['SIZE'] : ['LOCAL', 'REMOTE']
-  const settings = Object.entries(configs)
-  return [
+  return paragraphs(
     summary,
-    ...(settings.length === 0 ? [] : [section('CONFIGS', table(['KEY', 'VALUE'], settings))]),
+    tableSection('CONFIGS', ['KEY', 'VALUE'], Object.entries(configs)),
     section('PARTITIONS', table(['PARTITION', 'LEADER', 'REPLICAS', 'IN-SYNC', 'START', 'END', ...sizes], rows)),
-  ].join('\n')
+  )
 }

@@ -2,11 +2,12 @@ import { createWriteStream } from 'node:fs'
 import { lstat, rename, rm } from 'node:fs/promises'
 import { pipeline } from 'node:stream/promises'
 import type { ConsumerRecord, KafkaClient } from '@kavka/client'
+import { counted } from '@kavka/operations'
 import { exportLines, InvalidInput, withTransactionMarks } from '@kavka/records'
 import { print } from '../../output/print.ts'
 import type { CommandResult } from '../../session/session.ts'
 import { UsageError } from '../../usage-error.ts'
-import { ProgressLine, recordsText } from './progress-line.ts'
+import { ProgressLine } from './progress-line.ts'
 import { selectTopic } from './select-topic.ts'
 import type { SelectOptions } from './select-topic.ts'
 
@@ -23,14 +24,14 @@ export async function exportTopic(
   const scan = selected.scan(selected.ranges)
   using progress = new ProgressLine('Exported')
   let records = 0
-  async function* counted(): AsyncGenerator<readonly ConsumerRecord[]> {
+  async function* reported(): AsyncGenerator<readonly ConsumerRecord[]> {
     for await (const chunk of scan.chunks()) {
       records += chunk.length
       if (file !== '-' || !process.stdout.isTTY) progress.update(records, scan.progress.fraction)
       yield options.readUncommitted === true ? await withTransactionMarks(client, chunk) : chunk
     }
   }
-  const texts = inLargePieces(exportLines(selected, counted()))
+  const texts = inLargePieces(exportLines(selected, reported()))
   try {
     if (file !== '-') await writeWhole(file, texts)
     else for await (const text of texts) if (!(await print(text))) break
@@ -43,7 +44,7 @@ export async function exportTopic(
   const note = hasSchemas ? '' : ' No schema registry is known, so schemas are not included.'
   return {
     json: { topic, file, records, hasSchemas },
-    text: `Exported ${recordsText(records)} of ${topic} to ${file}.${note}\n`,
+    text: `Exported ${counted(records, 'record')} of ${topic} to ${file}.${note}\n`,
   }
 }
 

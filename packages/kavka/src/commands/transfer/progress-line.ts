@@ -1,3 +1,5 @@
+import { counted } from '@kavka/operations'
+
 const REFRESH_MS = 200
 const CLEAR_LINE = '\r\u001B[K'
 
@@ -14,14 +16,10 @@ export class ProgressLine implements Disposable {
   readonly update = (records: number, fraction: number): void => {
     if (!process.stderr.isTTY || performance.now() - this.#shownMs < REFRESH_MS) return
     ;[this.#shownMs, this.#isShown] = [performance.now(), true]
-    process.stderr.write(`${CLEAR_LINE}${this.#verb} ${recordsText(records)} (${Math.floor(100 * fraction)}%)`)
+    process.stderr.write(`${CLEAR_LINE}${this.#verb} ${counted(records, 'record')} (${Math.floor(100 * fraction)}%)`)
   };
 
   [Symbol.dispose](): void {
     if (this.#isShown) process.stderr.write(CLEAR_LINE)
   }
-}
-
-export function recordsText(count: number): string {
-  return `${count} ${count === 1 ? 'record' : 'records'}`
 }

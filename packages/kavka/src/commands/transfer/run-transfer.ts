@@ -1,6 +1,7 @@
 /** Runs `kavka topic import` and `kavka topic copy`. */
 import { BrokerError, ClientError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
+import { counted } from '@kavka/operations'
 import { ErrorCode } from '@kavka/protocol'
 import { fileSource, InvalidInput, topicSource } from '@kavka/records'
 import type { TransferChoices, TransferSource } from '@kavka/records'
@@ -16,7 +17,6 @@ import type { CommandResult } from '../../session/session.ts'
 import { expandUnits } from '../../units.ts'
 import { UsageError } from '../../usage-error.ts'
 import { openInput } from './input-file.ts'
-import { recordsText } from './progress-line.ts'
 import { translatorOptions } from './registry-ports.ts'
 import type { SchemaOptions } from './registry-ports.ts'
 import { selectTopic } from './select-topic.ts'
@@ -112,7 +112,7 @@ async function transfer(
   })
   try {
     return await runChange(client, options, change, input, ({ records, isFinished, isResumed }) => {
-      const wrote = `${recordsText(records)} to ${topic}`
+      const wrote = `${counted(records, 'record')} to ${topic}`
       if (!isFinished)
         throw new UsageError(`kavka: interrupted after writing ${wrote}; run the command again to resume`)
       const hint = records === 0 ? ' To write them again, add --again.' : ''

@@ -1,14 +1,14 @@
 /** The change of `kavka topic import` and `kavka topic copy`. An instance serves one run. */
 import { Producer } from '@kavka/client'
 import type { ClientProperties, KafkaClient, NewTopic, TopicView } from '@kavka/client'
-import { topicTarget } from '@kavka/operations'
+import { counted, topicTarget } from '@kavka/operations'
 import type { Change, Effect, Plan, Refusal } from '@kavka/operations'
 import {
+  commitProgress,
   limitOf,
   ProgressConflict,
   readProgress,
   RecordTranslator,
-  commitProgress,
   surveyOf,
   targetProblems,
   TombstoneRouter,
@@ -24,7 +24,7 @@ import type {
 } from '@kavka/records'
 import { RETRY_NOTICES } from '../../session/retry-notices.ts'
 import { UsageError } from '../../usage-error.ts'
-import { ProgressLine, recordsText } from './progress-line.ts'
+import { ProgressLine } from './progress-line.ts'
 import { accessRefusals, existingTarget, newTarget, targetView } from './target-topic.ts'
 
 export interface TransferInput extends TransferChoices {
@@ -115,7 +115,7 @@ export class TransferChange implements Change<TransferInput, Evidence, Steps, Tr
     if (evidence.isResumed) effects.push({ kind: 'affects', text: 'Skips the records that an earlier run wrote.' })
     if (records > 0) {
       const kind = evidence.startsOver ? 'repeats' : 'changes'
-      effects.push({ kind, text: `Writes ${recordsText(records)} to topic ${topic}.`, count: records })
+      effects.push({ kind, text: `Writes ${counted(records, 'record')} to topic ${topic}.`, count: records })
     }
     const incompatible = missing.flatMap(({ subject, incompatibilities }) =>
       incompatibilities.map((reason): Refusal => ({

@@ -1,11 +1,11 @@
 /** A hanging transaction is open in a partition but unknown to every coordinator. */
-import type { Command } from 'commander'
 import { findHangingTransactions } from '@kavka/client'
 import { abortTransactionChange, chosenPartitions, existingTopics } from '@kavka/operations'
+import type { Command } from 'commander'
 import { table } from '../../output/table.ts'
 import { clientCommand, wholeNumber } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
-import { changeCommand, runChange } from '../../session/run-change.ts'
+import { changeAndPrint, changeCommand } from '../../session/run-change.ts'
 import type { ChangeOptions } from '../../session/run-change.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { parseDuration } from '../../units.ts'
@@ -48,13 +48,11 @@ export function addHangingCommands(txn: Command): void {
       'the first offset of the transaction, as find-hanging prints it',
       wholeNumber('--start-offset'),
     )
-    .action((topic: string, options: AbortOptions) =>
-      runAndPrint(options, (client) => {
-        const { partition, startOffset } = options
-        return runChange(client, options, abortTransactionChange, { topic, partition, startOffset }, (found) => ({
-          json: found,
-          text: `Aborted the transaction at offset ${startOffset} of ${topic}-${partition}.\n`,
-        }))
-      }),
-    )
+    .action((topic: string, options: AbortOptions) => {
+      const { partition, startOffset } = options
+      return changeAndPrint(options, abortTransactionChange, { topic, partition, startOffset }, (found) => ({
+        json: found,
+        text: `Aborted the transaction at offset ${startOffset} of ${topic}-${partition}.\n`,
+      }))
+    })
 }

@@ -1,13 +1,13 @@
-import type { Command } from 'commander'
 import { findTransaction, listTransactions } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { isOpenState, listFromCoordinators, terminateTransactionChange } from '@kavka/operations'
 import { topicPartitionName, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
+import type { Command } from 'commander'
 import { emptyListMessage } from '../../output/empty-list.ts'
 import { objectTable, table } from '../../output/table.ts'
 import { watchableCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
-import { changeCommand, runChange } from '../../session/run-change.ts'
+import { changeAndPrint, changeCommand } from '../../session/run-change.ts'
 import type { ChangeOptions } from '../../session/run-change.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { parseDuration } from '../../units.ts'
@@ -69,12 +69,10 @@ export function addTxnCommands(program: Command): void {
     'terminate <transactional-id>',
     'abort the open transaction of a transactional ID and fence its producer',
   ).action((transactionalId: string, options: ChangeOptions) =>
-    runAndPrint(options, (client) =>
-      runChange(client, options, terminateTransactionChange, { transactionalId }, () => {
-        const row = { transactionalId, status: 'terminated' }
-        return { json: row, text: objectTable(['TRANSACTIONAL-ID', 'STATUS'], [row]) }
-      }),
-    ),
+    changeAndPrint(options, terminateTransactionChange, { transactionalId }, () => {
+      const row = { transactionalId, status: 'terminated' }
+      return { json: row, text: objectTable(['TRANSACTIONAL-ID', 'STATUS'], [row]) }
+    }),
   )
   addHangingCommands(txn)
 }

@@ -1,16 +1,16 @@
-import type { Command } from 'commander'
-import { SCRAM_ITERATIONS_MIN, SCRAM_MECHANISMS } from '@kavka/security'
-import type { ScramMechanism } from '@kavka/security'
 import { listUsers } from '@kavka/client'
 import type { ScramUser } from '@kavka/client'
 import { deleteUsersChange, planChange, setUsersChange } from '@kavka/operations'
 import type { UserPassword } from '@kavka/operations'
-import { objectTable, table } from '../../output/table.ts'
+import { SCRAM_ITERATIONS_MIN, SCRAM_MECHANISMS } from '@kavka/security'
+import type { ScramMechanism } from '@kavka/security'
+import type { Command } from 'commander'
+import { table } from '../../output/table.ts'
 import { clientCommand, wholeNumber } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
-import { changeCommand, runChange } from '../../session/run-change.ts'
+import { changeAndPrint, changeCommand, runChange } from '../../session/run-change.ts'
 import type { ChangeOptions } from '../../session/run-change.ts'
-import { runAndPrint } from '../../session/session.ts'
+import { runAndPrint, tableResult } from '../../session/session.ts'
 import { UsageError } from '../../usage-error.ts'
 import { readPassword } from './password.ts'
 
@@ -48,12 +48,10 @@ export function addUserCommands(program: Command): void {
     'delete <users...>',
     'delete SCRAM users, close their connections and revoke their tokens; their ACLs and quotas remain',
   ).action((names: readonly string[], options: ChangeOptions) =>
-    runAndPrint(options, (client) =>
-      runChange(client, options, deleteUsersChange, { names }, (_, { steps }) => {
-        const rows = steps.map((name) => ({ user: name, status: 'deleted' }))
-        return { json: rows, text: objectTable(['USER', 'STATUS'], rows) }
-      }),
-    ),
+    changeAndPrint(options, deleteUsersChange, { names }, (_, { steps }) => {
+      const rows = steps.map((name) => ({ user: name, status: 'deleted' }))
+      return tableResult(['USER', 'STATUS'], rows)
+    }),
   )
 }
 

@@ -5,27 +5,12 @@ import type { Acl, AclOperation, AclResourceType } from '@kavka/client'
 import { isAddressRange, problemOfAddressRange } from '@kavka/kernel'
 
 export type AclResource = Pick<Acl, 'resourceType' | 'resourceName' | 'patternType'>
-export type AclRole = 'producer' | 'consumer'
+type AclRole = 'producer' | 'consumer'
 
 /** The same operations as `kafka-acls --producer` and `--consumer`. */
 export const ACL_ROLES: Readonly<Record<AclRole, Partial<Record<AclResourceType, readonly AclOperation[]>>>> = {
   producer: { TOPIC: ['WRITE', 'DESCRIBE', 'CREATE'], TRANSACTIONAL_ID: ['WRITE', 'DESCRIBE'] },
   consumer: { TOPIC: ['READ', 'DESCRIBE'], GROUP: ['READ'] },
-}
-
-/** Expands "produces to" or "consumes from". The list is empty if the role does not use the resource type. */
-export function aclsOfRole(principal: string, role: AclRole, resource: AclResource, host = '*'): readonly Acl[] {
-  const { resourceType, resourceName, patternType } = resource
-  const operations = ACL_ROLES[role][resourceType] ?? []
-  return operations.map((operation) => ({
-    principal,
-    host,
-    resourceType,
-    resourceName,
-    patternType,
-    operation,
-    permission: 'ALLOW',
-  }))
 }
 
 /** A name without a principal type is a user. */

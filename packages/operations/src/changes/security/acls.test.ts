@@ -1,6 +1,6 @@
 import type { Acl, KafkaClient } from '@kavka/client'
 import type { AclEvidence } from './acl-evidence.ts'
-import { aclsOfRole } from './acl-input.ts'
+import { ACL_ROLES } from './acl-input.ts'
 import { createAclsChange, deleteAclsChange } from './acls.ts'
 
 const acl = (more: Partial<Acl> = {}): Acl => ({
@@ -89,7 +89,13 @@ test('a caller with an unknown principal is warned', () => {
 
 test('many ACLs are sent in small requests, with all ACLs on the cluster in the last', async () => {
   const resources = Array.from({ length: 500 }, (_, index) => acl({ resourceName: `topic-${index}` }))
-  const acls = [acl(CLUSTER), OPS, ...resources.flatMap((resource) => aclsOfRole('User:alice', 'consumer', resource))]
+  const acls = [
+    acl(CLUSTER),
+    OPS,
+    ...resources.flatMap((resource) =>
+      ACL_ROLES.consumer[resource.resourceType]!.map((operation) => acl({ ...resource, operation })),
+    ),
+  ]
   const requests: (readonly { readonly resourceName: string }[])[] = []
   const toController = (_: string, { creations }: { creations: (typeof requests)[number] }) => {
     requests.push(creations)

@@ -1,6 +1,6 @@
 export { aclEffects } from './acl-effects.ts'
-export { ACL_ROLES, aclKey, aclPrincipalOf, aclProblem, aclsOfRole } from './acl-input.ts'
-export type { AclResource, AclRole } from './acl-input.ts'
+export { ACL_ROLES, aclKey, aclPrincipalOf, aclProblem } from './acl-input.ts'
+export type { AclResource } from './acl-input.ts'
 export { ACLS_DISABLED, createAclsChange, deleteAclsChange } from './acls.ts'
 export type { AclsInput } from './acls.ts'
 export { principalOfCredentials } from './caller.ts'
