@@ -1,5 +1,5 @@
 import type { File } from '@kavka/kernel'
-import { buildBatch } from '@kavka/protocol'
+import { buildBatch, setBaseOffsetAndLeaderEpoch } from '@kavka/protocol'
 import type { Offset } from '@kavka/protocol'
 import { readBatches } from './log-reader.ts'
 import { ReadMemory } from './read-memory.ts'
@@ -48,4 +48,18 @@ test('skips an oversized batch after reading only its header, and releases the m
   expect(await readBatches(file, { ...range, start: 0, end: large.length }, wanted, lent)).toEqual({ kind: 'left-out' })
   expect(reads()).toBe(1)
   expect(lent.idlePieces).toBe(1)
+})
+
+test.each([
+  [0, { kind: 'read', nextOffset: 3, records: { length: 3 * batch.length } }],
+  [2, { kind: 'read', nextOffset: 3, records: { length: batch.length } }],
+  [3, { kind: 'corrupt', position: 3 * batch.length, offset: 3, message: 'batch checksum mismatch' }],
+  [4, { kind: 'read', nextOffset: 6, records: { length: 2 * batch.length } }],
+])('a read from offset %i does not return the corrupt batch at offset 3', async (startOffset, expected) => {
+  const bytes = Buffer.concat(Array.from({ length: 6 }, () => batch))
+  for (let offset = 0; offset < 6; offset++) setBaseOffsetAndLeaderEpoch(bytes, offset * batch.length, offset, 0)
+  bytes[4 * batch.length - 10]! ^= 1
+  const whole = { ...range, start: 0, end: bytes.length, offsetEnd: 6 }
+  const wanted = { ...request(10_000), startOffset: startOffset as Offset, endOffsetMax: 6 as Offset }
+  expect(await readBatches(fileOf(bytes).file, whole, wanted, memory)).toMatchObject(expected)
 })

@@ -4,13 +4,14 @@ import {
   batchSizeBytes,
   batchBaseOffset,
   batchLastOffset,
+  batchLastOffsetDelta,
   LOG_OVERHEAD_BYTES,
   nextBatchBytes,
-  verifyBatchCrc,
 } from '@kavka/protocol'
 import type { File } from '@kavka/kernel'
 import type { LogReadRequest } from '../../partition-log.ts'
 import type { LentMemory, ReadMemory } from './read-memory.ts'
+import { verifiedEnd } from './verify-batches.ts'
 
 export interface FileRange {
   /** The start position of the requested batch or of an earlier batch. */
@@ -53,7 +54,7 @@ export async function readBatches(
     const count = await file.read(lent.bytes, 0, length, position)
     if (count < length)
       return { kind: 'corrupt', position, offset: offsets.min, message: 'the file is shorter than the log' }
-    const found = selectBatches(lent.bytes, request, offsets)
+    const found = selectVerified(lent.bytes, request, offsets)
     if (found.kind === 'selected' && found.end > found.start) {
       return {
         kind: 'read',
@@ -79,7 +80,14 @@ export async function readBatches(
 }
 
 type Selection =
-  | { readonly kind: 'selected'; readonly start: number; readonly end: number; readonly nextOffset: number }
+  /** `offsetMin` is the lowest offset that the batch at `start` can have. */
+  | {
+      readonly kind: 'selected'
+      readonly start: number
+      readonly end: number
+      readonly offsetMin: number
+      readonly nextOffset: number
+    }
   | { readonly kind: 'corrupt'; readonly at: number; readonly offset: number; readonly message: string }
   /**
    * Continue at `resumeAt` with at least `sizeBytes` (0 if unknown) and offsets from `offsetMin`. `isTooMuch` means
@@ -103,44 +111,63 @@ interface OffsetBounds {
  * Selects the batches of `chunk` that match the request, up to the first corrupt one. `chunk` starts at a batch
  * boundary.
  */
-function selectBatches(chunk: Buffer, request: LogReadRequest, bounds: OffsetBounds): Selection {
+function selectVerified(chunk: Buffer, request: LogReadRequest, bounds: OffsetBounds): Selection {
+  const found = selectByHeaders(chunk, request, bounds)
+  if (found.kind !== 'selected') return found
+  const end = verifiedEnd(chunk, found.start, found.end)
+  if (end === found.end) return found
+  if (end > found.start) return selectByHeaders(chunk.subarray(0, end), request, bounds)
+  return { kind: 'corrupt', at: end, offset: found.offsetMin, message: 'batch checksum mismatch' }
+}
+
+/** The checksum does not cover the base offset, so a batch must be in range and must not overlap the next batch. */
+function selectByHeaders(chunk: Buffer, request: LogReadRequest, bounds: OffsetBounds): Selection {
   const { startOffset, endOffsetMax, bytesMax, minimum } = request
+  const { length } = chunk
   let at = 0
-  let start = -1
   let { min } = bounds
-  const selected = (): Selection => ({ kind: 'selected', start, end: at, nextOffset: at === start ? startOffset : min })
-  while (at < chunk.length) {
-    const sizeBytes = nextBatchBytes(chunk, at, chunk.length)
-    if (sizeBytes === 0) break
-    const hasSome = start >= 0 && at > start
-    if (hasSome && at + sizeBytes - start > bytesMax) return selected()
-    const problem = sizeBytes < 0 ? 'no record batch starts here' : placeProblem(chunk, at, min, bounds)
-    if (problem !== null) return hasSome ? selected() : { kind: 'corrupt', at, offset: min, message: problem }
-    const lastOffset = batchLastOffset(chunk, at)
-    if (start < 0 && lastOffset >= startOffset) start = at
-    if (start >= 0) {
-      const isTooMuch = at === start && sizeBytes > bytesMax && minimum === 'none'
-      if (isTooMuch || batchBaseOffset(chunk, at) >= endOffsetMax) return selected()
-      if (!verifyBatchCrc(chunk, at)) {
-        return hasSome ? selected() : { kind: 'corrupt', at, offset: min, message: 'batch checksum mismatch' }
-      }
+  // Both follow `at` and `min` until a batch is selected.
+  let start = 0
+  let offsetMin = min
+  let nextBase = baseOffsetAt(chunk, 0)
+  while (at < length) {
+    const sizeBytes = nextBatchBytes(chunk, at, length)
+    if (sizeBytes === 0 || (at > start && at + sizeBytes - start > bytesMax)) break
+    if (sizeBytes < 0) {
+      if (at > start) break
+      return { kind: 'corrupt', at, offset: min, message: 'no record batch starts here' }
     }
-    min = lastOffset + 1
+    const base = nextBase
+    const last = base + batchLastOffsetDelta(chunk, at)
+    nextBase = baseOffsetAt(chunk, at + sizeBytes)
+    if (
+      base < min ||
+      last < base ||
+      last >= bounds.end ||
+      last >= nextBase ||
+      (at === 0 && last > bounds.firstLastMax)
+    ) {
+      if (at > start) break
+      return { kind: 'corrupt', at, offset: min, message: 'a batch has offsets outside the expected range' }
+    }
+    if (last < startOffset) {
+      start = at + sizeBytes
+      offsetMin = last + 1
+    } else if (base >= endOffsetMax || (sizeBytes > bytesMax && minimum === 'none')) {
+      if (at > start) break
+      return { kind: 'selected', start, end: at, offsetMin, nextOffset: startOffset }
+    }
+    min = last + 1
     at += sizeBytes
   }
-  if (start >= 0 && at > start) return selected()
-  const sizeBytes = chunk.length - at >= LOG_OVERHEAD_BYTES ? batchSizeBytes(chunk, at) : 0
-  const hasHead = chunk.length - at >= BATCH_HEADER_BYTES
+  if (at > start) return { kind: 'selected', start, end: at, offsetMin, nextOffset: min }
+  const sizeBytes = length - at >= LOG_OVERHEAD_BYTES ? batchSizeBytes(chunk, at) : 0
+  const hasHead = length - at >= BATCH_HEADER_BYTES
   const isTooMuch = hasHead && minimum === 'none' && sizeBytes > bytesMax && batchLastOffset(chunk, at) >= startOffset
   return { kind: 'more', resumeAt: at, offsetMin: min, sizeBytes, isTooMuch }
 }
 
-/** Detects a corrupt base offset: the batch is out of range or overlaps the next batch. */
-function placeProblem(chunk: Buffer, at: number, min: number, bounds: OffsetBounds): string | null {
-  const base = batchBaseOffset(chunk, at)
-  const last = batchLastOffset(chunk, at)
-  const next = at + batchSizeBytes(chunk, at)
-  const isOutside = base < min || last < base || last >= bounds.end || (at === 0 && last > bounds.firstLastMax)
-  const isBeyondNext = next + LOG_OVERHEAD_BYTES <= chunk.length && batchBaseOffset(chunk, next) <= last
-  return isOutside || isBeyondNext ? 'a batch has offsets outside the expected range' : null
+/** Returns Infinity if the chunk ends before the batch. */
+function baseOffsetAt(chunk: Buffer, at: number): number {
+  return at + LOG_OVERHEAD_BYTES <= chunk.length ? batchBaseOffset(chunk, at) : Infinity
 }
