@@ -2,6 +2,7 @@
 import type { Offset } from '@kavka/protocol'
 import type { AbortedRange, AbortedTransaction } from '../../partition-log.ts'
 import { completeAbortedIn } from '../recovery/aborted-rebuild.ts'
+import type { AbortedTransactionEntry } from '../index/transaction-index.ts'
 import type { LogState } from '../log-state.ts'
 
 /** Returns the aborted transactions that overlap [start, end), or null if corruption may hide one. */
@@ -16,8 +17,9 @@ export function abortedRanges(log: LogState, start: number, end: number): readon
   for (let i = log.segments.indexFor(start); i < segments.length; i++) {
     const entries = completeAbortedIn(log, segments[i]!)
     if (entries === null) return null
-    for (const entry of entries) {
-      if (entry.lastOffset >= start && entry.firstOffset < end) {
+    for (let index = countBelow(entries, start); index < entries.length; index++) {
+      const entry = entries[index]!
+      if (entry.firstOffset < end) {
         found.push({
           producerId: entry.producerId,
           firstOffset: entry.firstOffset as Offset,
@@ -28,4 +30,15 @@ export function abortedRanges(log: LogState, start: number, end: number): readon
     }
   }
   return found
+}
+
+/** Counts the markers below `offset` with a binary search, because a segment can have millions of them. */
+function countBelow(entries: readonly AbortedTransactionEntry[], offset: number): number {
+  let [low, high] = [0, entries.length]
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if (entries[middle]!.lastOffset < offset) low = middle + 1
+    else high = middle
+  }
+  return low
 }
