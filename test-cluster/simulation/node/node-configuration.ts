@@ -34,7 +34,14 @@ export function configurationOf(id: NodeId, voterIds: readonly NodeId[], swarm: 
   }
   const { journalFileBytes: fileBytes } = swarm.disk
   const eighth = fileBytes / 8
-  const slowDisk = { syncMs: 4, writeBytesMax: 2 * eighth, backlogBytes: eighth, backloggedWriteBytesMax: eighth }
+  // Each slow sync lowers the limits, so that logs often switch between the journal and their own syncs.
+  const slowDisk = {
+    syncMs: 4,
+    excessMs: 0,
+    writeBytesMax: 2 * eighth,
+    backlogBytes: eighth,
+    backloggedWriteBytesMax: eighth,
+  }
   const journal = { fileBytes, filesMax: 8, writeBytesMax: fileBytes / 2, slowDisk }
   return { ...settings, config: lively, quorum: { logRetainedBytes }, journal }
 }

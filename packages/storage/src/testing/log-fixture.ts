@@ -31,7 +31,13 @@ export interface LogFixtureOptions {
 export function journalForSeed(seed: number): LogManagerOptions['journal'] {
   const { journal } = logManagerDefaults
   if (seed % 7 < 2) return journal
-  const slowDisk = { syncMs: seed % 3, writeBytesMax: 600, backlogBytes: 500, backloggedWriteBytesMax: 300 }
+  const slowDisk = {
+    syncMs: seed % 3,
+    excessMs: 0,
+    writeBytesMax: 600,
+    backlogBytes: 500,
+    backloggedWriteBytesMax: 300,
+  }
   return { ...journal, fileBytes: 2_048, filesMax: seed % 7, writeBytesMax: 700, slowDisk, soleWritesMax: Infinity }
 }
 

@@ -32,7 +32,11 @@ describe('with the default sizes', () => {
 
   /** Each sync of the fixture takes 1 ms. A disk is seemingly slow if the event loop is busy for most of that time. */
   async function start(disk: string, isBusy = (): boolean => disk === 'seemingly slow'): Promise<JournalFixture> {
-    const slowDisk = { ...logManagerDefaults.journal.slowDisk, syncMs: disk === 'fast' ? 2 : 0.5 }
+    const slowDisk = {
+      ...logManagerDefaults.journal.slowDisk,
+      syncMs: disk === 'fast' ? 2 : 0.5,
+      ...(disk !== 'briefly slow' && { excessMs: 0 }),
+    }
     let activeMs = 0
     const loopActiveMs = (): number => (activeMs += isBusy() ? 0.9 : 0)
     const journal = { fileBytes: 4 * 2 ** 20, slowDisk, loopActiveMs }
@@ -46,6 +50,7 @@ describe('with the default sizes', () => {
     ['fast', 'no backlog', [16, 32, 64]],
     ['fast', 'a waiting backlog', [16, 32, 64]],
     ['seemingly slow', 'a waiting backlog', [16, 32, 64]],
+    ['briefly slow', 'a waiting backlog', [16, 32, 64]],
     ['slow', 'no backlog', [16, 32]],
     ['slow', 'a waiting backlog', [16]],
     ['slow', 'a syncing backlog', [16]],

@@ -16,17 +16,8 @@ import type { JournalSize } from './journal-files.ts'
 import { entryBytes, FrameBuilder, logKey } from './journal-frame.ts'
 import { JournalSpace } from './journal-space.ts'
 import type { JournalSpacePorts } from './journal-space.ts'
-
-/** A sync of a segment costs CPU time and operations, but saves the throughput that a slow disk lacks. */
-export interface SlowDiskLimits {
-  /** The disk is slow if the event loop was idle for this long during a recent sync of the journal. */
-  readonly syncMs: number
-  readonly writeBytesMax: number
-  /** With this many unsynced bytes, the journal alone keeps the disk busy, and leaves its operations unused. */
-  readonly backlogBytes: number
-  /** The limit during such a backlog. A sync of a segment writes about as many bytes of metadata. */
-  readonly backloggedWriteBytesMax: number
-}
+import { SlowDiskDetector } from './slow-disk.ts'
+import type { SlowDiskLimits } from './slow-disk.ts'
 
 export interface JournalOptions extends JournalSize {
   /** A larger write costs less with a sync of its own than with a second copy. */
@@ -61,8 +52,6 @@ interface Waiter {
 
 /** The journal counts as idle after one to two such intervals without a frame. */
 const IDLE_MS = 100
-/** How long a slow sync counts. A throttled volume alternates between fast syncs and pauses. */
-const SLOW_MS = 250
 
 /**
  * The state of the frames. An entry moves from `#waiting` to `#syncing` when its frame is written.
@@ -77,6 +66,7 @@ export class Journal implements WriterJournal, SyncedLog {
   readonly #options: JournalOptions
   readonly #ports: JournalPorts
   readonly #space: JournalSpace
+  readonly #disk: SlowDiskDetector
   /** The next frame. It has one entry for each of `#waiting`, and the files have reserved room for it. */
   readonly #frame = new FrameBuilder()
   #state: SyncState = 'idle'
@@ -86,8 +76,6 @@ export class Journal implements WriterJournal, SyncedLog {
   #syncing: Waiter[] = []
   /** The size of that frame, or 0. */
   #syncingBytes = 0
-  /** The disk counts as slow until this time. */
-  #slowUntilMs = 0
   /** Runs while the last frame has entries. See `#confirmWhenIdle`. */
   #confirmation: TimerHandle | null = null
   /** Set while `close` waits for the last sync. */
@@ -101,6 +89,7 @@ export class Journal implements WriterJournal, SyncedLog {
     this.#options = options
     this.#ports = ports
     this.#space = new JournalSpace(options, ports)
+    this.#disk = new SlowDiskDetector(options.slowDisk)
     this.syncQueue = new SyncQueue({ logsAtOnceMax: 1 }, ports)
   }
 
@@ -116,7 +105,7 @@ export class Journal implements WriterJournal, SyncedLog {
   append(log: LogAddress, run: StagedRun, writer: JournaledWriter): boolean {
     const space = this.#space
     if (this.#isSoleWriter(writer) || run.sizeBytes > this.#options.writeBytesMax) return false
-    if (run.sizeBytes > this.#writeBytesMaxOnSlowDisk() && this.#ports.scheduler.monotonicMs() < this.#slowUntilMs) {
+    if (run.sizeBytes > this.#writeBytesMaxOnSlowDisk() && this.#disk.isSlow(this.#ports.scheduler.monotonicMs())) {
       this.#counts.slowDiskBypasses++
       return false
     }
@@ -210,8 +199,7 @@ export class Journal implements WriterJournal, SyncedLog {
       const idleBeforeMs = this.#loopIdleMs()
       space.startFlushing()
       await synced
-      const isSlow = this.#loopIdleMs() - idleBeforeMs >= this.#options.slowDisk.syncMs
-      if (isSlow) this.#slowUntilMs = scheduler.monotonicMs() + SLOW_MS
+      this.#disk.synced(this.#loopIdleMs() - idleBeforeMs, scheduler.monotonicMs())
     } catch (error) {
       logDirectory.fail(error)
     }
