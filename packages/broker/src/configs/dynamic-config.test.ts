@@ -76,3 +76,12 @@ test('stored dynamic settings that would block all connections are ignored', () 
   set({ 'max.connections.per.ip': '0', 'max.connections.per.ip.overrides': '127.0.0.1:5' })
   expect(config.current.maxConnectionsPerIp).toBe(0)
 })
+
+test('the configuration of a listener is computed once for each mechanism, until a broker setting changes', () => {
+  const explicit = new Map([['listener.name.client.plain.connections.max.reauth.ms', '7']])
+  const config = new DynamicConfig({ config: loaded(), explicit, nodeId: 1 as NodeId, image: emptyImage }, deps)
+  expect(config.ofListener('CLIENT', 'PLAIN')).toBe(config.ofListener('CLIENT', 'PLAIN'))
+  expect([null, 'PLAIN'].map((one) => config.ofListener('CLIENT', one).connectionsMaxReauthMs)).toEqual([0, 7])
+  config.update(image([[ALL_BROKERS, { 'listener.name.client.max.connections': '5' }]]), changed(ALL_BROKERS), events)
+  expect([null, 'PLAIN'].map((one) => config.ofListener('CLIENT', one).maxConnections)).toEqual([5, 5])
+})

@@ -35,6 +35,8 @@ export class DynamicConfig {
   #image: MetadataImage
   #overrides: ReadonlyMap<string, string> = NO_OVERRIDES
   #current: BrokerConfig
+  /** By listener and mechanism. Each new connection reads these several times. */
+  readonly #ofListeners = new Map<string, BrokerConfig>()
   readonly #limitsOfListeners = new Map<string, ListenerLimits>()
   /**
    * Caches resolved topic configs, keyed by the immutable override map in the metadata image. Every log retains its
@@ -71,7 +73,9 @@ export class DynamicConfig {
 
   /** Returns the effective configuration of a listener. Settings for the SASL `mechanism` take precedence. */
   ofListener(listener: string, mechanism: string | null): BrokerConfig {
-    return listenerConfig(this.#current, new Map([...this.#explicit, ...this.#overrides]), listener, mechanism)
+    return this.#ofListeners.getOrInsertComputed(mechanism === null ? listener : `${listener} ${mechanism}`, () =>
+      listenerConfig(this.#current, new Map([...this.#explicit, ...this.#overrides]), listener, mechanism),
+    )
   }
 
   /** Returns the limits that are set for this listener. The node-wide limits apply in addition. */
@@ -129,6 +133,7 @@ export class DynamicConfig {
     const own = image.configs.get(this.#ownKey) ?? NO_OVERRIDES
     this.#overrides = new Map([...forAll, ...own])
     this.#resolved = new WeakMap()
+    this.#ofListeners.clear()
     this.#limitsOfListeners.clear()
     this.#current = this.#validated(overlaid(this.#static, this.#overrides))
   }

@@ -1,6 +1,6 @@
 /** The `Net` implementation that uses real sockets. */
 import { lookup } from 'node:dns/promises'
-import { connect, createServer } from 'node:net'
+import { connect, createServer, Socket } from 'node:net'
 import type { Server } from 'node:net'
 import { ADDRESS_ATTEMPTS, assert } from '@kavka/kernel'
 import { fetchText } from '@kavka/security'
@@ -20,7 +20,9 @@ const SERVICE_SHARE = 1 / 16
 export const machineNet: Net = {
   createServer: (accept) =>
     portServerOf(
-      createServer({ noDelay: true, keepAlive: true }, (socket) => accept(gathering(socket))),
+      createServer({ noDelay: true, keepAlive: true }, (socket) =>
+        accept(gathering(Object.assign(socket, { destroySoon }))),
+      ),
       () => {},
     ),
   createHttpServer: (answer, tls = null, purpose = 'node', onAccept) => {
@@ -37,6 +39,12 @@ export const machineNet: Net = {
   lookUp: (host) => lookup(host, { all: true }),
   offerPort,
   askForPort,
+}
+
+/** If both directions are complete, a shutdown before the close only costs a system call and an event-loop tick. */
+function destroySoon(this: Socket): void {
+  if (this.readableEnded && this.writableLength === 0) this.destroy()
+  else Socket.prototype.destroySoon.call(this)
 }
 
 export function httpConnectionsMax(): number {

@@ -29,6 +29,8 @@ export const apiVersionsHandler: ApiHandler<ApiVersionsRequest, ApiVersionsRespo
     return {
       kind: 'response',
       body: { apiKeys: apiKeys(request, services), ...features(request, services, context.apiVersion) },
+      // Every connection sends this request, and a scan of the body costs as much as building it.
+      errorCodes: [],
     }
   },
 }
