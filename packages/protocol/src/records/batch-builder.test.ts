@@ -18,7 +18,8 @@ test('builds the same bytes as buildBatch', async () => {
       fc.array(record, { minLength: 1, maxLength: 80, size: 'max' }),
       compressions,
       (records, compression) => {
-        const builder = new BatchBuilder()
+        const [builder, ofWholeBuffers] = [new BatchBuilder(), new BatchBuilder()]
+        for (const one of records) ofWholeBuffers.add(one)
         for (const { key, value, headers, timestamp } of records) {
           const ends = { keyEnd: 1 + (key?.length ?? 0), valueEnd: 1 + (value?.length ?? 0) }
           builder.append(
@@ -28,6 +29,7 @@ test('builds the same bytes as buildBatch', async () => {
         }
         const options = { compression, producerId: 7, producerEpoch: 1, baseSequence: 3 }
         expect(builder.build(options).equals(buildBatch(records, options))).toBe(true)
+        expect(ofWholeBuffers.build(options).equals(buildBatch(records, options))).toBe(true)
       },
     ),
     { numRuns: 20 },

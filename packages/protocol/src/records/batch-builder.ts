@@ -1,6 +1,7 @@
 import { BATCH_HEADER_BYTES } from './batch-layout.ts'
 import { finishBatch, headersBytes, putHeaders } from './build-batch.ts'
-import type { BatchOptions } from './build-batch.ts'
+import type { BatchOptions, RecordToWrite } from './build-batch.ts'
+import { NO_HEADERS } from './record.ts'
 import type { RecordHeader } from './record.ts'
 import { putVarint, putVarlong, varintBytes, varlongBytes } from './varint.ts'
 
@@ -26,6 +27,8 @@ export class BatchBuilder {
   #count = 0
   #baseTimestamp = -1
   #maxTimestamp = -1
+  /** The position of the last record's value. */
+  #valueAt = 0
 
   /** The buffer grows if `expectedBytes` is too small. */
   constructor(expectedBytes = 0) {
@@ -37,25 +40,41 @@ export class BatchBuilder {
     return this.#end
   }
 
-  append(record: RecordRanges, timestamp: number): void {
+  /** Ignores `offsetDelta` and `exactTimestamp`, which only stored records have. */
+  add({ key, value, headers = NO_HEADERS, timestamp }: RecordToWrite): void {
+    const keyAt = this.#frame(timestamp, key === null ? -1 : key.length, value === null ? -1 : value.length, headers)
+    if (key !== null) this.#buffer.set(key, keyAt)
+    if (value !== null) this.#buffer.set(value, this.#valueAt)
+  }
+
+  append({ key, keyStart, keyEnd, value, valueStart, valueEnd, headers }: RecordRanges, timestamp: number): void {
+    const keyBytes = key === null ? -1 : keyEnd - keyStart
+    const keyAt = this.#frame(timestamp, keyBytes, value === null ? -1 : valueEnd - valueStart, headers)
+    if (key !== null) putRange(this.#buffer, keyAt, key, keyStart, keyEnd)
+    if (value !== null) putRange(this.#buffer, this.#valueAt, value, valueStart, valueEnd)
+  }
+
+  /** Writes a record except for the bytes of its key and value. Returns the position of the key. */
+  #frame(timestamp: number, keyBytes: number, valueBytes: number, headers: readonly RecordHeader[]): number {
     if (this.#count === 0) this.#baseTimestamp = timestamp
     if (timestamp > this.#maxTimestamp) this.#maxTimestamp = timestamp
-    const { key, value, headers } = record
-    const keyBytes = key === null ? -1 : record.keyEnd - record.keyStart
-    const valueBytes = value === null ? -1 : record.valueEnd - record.valueStart
     const timestampDelta = timestamp - this.#baseTimestamp
     const prefixBytes = 1 + varlongBytes(timestampDelta) + varintBytes(this.#count)
-    const bodyBytes = prefixBytes + sizedBytes(keyBytes) + sizedBytes(valueBytes) + headersBytes(headers)
-    const buffer = this.#withRoomFor(VARINT_BYTES_MAX + bodyBytes)
+    const suffixBytes = headers.length === 0 ? 1 : headersBytes(headers)
+    const bodyBytes = prefixBytes + sizedBytes(keyBytes) + sizedBytes(valueBytes) + suffixBytes
+    if (this.#end + VARINT_BYTES_MAX + bodyBytes > this.#buffer.length) this.reserve(VARINT_BYTES_MAX + bodyBytes)
+    const buffer = this.#buffer
     let at = putVarint(buffer, this.#end, bodyBytes)
     buffer[at] = 0
     at = putVarlong(buffer, at + 1, timestampDelta)
     at = putVarint(buffer, at, this.#count++)
-    at = putVarint(buffer, at, keyBytes)
-    if (key !== null) at = putRange(buffer, at, key, record.keyStart, record.keyEnd)
-    at = putVarint(buffer, at, valueBytes)
-    if (value !== null) at = putRange(buffer, at, value, record.valueStart, record.valueEnd)
-    this.#end = putHeaders(buffer, at, headers)
+    const keyAt = putVarint(buffer, at, keyBytes)
+    this.#valueAt = putVarint(buffer, keyAt + Math.max(keyBytes, 0), valueBytes)
+    at = this.#valueAt + Math.max(valueBytes, 0)
+    if (headers.length === 0) buffer[at] = 0
+    else putHeaders(buffer, at, headers)
+    this.#end = at + suffixBytes
+    return keyAt
   }
 
   /** An uncompressed batch is a view of the builder's buffer, so the next call overwrites its header. */
@@ -69,11 +88,12 @@ export class BatchBuilder {
     return finishBatch(this.#buffer.subarray(0, this.#end), summary, options)
   }
 
-  #withRoomFor(bytes: number): Buffer {
-    if (this.#end + bytes <= this.#buffer.length) return this.#buffer
+  /** Makes room for more records in one step. */
+  reserve(bytes: number): void {
+    if (this.#end + bytes <= this.#buffer.length) return
     const larger = Buffer.allocUnsafe(Math.max(this.#end + bytes, 2 * this.#buffer.length))
     this.#buffer.copy(larger, 0, 0, this.#end)
-    return (this.#buffer = larger)
+    this.#buffer = larger
   }
 }
 
@@ -81,9 +101,7 @@ function sizedBytes(length: number): number {
   return length < 0 ? 1 : varintBytes(length) + length
 }
 
-function putRange(buffer: Buffer, from: number, source: Buffer, start: number, end: number): number {
-  if (end - start >= NATIVE_COPY_BYTES_MIN) return from + source.copy(buffer, from, start, end)
-  let at = from
-  for (let index = start; index < end; index++) buffer[at++] = source[index]!
-  return at
+function putRange(buffer: Buffer, from: number, source: Buffer, start: number, end: number): void {
+  if (end - start >= NATIVE_COPY_BYTES_MIN) source.copy(buffer, from, start, end)
+  else for (let at = from, index = start; index < end; index++) buffer[at++] = source[index]!
 }

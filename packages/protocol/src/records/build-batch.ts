@@ -35,7 +35,7 @@ export interface BatchOptions {
   readonly baseOffset?: number
   readonly partitionLeaderEpoch?: number
   readonly compression?: CompressionCodec
-  readonly compressionLevel?: number
+  readonly compressionLevel?: number | undefined
   /** If set, the batch uses LogAppendTime and all its records have this timestamp. */
   readonly logAppendTime?: number
   readonly producerId?: number

@@ -23,6 +23,9 @@ const RENUMBERED_GROWTH_MAX = 5
 /** A double holds the zigzag encoding of a smaller value, and the sum of two. */
 const EXACT_MAX = 2 ** 51
 
+/** The class of all Buffers. `subarray` calls it too, but first asks the runtime for the ArrayBuffer, which is slow. */
+const BufferView = Reflect.get(Buffer, Symbol.species) as new (of: ArrayBufferLike, at: number, size: number) => Buffer
+
 /** Thrown internally to abort `next()`. It never escapes this file. */
 class Fault extends Error {
   readonly fault: RecordFault
@@ -86,9 +89,14 @@ export class RecordCursor {
   #limit: number
   #left: number
   readonly #source: RecordsSource
+  readonly #bytes: Buffer
+  /** The memory of `#bytes`, once a view has needed it. */
+  #memory: ArrayBufferLike | null = null
+  #memoryOffset = 0
 
   constructor(source: RecordsSource) {
     this.#source = source
+    this.#bytes = source.bytes
     this.#at = source.start
     this.#limit = source.end
     this.#left = source.count
@@ -142,7 +150,7 @@ export class RecordCursor {
 
   /** The buffer that the positions below refer to. */
   get bytes(): Buffer {
-    return this.#source.bytes
+    return this.#bytes
   }
 
   /** The end position of the current record, which starts at `recordEnd - sizeBytes`. */
@@ -171,12 +179,20 @@ export class RecordCursor {
 
   /** A view, not a copy. */
   key(): Buffer | null {
-    return this.#keyAt < 0 ? null : this.#source.bytes.subarray(this.#keyAt, this.#keyEnd)
+    return this.#keyAt < 0 ? null : this.#view(this.#keyAt, this.#keyEnd)
   }
 
   /** A view, not a copy. */
   value(): Buffer | null {
-    return this.#valueAt < 0 ? null : this.#source.bytes.subarray(this.#valueAt, this.#valueEnd)
+    return this.#valueAt < 0 ? null : this.#view(this.#valueAt, this.#valueEnd)
+  }
+
+  #view(start: number, end: number): Buffer {
+    if (this.#memory === null) {
+      this.#memory = this.#bytes.buffer
+      this.#memoryOffset = this.#bytes.byteOffset
+    }
+    return new BufferView(this.#memory, this.#memoryOffset + start, Math.min(end, this.#bytes.length) - start)
   }
 
   headers(): readonly RecordHeader[] {
@@ -333,7 +349,7 @@ export class RecordCursor {
     const valueBytes = this.#varint()
     if (valueBytes < 0) return { key, value: null }
     this.#skip(valueBytes)
-    return { key, value: bytes.subarray(this.#at - valueBytes, this.#at) }
+    return { key, value: this.#view(this.#at - valueBytes, this.#at) }
   }
 
   #malformed(): never {
@@ -349,7 +365,7 @@ export class RecordCursor {
 
   #byte(): number {
     if (this.#at >= this.#limit) this.#malformed()
-    return this.#source.bytes[this.#at++]!
+    return this.#bytes[this.#at++]!
   }
 
   #varint(): number {
