@@ -27,6 +27,17 @@ async function failureOf(doing: Promise<unknown>): Promise<Error> {
   )
 }
 
+test('the bytes of a response stay intact while later responses arrive', async () => {
+  broker.handlers = { SaslAuthenticate: ({ authBytes }) => ({ authBytes }) }
+  const connections = [await open(), await open()]
+  const sent = [10, 2_000, 40_000, 700_000, 10].map((size, index) => Buffer.alloc(size, index + 1))
+  const received: Buffer[] = []
+  for (const [index, authBytes] of sent.entries())
+    received.push((await connections[index % 2]!.request('SaslAuthenticate', { authBytes })).authBytes)
+  expect(received.map((bytes, index) => bytes.equals(sent[index]!))).toEqual(sent.map(() => true))
+  for (const connection of connections) connection.close()
+})
+
 test('uses the highest common version', async () => {
   const versions: number[] = []
   broker.handlers = {

@@ -21,12 +21,14 @@ import type { BrokerAddress } from './broker-address.ts'
 import { foreignProtocolError } from './foreign-protocols.ts'
 import { openSocket, socketErrorText } from './open-socket.ts'
 import type { Dial } from './open-socket.ts'
+import { lasting } from './plain-socket.ts'
 import type { ConnectionSocket } from './connection-socket.ts'
 import { UNSECURED } from './security/connection-security.ts'
 import type { ConnectionSecurity } from './security/connection-security.ts'
 import { logIn } from './security/log-in.ts'
 import type { LoginMethod } from './security/login-methods.ts'
 import { Throttle } from './throttle.ts'
+import { writePieces } from './write-pieces.ts'
 
 /**
  * If the start of an `HTTP` response or of a TLS record header is read as a frame length, the result exceeds this
@@ -280,11 +282,7 @@ export class BrokerConnection {
       ...message,
     })
     this.#usedMs = this.#scheduler.monotonicMs()
-    this.#socket.cork?.()
-    const last = pieces.pop()!
-    for (const piece of pieces) this.#socket.write(piece)
-    this.#socket.write(last, written)
-    this.#socket.uncork?.()
+    writePieces(this.#socket, pieces, written)
     return correlationId
   }
 
@@ -362,7 +360,7 @@ export class BrokerConnection {
     this.#assembler.push(chunk)
     for (let frame = this.#assembler.next(); frame !== null && this.#ended === null; frame = this.#assembler.next()) {
       const problem = Buffer.isBuffer(frame)
-        ? this.#responses.settle(frame)
+        ? this.#responses.settle(lasting(frame))
         : (foreignProtocolError(frame.lengthBytes) ?? `responded with an invalid Kafka frame: ${frame.reason}`)
       if (problem !== null) this.#end(new ConnectionLostError(this.address, problem))
     }

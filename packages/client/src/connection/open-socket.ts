@@ -5,6 +5,7 @@ import { ADDRESS_ATTEMPTS } from '@kavka/kernel'
 import type { Scheduler } from '@kavka/kernel'
 import { AuthenticationError, NotConnectedError } from '../errors.ts'
 import type { BrokerAddress } from './broker-address.ts'
+import { connectPlain } from './plain-socket.ts'
 import { isTlsFailure, tlsErrorText } from './security/client-tls.ts'
 import type { ConnectionSecurity } from './security/connection-security.ts'
 import type { ConnectionSocket } from './connection-socket.ts'
@@ -30,13 +31,16 @@ export interface SocketOptions {
 /** Starts a connection attempt. */
 export type Dial = (address: BrokerAddress) => ConnectionSocket
 
-const dialTcp: Dial = ({ host, port }) => connect({ host, port, noDelay: true, keepAlive: true, ...ADDRESS_ATTEMPTS })
+function dialTcp({ host, port }: BrokerAddress, { tls, greet }: ConnectionSecurity): ConnectionSocket {
+  const options = { host, port, noDelay: true, keepAlive: true, ...ADDRESS_ATTEMPTS }
+  return tls === null && greet === null ? connectPlain(options) : connect(options)
+}
 
 export function openSocket(
   address: BrokerAddress,
   options: SocketOptions,
   scheduler: Scheduler,
-  dial: Dial = dialTcp,
+  dial?: Dial,
 ): Promise<ConnectionSocket> {
   const {
     setupTimeoutMs,
@@ -44,7 +48,7 @@ export function openSocket(
     abandoned,
   } = options
   return new Promise((resolve, reject) => {
-    const socket = dial(address)
+    const socket = dial === undefined ? dialTcp(address, options.security) : dial(address)
     const timer = scheduler.after(setupTimeoutMs, () =>
       fail(new NotConnectedError(address, `connection timed out after ${setupTimeoutMs} ms`)),
     )

@@ -34,8 +34,9 @@ export class CallSplitter {
     const wasRejected = batch.size === 'rejected'
     batch.size = 'checking'
     try {
-      const starts = await this.#plan(queue.partition.topic, batch, wasRejected)
-      batch.call ??= { records: batch.records, writtenCount: 0, failure: null }
+      const records = batch.records()
+      const starts = await this.#plan(queue.partition.topic, batch, records, wasRejected)
+      batch.call ??= { records, writtenCount: 0, failure: null }
       queue.replace(batch, batch.split(starts))
     } catch (error) {
       for (const failed of queue.takeExpired((one) => one === batch)) failed.fail(error as Error)
@@ -43,8 +44,13 @@ export class CallSplitter {
   }
 
   /** Returns the index of the first record of each part. */
-  async #plan(topic: string, batch: RecordBatch, wasRejected: boolean): Promise<readonly number[]> {
-    const { records, call } = batch
+  async #plan(
+    topic: string,
+    batch: RecordBatch,
+    records: readonly RecordToWrite[],
+    wasRejected: boolean,
+  ): Promise<readonly number[]> {
+    const { call } = batch
     const { compression } = batch.options!
     const roomBytes = this.#requestRoomBytes - partitionOverheadBytes(topic)
     const wholeBytes = encodedBytes(records, compression)

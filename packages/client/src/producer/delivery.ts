@@ -1,6 +1,7 @@
 /** The outcome of a batch after a Produce response: written, retried, split or failed. */
 import { ErrorCode, errorRow } from '@kavka/protocol'
 import { BrokerError } from '../errors.ts'
+import type { PartitionQueue } from './partition-queue.ts'
 import type { Outcome } from './produce-request.ts'
 import type { RecordBatch } from './record-batch.ts'
 
@@ -28,21 +29,21 @@ export function rejectsIdempotence(errorCode: number): boolean {
   return errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED || errorCode === ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT
 }
 
-/** `isFirst` means that no earlier batch of the partition is in flight or awaiting a retry. */
 export function verdictOf(
   outcome: Outcome,
   batch: RecordBatch,
-  options: { readonly isFirst: boolean; readonly retries: number },
+  queue: Pick<PartitionQueue, 'isFirst'>,
+  retries: number,
 ): Verdict {
   const { errorCode, errorMessage } = outcome
   if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.DUPLICATE_SEQUENCE_NUMBER) return { kind: 'written' }
   if (errorCode === ErrorCode.MESSAGE_TOO_LARGE && batch.count > 1) return { kind: 'split' }
   // A stream's large batch can exceed `segment.bytes`.
-  if (errorCode === ErrorCode.RECORD_LIST_TOO_LARGE && batch.packed !== null && batch.count > 1)
+  if (errorCode === ErrorCode.RECORD_LIST_TOO_LARGE && batch.stream !== null && batch.count > 1)
     return { kind: 'split' }
   if (RECORD_CODES.includes(errorCode) && batch.hasSeveralCalls) return { kind: 'split' }
   const failed: Verdict = { kind: 'failed', error: new BrokerError(errorCode, errorMessage) }
-  if (batch.failures >= options.retries) return failed
-  if (GAP_CODES.includes(errorCode)) return { kind: options.isFirst ? 'reset-sequence' : 'retry' }
+  if (batch.failures >= retries) return failed
+  if (GAP_CODES.includes(errorCode)) return { kind: queue.isFirst(batch) ? 'reset-sequence' : 'retry' }
   return errorRow(errorCode).retriable ? { kind: 'retry' } : failed
 }

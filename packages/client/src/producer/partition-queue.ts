@@ -4,13 +4,12 @@
  * preserves record order under any failure.
  */
 import type { Scheduler } from '@kavka/kernel'
-import { sequenceAfter } from '@kavka/protocol'
+import { BATCH_HEADER_BYTES, sequenceAfter } from '@kavka/protocol'
 import type { RecordToWrite, TopicPartition } from '@kavka/protocol'
-import type { PackedRecords, PackSource } from './packed-records.ts'
 import { isSameOptions } from './producer-options.ts'
 import type { SendOptions } from './producer-options.ts'
 import { RecordBatch, recordBytes } from './record-batch.ts'
-import type { Delivered } from './record-batch.ts'
+import type { Receiver, StreamSource } from './record-batch.ts'
 
 /**
  * The producer ID and epoch that the broker uses for deduplication. Each partition has its own identity, so a sequence
@@ -29,8 +28,12 @@ const IN_FLIGHT_MAX = 5
 const PRODUCER_EPOCH_MAX = 32_767
 /** After the cluster has rejected idempotent writes, they are tried again this often, as permissions can change. */
 const PLAIN_MS = 60_000
+/** A batch that starts within this time of the previous one is expected to be about as large. */
+const SIMILAR_BATCH_MS = 1_000
+const SIMILAR_BATCH_MARGIN = 1.25
 
 interface QueueOptions {
+  readonly clock: Pick<Scheduler, 'monotonicMs'>
   readonly batchBytesMax: number
   readonly isIdempotent: boolean
   /** Only one batch is in flight at a time. */
@@ -48,11 +51,15 @@ export class PartitionQueue {
   #isNothingInDoubt = false
   /** True if the broker has seen a newer epoch of this producer ID from another producer. */
   #isFenced = false
+  readonly #clock: QueueOptions['clock']
   readonly #batchBytesMax: number
   readonly #isSerial: boolean
   #waiting: RecordBatch[] = []
   readonly #inFlight = new Set<RecordBatch>()
   #recordCount = 0
+  /** The creation time and the record bytes of the latest batch. */
+  #latestMs = -Infinity
+  #latestBytes = 0
   #begunCount = 0
   #nextSequence = 0
   /**
@@ -66,6 +73,7 @@ export class PartitionQueue {
 
   constructor(partition: TopicPartition, options: QueueOptions) {
     this.partition = partition
+    this.#clock = options.clock
     this.#batchBytesMax = options.batchBytesMax
     this.#isSerial = options.isSerial
     this.#mustResetIdentity = options.isIdempotent
@@ -99,50 +107,46 @@ export class PartitionQueue {
     return this.#waiting
   }
 
-  add(record: RecordToWrite, bytes: number, nowMs: number, delivered: Delivered): void {
-    this.#batchFor(bytes, nowMs, null).add(record, bytes, delivered)
-    this.#recordCount++
+  /** The records get into one batch whatever their size. `bytes` is their `totalBytes`. */
+  add(records: readonly RecordToWrite[], bytes: number, options: SendOptions | null, receiver: Receiver): RecordBatch {
+    let batch = this.#waiting.at(-1)
+    if (batch?.stream !== null || !isSameOptions(batch.options, options) || !this.#isOpenFor(batch, bytes))
+      batch = this.#newBatch(bytes, options)
+    batch.add(records, bytes, receiver)
+    this.#recordCount += records.length
+    this.#latestBytes += bytes
+    return batch
+  }
+
+  /** As `add`, but a batch that is too large waits for the `CallSplitter`. */
+  addWhole(records: readonly RecordToWrite[], bytes: number, options: SendOptions, receiver: Receiver): void {
+    const batch = this.add(records, bytes, options, receiver)
+    if (records.length > 1 && batch.bytes > this.#batchBytesMax) batch.size = 'large'
   }
 
   /** Records that fit into one batch get into the same batch, which the broker writes atomically. */
-  addAll(records: readonly RecordToWrite[], options: SendOptions, nowMs: number, delivered: Delivered): void {
-    const totalBytes = records.reduce((sum, record) => sum + recordBytes(record), 0)
-    let batch = this.#batchFor(totalBytes, nowMs, options)
-    for (const record of records) {
-      const bytes = recordBytes(record)
-      if (batch.count > 0) batch = this.#batchFor(bytes, nowMs, options)
-      batch.add(record, bytes, delivered)
-      this.#recordCount++
+  addInBatches(records: readonly RecordToWrite[], options: SendOptions, receiver: Receiver): void {
+    for (let start = 0, end = 0; start < records.length; start = end) {
+      let bytes = recordBytes(records[end++]!)
+      for (; end < records.length; end++) {
+        const more = recordBytes(records[end]!)
+        if (BATCH_HEADER_BYTES + bytes + more > this.#batchBytesMax) break
+        bytes += more
+      }
+      this.add(records.slice(start, end), bytes, options, receiver)
     }
-  }
-
-  /** As `addAll`, but the records get into one batch whatever their size. */
-  addWhole(records: readonly RecordToWrite[], options: SendOptions, nowMs: number, delivered: Delivered): void {
-    const totalBytes = records.reduce((sum, record) => sum + recordBytes(record), 0)
-    const batch = this.#batchFor(totalBytes, nowMs, options)
-    for (const record of records) batch.add(record, recordBytes(record), delivered)
-    this.#recordCount += records.length
-    if (batch.bytes > this.#batchBytesMax && records.length > 1) batch.size = 'large'
   }
 
   /** Makes room for one record of a stream. The caller must append the record to the result. */
-  packFor(bytes: number, source: PackSource, clock: Pick<Scheduler, 'monotonicMs'>): PackedRecords {
+  batchOfStream(bytes: number, source: StreamSource): RecordBatch {
     let batch = this.#waiting.at(-1)
-    if (batch?.packed?.source !== source || !this.#isOpenFor(batch, bytes)) {
-      // A batch that follows a full one is likely to fill too.
-      const expectedBytes = batch?.attempts === 0 ? Math.min(batch.bytes, this.#batchBytesMax) : bytes
-      batch = this.#newBatch(clock.monotonicMs(), null)
-      batch.packed = source.open(this.partition.partition, expectedBytes)
+    if (batch?.stream?.source !== source || !this.#isOpenFor(batch, bytes)) {
+      batch = this.#newBatch(bytes, null)
+      batch.openFor(source.open(this.partition.partition, batch.position))
     }
-    batch.bytes += bytes
     this.#recordCount++
-    return batch.packed!
-  }
-
-  #batchFor(bytes: number, nowMs: number, options: SendOptions | null): RecordBatch {
-    const last = this.#waiting.at(-1)
-    const isOpen = last?.packed === null && isSameOptions(last.options, options) && this.#isOpenFor(last, bytes)
-    return isOpen ? last : this.#newBatch(nowMs, options)
+    this.#latestBytes += bytes
+    return batch
   }
 
   #isOpenFor(batch: RecordBatch, bytes: number): boolean {
@@ -150,8 +154,13 @@ export class PartitionQueue {
     return isUnsent && batch.call === null && batch.bytes + bytes <= this.#batchBytesMax
   }
 
-  #newBatch(nowMs: number, options: SendOptions | null): RecordBatch {
-    const batch = new RecordBatch({ createdMs: nowMs, position: this.#recordCount, options })
+  #newBatch(bytes: number, options: SendOptions | null): RecordBatch {
+    const createdMs = this.#clock.monotonicMs()
+    const similarBytes = createdMs - this.#latestMs < SIMILAR_BATCH_MS ? this.#latestBytes * SIMILAR_BATCH_MARGIN : 0
+    const expectedBytes = Math.max(bytes, Math.min(Math.ceil(similarBytes), this.#batchBytesMax))
+    this.#latestMs = createdMs
+    this.#latestBytes = 0
+    const batch = new RecordBatch({ createdMs, position: this.#recordCount, options, expectedBytes })
     this.#waiting.push(batch)
     return batch
   }
@@ -162,11 +171,8 @@ export class PartitionQueue {
    */
   dueInMs(nowMs: number, lingerMs: number): number | null {
     const first = this.#waiting[0]
-    if (first === undefined || first.size === 'checking' || this.#isWindowFull) return null
-    const mustBeAlone = first.attempts > 0 || this.needsIdentity || (this.identity !== null && !this.#isKnown)
-    // Without sequence numbers, only one batch at a time keeps the order across retries.
-    const isSerial = this.#isSerial || first.isPlain || this.#inFlight.values().next().value?.isPlain === true
-    if (this.#inFlight.size > 0 && (mustBeAlone || first.call !== null || isSerial)) return null
+    if (first === undefined || first.size === 'checking' || (this.#inFlight.size > 0 && this.#mustWait(first)))
+      return null
     const isFull = this.#waiting.length > 1 || first.attempts > 0 || first.bytes >= this.#batchBytesMax
     return Math.max(this.#pausedUntilMs - nowMs, isFull ? 0 : first.createdMs + lingerMs - nowMs)
   }
@@ -185,9 +191,13 @@ export class PartitionQueue {
     first.baseSequence = -1
   }
 
-  get #isWindowFull(): boolean {
-    const oldest = this.#inFlight.values().next().value
-    return oldest !== undefined && this.#begunCount - oldest.sendIndex >= IN_FLIGHT_MAX
+  /** Whether the batch must wait for those in flight. */
+  #mustWait(batch: RecordBatch): boolean {
+    const oldest = this.#inFlight.values().next().value!
+    if (this.#begunCount - oldest.sendIndex >= IN_FLIGHT_MAX) return true
+    const mustBeAlone = batch.attempts > 0 || this.needsIdentity || (this.identity !== null && !this.#isKnown)
+    // Without sequence numbers, only one batch at a time keeps the order across retries.
+    return mustBeAlone || batch.call !== null || this.#isSerial || batch.isPlain || oldest.isPlain
   }
 
   /** Removes the first waiting batch and marks it as in flight. */

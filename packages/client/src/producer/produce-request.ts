@@ -1,6 +1,6 @@
 /** Sends one Produce request to a broker and extracts the outcome of each batch. */
 import { ErrorCode } from '@kavka/protocol'
-import type { BatchOptions, CompressionCodec, ProduceResponse, Uuid } from '@kavka/protocol'
+import type { CompressionCodec, ProduceResponse, Uuid } from '@kavka/protocol'
 import type { BrokerConnection } from '../connection/broker-connection.ts'
 import type { BatchResult } from './batch-result.ts'
 import type { PartitionQueue } from './partition-queue.ts'
@@ -47,8 +47,8 @@ export async function produce(
 ): Promise<readonly Outcome[]> {
   const { config, timeoutMs, transactionalId, versionMax } = options
   const own = sent[0]!.batch.options
-  const compression = compressionOf(own?.compression ?? config.compressionType, config)
-  const batchOptions = { ...compression, transactional: transactionalId !== null }
+  const compression = own?.compression ?? config.compressionType
+  const compressionLevel = levelOf(compression, config)
   const acks = own?.acks ?? acksOf(config)
   const topics = new Map<
     string,
@@ -57,7 +57,15 @@ export async function produce(
   for (const { topicId, queue, batch } of sent) {
     const { topic, partition } = queue.partition
     const ofTopic = topics.get(topic) ?? { topicId, partitionData: [] }
-    const header = { ...batchOptions, ...(batch.isPlain ? null : queue.identity), baseSequence: batch.baseSequence }
+    const identity = batch.isPlain ? null : queue.identity
+    const header = {
+      compression,
+      compressionLevel,
+      transactional: transactionalId !== null,
+      producerId: identity?.producerId ?? -1,
+      producerEpoch: identity?.producerEpoch ?? -1,
+      baseSequence: batch.baseSequence,
+    }
     const built = batch.build(header)
     const plain = config.compressionOnlyIfSmaller ? batch.build({ ...header, compression: 'none' }) : built
     const records = plain.length < built.length ? plain : built
@@ -87,11 +95,10 @@ function acksOf({ acks }: ProducerConfig): number {
   return acks === 'all' ? -1 : Number(acks)
 }
 
-function compressionOf(compression: CompressionCodec, config: ProducerConfig): BatchOptions {
-  if (compression === 'gzip' && config.compressionGzipLevel >= 0)
-    return { compression, compressionLevel: config.compressionGzipLevel }
-  if (compression === 'zstd') return { compression, compressionLevel: config.compressionZstdLevel }
-  return { compression }
+/** Undefined selects the codec's default. */
+function levelOf(compression: CompressionCodec, config: ProducerConfig): number | undefined {
+  if (compression === 'gzip' && config.compressionGzipLevel >= 0) return config.compressionGzipLevel
+  return compression === 'zstd' ? config.compressionZstdLevel : undefined
 }
 
 function outcomeOf(response: ProduceResponse, { topicId: id, queue: { partition } }: Sent): Outcome {

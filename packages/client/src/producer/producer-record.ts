@@ -1,6 +1,6 @@
-/** A record as the caller passes it: its validation, and the copy that the producer keeps. */
+/** A record as the caller passes it: its validation, and the form in which the producer keeps it. */
 import { isUint8Array } from 'node:util/types'
-import type { RecordToWrite } from '@kavka/protocol'
+import type { RecordHeader, RecordToWrite } from '@kavka/protocol'
 import { ClientError } from '../errors.ts'
 
 /** A record to produce. */
@@ -15,6 +15,7 @@ export interface ProducerRecord<Bytes extends Uint8Array = Buffer> {
 }
 
 const BYTES = 'a Buffer, a Uint8Array or null'
+const NO_HEADERS: readonly RecordHeader[] = []
 
 /** Returns an error that names the first field of the wrong type, or null. JavaScript callers have no type checker. */
 export function recordError(record: ProducerRecord<Uint8Array>): ClientError | null {
@@ -34,19 +35,19 @@ export function recordError(record: ProducerRecord<Uint8Array>): ClientError | n
   return null
 }
 
-/** Copies the bytes, so that the caller can reuse its buffers. Small copies come from Node's buffer pool. */
-export function copyOf(record: ProducerRecord<Uint8Array>, defaultTimestamp: number): RecordToWrite {
-  const { key = null, value, headers = [], timestamp = defaultTimestamp } = record
+/** With `isCopy`, the caller can reuse its buffers. Small copies come from Node's buffer pool. */
+export function toWrite(record: ProducerRecord<Uint8Array>, defaultTimestamp: number, isCopy: boolean): RecordToWrite {
+  const { key = null, value, headers, timestamp = defaultTimestamp } = record
   return {
-    key: copyBytes(key),
-    value: copyBytes(value),
-    headers: headers.map((header) => ({ key: header.key, value: copyBytes(header.value) })),
+    key: bufferOf(key, isCopy),
+    value: bufferOf(value, isCopy),
+    headers: headers?.map((header) => ({ key: header.key, value: bufferOf(header.value, isCopy) })) ?? NO_HEADERS,
     timestamp,
   }
 }
 
-function copyBytes(bytes: Uint8Array | null): Buffer | null {
-  return bytes === null ? null : Buffer.from(bytes)
+function bufferOf(bytes: Uint8Array | null, isCopy: boolean): Buffer | null {
+  return bytes === null || (!isCopy && Buffer.isBuffer(bytes)) ? bytes : Buffer.from(bytes)
 }
 
 function isBytes(value: unknown): boolean {

@@ -368,6 +368,19 @@ describe('a stream', () => {
     expect(written.flatMap((batch) => batch.values)).toEqual(values)
   })
 
+  test('reads the clock again after an await, and within a long run of records', async () => {
+    const timestamps: number[] = []
+    const records = await producer.openStream('t', (batch) => timestamps.push(...batch.timestamps))
+    let nowMs = 1
+    jest.spyOn(producer.client.scheduler, 'wallMs').mockImplementation(() => nowMs)
+    const slice = new RecordSlice()
+    records.write(slice, 0)
+    await Promise.resolve()
+    for (nowMs = 2; nowMs < 200; nowMs++) records.write(slice, 0)
+    await producer.flush()
+    expect([...new Set(timestamps)]).toEqual([1, 2, 66, 130, 194])
+  })
+
   test('reports exactly the records of a failed batch', async () => {
     injectedErrors = [ErrorCode.NONE, ErrorCode.INVALID_RECORD]
     const failed = (await stream()).flatMap(({ ids, outcome }) => ('baseOffset' in outcome ? [] : ids))

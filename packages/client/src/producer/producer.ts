@@ -13,15 +13,15 @@ import { PendingMemory } from './pending-memory.ts'
 import { producerKeys } from './producer-keys.ts'
 import type { ProducerConfig } from './producer-keys.ts'
 import type { ProducerOptions, SendOptions } from './producer-options.ts'
-import { copyOf, recordError } from './producer-record.ts'
+import { recordError, toWrite } from './producer-record.ts'
 import type { ProducerRecord } from './producer-record.ts'
-import { recordBytes } from './record-batch.ts'
-import type { Delivered, RecordMetadata } from './record-batch.ts'
-import { RecordSets, UnknownPartitionError } from './record-sets.ts'
-import type { PartitionResult, TopicRecords } from './record-sets.ts'
+import { recordBytes, totalBytes } from './record-batch.ts'
+import { keepRecords, RecordSets, UnknownPartitionError } from './record-sets.ts'
+import type { CallDone, PartitionResult, TopicRecords } from './record-sets.ts'
 import { RecordStream } from './record-stream.ts'
 import type { StreamBatch, StreamDeps } from './record-stream.ts'
 import { Sender } from './sender.ts'
+import type { Delivered, RecordMetadata } from './single-record.ts'
 import { TopicFinder } from './topic-finder.ts'
 import { Transactions } from './transactions.ts'
 import type { GroupMetadata } from './transactions.ts'
@@ -99,7 +99,9 @@ export class Producer {
     const sizeError = this.#sizeError(bytes)
     if (sizeError !== null) return this.#reject(sizeError, delivered)
     const { topic, partition } = record
-    const toWrite = copyOf(record, this.client.scheduler.wallMs())
+    // A record that does not wait is encoded at once, which copies it.
+    const mustWait = !this.#memory.hasRoomFor(bytes) || !this.#topics.isKnown(topic)
+    const kept = toWrite(record, this.client.scheduler.wallMs(), mustWait)
     const flushGroup = this.#undelivered.add()
     let reservedBytes = 0
     const settled: Delivered = (error, metadata) => {
@@ -110,9 +112,9 @@ export class Producer {
     this.#memory.reserve(bytes, (memoryError) => {
       if (memoryError !== null) return settled(memoryError, null)
       reservedBytes = bytes
-      if (this.#topics.isKnown(topic)) return this.#place(topic, partition, toWrite, bytes, settled)
+      if (this.#topics.isKnown(topic)) return this.#place(topic, partition, kept, bytes, settled)
       this.#topics.find(topic).then(
-        () => this.#place(topic, partition, toWrite, bytes, settled),
+        () => this.#place(topic, partition, kept, bytes, settled),
         (error: Error) => settled(error, null),
       )
     })
@@ -122,31 +124,46 @@ export class Producer {
   /**
    * Sends records as one unit, with one result for each partition. No record is sent unless all of them have buffer
    * space and a partition. A unit that is larger than `buffer.memory` waits until the buffer is empty. The records are
-   * neither validated nor copied, and only the broker limits their size.
+   * not validated, and only the broker limits their size. They are copied only when they are encoded: see
+   * `TopicRecords.keep`.
    */
   sendAll(topics: readonly TopicRecords[], options: SendOptions): Promise<PartitionResult[]> {
     return new Promise((resolve, reject) => {
-      const sendError = this.#sendError
-      if (sendError !== null) throw sendError
-      let bytes = 0
-      for (const { records } of topics) for (const record of records) bytes += recordBytes(record)
-      const recordCount = topics.reduce((sum, { records }) => sum + records.length, 0)
-      const reserved = this.#pending.reserve(recordCount, bytes)
-      if (typeof reserved !== 'number') return this.#reject(reserved, reject)
-      const flushGroup = this.#undelivered.add()
-      this.#memory.reserve(bytes, (memoryError) => {
-        const done = (outcome: Error | PartitionResult[]): void => {
-          this.#pending.release(reserved)
-          if (!Array.isArray(outcome)) this.#transactions?.fail(outcome)
-          this.#release(memoryError === null ? bytes : 0, flushGroup)
-          if (Array.isArray(outcome)) resolve(outcome)
-          else reject(outcome)
-        }
-        if (memoryError === null) this.#recordSets.send({ topics, options, done })
-        else done(memoryError)
-      })
-      if (this.#memory.isExhausted) this.#sender.hurry(true)
+      this.deliverAll(topics, options, (outcome) => (Array.isArray(outcome) ? resolve(outcome) : reject(outcome)))
     })
+  }
+
+  /** A callback version of `sendAll`. */
+  deliverAll(topics: readonly TopicRecords[], options: SendOptions, delivered: CallDone): void {
+    const sendError = this.#sendError
+    if (sendError !== null) return delivered(sendError)
+    let bytes = 0
+    let recordCount = 0
+    for (let index = 0; index < topics.length; index++) {
+      bytes += totalBytes(topics[index]!.records)
+      recordCount += topics[index]!.records.length
+    }
+    const pendingBytes = this.#pending.reserve(recordCount, bytes)
+    if (typeof pendingBytes !== 'number') return this.#reject(pendingBytes, (error) => delivered(error!))
+    const flushGroup = this.#undelivered.add()
+    let reservedBytes = 0
+    const done: CallDone = (outcome) => {
+      this.#pending.release(pendingBytes)
+      if (!Array.isArray(outcome)) this.#transactions?.fail(outcome)
+      this.#release(reservedBytes, flushGroup)
+      delivered(outcome)
+    }
+    if (this.#memory.hasRoomFor(bytes)) {
+      this.#memory.take((reservedBytes = bytes))
+      return this.#recordSets.send({ topics, options, done })
+    }
+    keepRecords(topics)
+    this.#memory.reserve(bytes, (memoryError) => {
+      if (memoryError !== null) return done(memoryError)
+      reservedBytes = bytes
+      this.#recordSets.send({ topics, options, done })
+    })
+    this.#sender.hurry(true)
   }
 
   /** For large inputs. Waits for the topic's metadata. `onBatch` is called when a batch is written or has failed. */

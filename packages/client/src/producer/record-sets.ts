@@ -2,14 +2,15 @@
  * Partitions the records of one `sendAll` call and collects their results. A call that waits for metadata delays only
  * later calls that have one of its topics, so each topic keeps the order of the calls.
  */
-import type { RecordToWrite, TopicPartition } from '@kavka/protocol'
+import type { RecordToWrite } from '@kavka/protocol'
 import type { ClusterView, PartitionView } from '../cluster/cluster-view.ts'
 import { BrokerError, ClientError } from '../errors.ts'
 import type { BatchResult } from './batch-result.ts'
 import type { LeaderGate } from './leader-gate.ts'
 import type { SendOptions } from './producer-options.ts'
-import type { Delivered } from './record-batch.ts'
-import type { Sender } from './sender.ts'
+import { totalBytes } from './record-batch.ts'
+import type { Span } from './record-batch.ts'
+import type { PartitionCall, Sender } from './sender.ts'
 import type { TopicFinder } from './topic-finder.ts'
 
 /** The records of one topic. A call has each topic once, and at least one record for it. */
@@ -18,6 +19,11 @@ export interface TopicRecords {
   readonly records: readonly RecordToWrite[]
   /** Returns the partition of `records[index]`. If it throws, the call fails and sends nothing. */
   partitionOf(index: number, partitions: readonly PartitionView[]): number
+  /**
+   * Called before `sendAll` returns, unless the records have been encoded by then. A caller that reuses its buffers
+   * must now put copies into the records. It can be called more than once.
+   */
+  readonly keep?: () => void
 }
 
 /** `baseOffset` is the offset of the call's first record in the partition. */
@@ -26,17 +32,22 @@ export interface PartitionResult extends BatchResult {
   readonly partition: number
 }
 
+/** Called once, when no record is pending any more, with the results or the first error. */
+export type CallDone = (outcome: Error | PartitionResult[]) => void
+
 interface RecordSet {
   readonly topics: readonly TopicRecords[]
   readonly options: SendOptions
-  /** Called once, when no record is pending any more, with the results or the first error. */
-  readonly done: (outcome: Error | PartitionResult[]) => void
+  readonly done: CallDone
 }
 
-interface PartitionRecords {
-  readonly topic: string
-  readonly partition: number
-  readonly records: readonly RecordToWrite[]
+/** The state that the partitions of a call share. */
+interface Progress {
+  readonly done: CallDone
+  readonly reportsPartialWrites: boolean
+  readonly results: PartitionResult[]
+  pendingPartitions: number
+  failure: Error | null
 }
 
 export class UnknownPartitionError extends ClientError {
@@ -62,13 +73,26 @@ export class RecordSets {
   }
 
   send(set: RecordSet): void {
-    if (set.topics.every(({ topic }) => !this.#lastWaiting.has(topic) && this.#finder.isKnown(topic))) {
+    if (this.#isReady(set.topics)) {
       try {
         return this.#enqueue(set)
       } catch (error) {
         if (!(error instanceof UnknownPartitionError)) return set.done(error as Error)
       }
     }
+    this.#sendLater(set)
+  }
+
+  #isReady(topics: readonly TopicRecords[]): boolean {
+    for (let index = 0; index < topics.length; index++) {
+      const { topic } = topics[index]!
+      if (this.#lastWaiting.has(topic) || !this.#finder.isKnown(topic)) return false
+    }
+    return true
+  }
+
+  #sendLater(set: RecordSet): void {
+    keepRecords(set.topics)
     const topics = set.topics.map(({ topic }) => topic)
     const waiting: Promise<void> = this.#enqueueLater(set, topics)
       .catch(set.done)
@@ -93,51 +117,91 @@ export class RecordSets {
     }
   }
 
-  #enqueue(set: RecordSet): void {
+  #enqueue({ topics, options, done }: RecordSet): void {
+    const gate = this.#gate
+    const progress = { done, reportsPartialWrites: gate !== null, results: [], pendingPartitions: 0, failure: null }
     const parts: PartitionRecords[] = []
-    for (const one of set.topics) this.#partition(one, parts)
-    if (this.#gate === null || this.#gate.admits(parts)) this.#add(parts, set)
-    else this.#gate.hold(parts, (error) => (error === null ? this.#add(parts, set) : set.done(error)))
+    for (let index = 0; index < topics.length; index++) this.#partition(topics[index]!, progress, parts)
+    if (parts.length === 0) return done([])
+    if (gate === null || gate.admits(parts)) return this.#add(parts, options)
+    keepRecords(topics)
+    gate.hold(parts, (error) => (error === null ? this.#add(parts, options) : done(error)))
   }
 
-  #add(parts: readonly PartitionRecords[], { options, done }: RecordSet): void {
-    let pending = parts.reduce((sum, { records }) => sum + records.length, 0)
-    const results: PartitionResult[] = []
-    let failure: Error | null = null
-    for (let index = 0; index < parts.length; index++) {
-      const { topic, partition, records } = parts[index]!
-      let settled = 0
-      let written = 0
-      const delivered: Delivered = (error, metadata, batch) => {
-        if (error !== null) failure ??= error
-        else if (results[index] === undefined || metadata!.offset < results[index]!.baseOffset) {
-          const { logAppendTimeMs, logStartOffset } = batch!
-          results[index] = { topic, partition, baseOffset: metadata!.offset, logAppendTimeMs, logStartOffset }
-        }
-        if (error === null) written++
-        if (++settled === records.length && written > 0 && written < settled && this.#gate !== null)
-          failure = partlyWrittenError(parts[index]!, written, failure!)
-        if (--pending === 0) done(failure ?? results)
-      }
-      this.#sender.addAll({ topic, partition }, records, options, delivered)
-    }
-    if (parts.length === 0) done(results)
+  #add(parts: readonly PartitionRecords[], options: SendOptions): void {
+    for (let index = 0; index < parts.length; index++) this.#sender.addAll(parts[index]!, options)
   }
 
   /** Appends to `parts` in the order of the partitions. */
-  #partition(ofTopic: TopicRecords, parts: PartitionRecords[]): void {
+  #partition(ofTopic: TopicRecords, progress: Progress, parts: PartitionRecords[]): void {
     const { topic, records } = ofTopic
     const partitions = this.#cluster.topic(topic)?.partitions
     if (partitions === undefined) throw new BrokerError(this.#cluster.errorOf(topic))
-    if (records.length === 1) return void parts.push({ topic, partition: partitionOf(ofTopic, 0, partitions), records })
-    const byPartition = new Map<number, TopicPartition & { readonly records: RecordToWrite[] }>()
-    for (let index = 0; index < records.length; index++) {
-      const partition = partitionOf(ofTopic, index, partitions)
-      const part = byPartition.get(partition)
-      if (part === undefined) byPartition.set(partition, { topic, partition, records: [records[index]!] })
-      else part.records.push(records[index]!)
-    }
-    for (const part of [...byPartition.values()].sort((a, b) => a.partition - b.partition)) parts.push(part)
+    if (records.length === 1)
+      return void parts.push(new PartitionRecords(topic, partitionOf(ofTopic, 0, partitions), records, progress))
+    for (const [partition, own] of byPartition(ofTopic, partitions))
+      parts.push(new PartitionRecords(topic, partition, own, progress))
+  }
+}
+
+export function keepRecords(topics: readonly TopicRecords[]): void {
+  for (const one of topics) one.keep?.()
+}
+
+function byPartition(ofTopic: TopicRecords, partitions: readonly PartitionView[]): [number, RecordToWrite[]][] {
+  const { records } = ofTopic
+  const groups = new Map<number, RecordToWrite[]>()
+  for (let index = 0; index < records.length; index++) {
+    const partition = partitionOf(ofTopic, index, partitions)
+    const group = groups.get(partition)
+    if (group === undefined) groups.set(partition, [records[index]!])
+    else group.push(records[index]!)
+  }
+  return [...groups].sort((a, b) => a[0] - b[0])
+}
+
+/** Collects the outcomes of a call's records in one partition. */
+class PartitionRecords implements PartitionCall {
+  readonly topic: string
+  readonly partition: number
+  readonly records: readonly RecordToWrite[]
+  readonly bytes: number
+  readonly #progress: Progress
+  /** The position in the call's results. */
+  readonly #index: number
+  #writtenCount = 0
+  #failedCount = 0
+
+  constructor(topic: string, partition: number, records: readonly RecordToWrite[], progress: Progress) {
+    this.topic = topic
+    this.partition = partition
+    this.records = records
+    this.bytes = totalBytes(records)
+    this.#progress = progress
+    this.#index = progress.pendingPartitions++
+  }
+
+  written({ count }: Span, baseOffset: number, { logAppendTimeMs, logStartOffset }: BatchResult): void {
+    const { topic, partition } = this
+    const { results } = this.#progress
+    if (this.#writtenCount === 0 || baseOffset < results[this.#index]!.baseOffset)
+      results[this.#index] = { topic, partition, baseOffset, logAppendTimeMs, logStartOffset }
+    this.#writtenCount += count
+    this.#finishIfSettled()
+  }
+
+  failed({ count }: Span, error: Error): void {
+    this.#progress.failure ??= error
+    this.#failedCount += count
+    this.#finishIfSettled()
+  }
+
+  #finishIfSettled(): void {
+    if (this.#writtenCount + this.#failedCount < this.records.length) return
+    const progress = this.#progress
+    if (this.#failedCount > 0 && this.#writtenCount > 0 && progress.reportsPartialWrites)
+      progress.failure = partlyWrittenError(this, this.#writtenCount, progress.failure!)
+    if (--progress.pendingPartitions === 0) progress.done(progress.failure ?? progress.results)
   }
 }
 

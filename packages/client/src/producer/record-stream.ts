@@ -6,10 +6,9 @@ import type { PartitionView } from '../cluster/cluster-view.ts'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import type { BatchResult } from './batch-result.ts'
 import type { BufferMemory } from './buffer-memory.ts'
-import { PackedRecords } from './packed-records.ts'
-import type { PackSource } from './packed-records.ts'
 import type { Partitioner } from './partitioner.ts'
 import { overheadBytes } from './record-batch.ts'
+import type { Span, StreamRecords, StreamSource } from './record-batch.ts'
 import { UnknownPartitionError } from './record-sets.ts'
 import type { RecordSlice } from './record-slice.ts'
 import type { Sender } from './sender.ts'
@@ -35,13 +34,20 @@ export interface StreamDeps {
   readonly track: () => (reservedBytes: number) => void
 }
 
+/** Records that are written in one synchronous run share a reading of the clock, which costs as much as encoding one. */
+const RECORDS_PER_CLOCK_READ = 64
+
 export class RecordStream {
   readonly #topic: string
   readonly #deps: StreamDeps
   readonly #onBatch: (batch: StreamBatch) => void
-  readonly #source: PackSource = { open: (partition, expectedBytes) => this.#open(partition, expectedBytes) }
+  readonly #source: StreamSource = { open: (partition, position) => this.#open(partition, position) }
   /** Kept while the metadata lacks the topic, so that the records get the errors of their batches. */
   #partitions: readonly PartitionView[]
+  #nowMs = 0
+  /** The number of records that can still use `#nowMs` and `#partitions`. */
+  #freshCount = 0
+  readonly #expire = (): void => void (this.#freshCount = 0)
 
   /** The client must know the topic. */
   constructor(topic: string, deps: StreamDeps, onBatch: (batch: StreamBatch) => void) {
@@ -65,9 +71,10 @@ export class RecordStream {
 
   /** Copies the record. If it returns an error, the record is in no batch. */
   write(record: RecordSlice, id: number): Error | null {
-    const { client, partitioner, sender, memory } = this.#deps
+    const { partitioner, sender, memory } = this.#deps
     const bytes = overheadBytes(record.headers) + record.keyEnd - record.keyStart + record.valueEnd - record.valueStart
-    const partitions = (this.#partitions = client.cluster.topic(this.#topic)?.partitions ?? this.#partitions)
+    if (this.#freshCount-- === 0) this.#refresh()
+    const partitions = this.#partitions
     let error = this.#deps.errorFor(bytes)
     if (error === null && record.partition !== undefined && partitions[record.partition] === undefined)
       error = new UnknownPartitionError(this.#topic, record.partition, partitions.length)
@@ -76,23 +83,45 @@ export class RecordStream {
       return error
     }
     const partition = record.partition ?? partitioner.pickFor(this.#topic, record, bytes, partitions)
-    const packed = sender.packFor(this.#topic, partition, bytes, this.#source)
-    packed.append(record, record.timestamp ?? client.scheduler.wallMs(), id)
-    packed.reservedBytes += bytes
+    const batch = sender.batchOfStream(this.#topic, partition, bytes, this.#source)
+    batch.append(record, record.timestamp ?? this.#nowMs, bytes, id)
     memory.take(bytes)
     return null
   }
 
-  #open(partition: number, expectedBytes: number): PackedRecords {
+  #refresh(): void {
+    const { cluster, scheduler } = this.#deps.client
+    this.#partitions = cluster.topic(this.#topic)?.partitions ?? this.#partitions
+    this.#nowMs = scheduler.wallMs()
+    this.#freshCount = RECORDS_PER_CLOCK_READ - 1
+    void Promise.resolve().then(this.#expire)
+  }
+
+  #open(partition: number, firstPosition: number): StreamRecords {
     const release = this.#deps.track()
+    const ids: number[] = []
+    const timestamps: number[] = []
+    let reservedBytes = 0
     let settledCount = 0
-    const settled = ({ ids, timestamps }: PackedRecords, outcome: Error | BatchResult): void => {
-      if (!('baseOffset' in outcome)) this.#deps.onFailure(outcome)
-      settledCount += ids.length
-      if (settledCount === whole.ids.length) release(whole.reservedBytes)
-      this.#onBatch({ partition, ids, timestamps, outcome })
+    const settle = ({ position, count }: Span, outcome: Error | BatchResult): void => {
+      settledCount += count
+      if (settledCount === ids.length) release(reservedBytes)
+      const start = position - firstPosition
+      const ofSpan = (all: number[]): number[] => (count === all.length ? all : all.slice(start, start + count))
+      this.#onBatch({ partition, ids: ofSpan(ids), timestamps: ofSpan(timestamps), outcome })
     }
-    const whole: PackedRecords = new PackedRecords(this.#source, settled, expectedBytes)
-    return whole
+    return {
+      source: this.#source,
+      note: (id, timestamp, bytes) => {
+        ids.push(id)
+        timestamps.push(timestamp)
+        reservedBytes += bytes
+      },
+      written: (span, _offset, result) => settle(span, result),
+      failed: (span, error) => {
+        this.#deps.onFailure(error)
+        settle(span, error)
+      },
+    }
   }
 }

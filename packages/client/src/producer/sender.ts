@@ -12,17 +12,25 @@ import { BrokerError, ClientClosedError, ClientError } from '../errors.ts'
 import { CallSplitter } from './call-splitter.ts'
 import { rejectsIdempotence, verdictOf } from './delivery.ts'
 import { Lookups } from './lookups.ts'
-import type { PackedRecords, PackSource } from './packed-records.ts'
 import { PartitionQueue } from './partition-queue.ts'
 import { produce } from './produce-request.ts'
 import type { Outcome, Sent } from './produce-request.ts'
 import type { ProducerConfig } from './producer-keys.ts'
 import { isSameOptions } from './producer-options.ts'
 import type { PlainFallback, ProducerOptions, SendOptions } from './producer-options.ts'
-import type { Delivered, RecordBatch } from './record-batch.ts'
+import type { Receiver, RecordBatch, StreamSource } from './record-batch.ts'
 import { partitionOverheadBytes, requestRoomBytes } from './request-size.ts'
 import { noteFailure, retriesEndedError, retryTimeMs } from './retries.ts'
+import { SingleRecord } from './single-record.ts'
+import type { Delivered } from './single-record.ts'
 import type { Transactions } from './transactions.ts'
+
+/** The records of one call for one partition. */
+export interface PartitionCall extends TopicPartition, Receiver {
+  readonly records: readonly RecordToWrite[]
+  /** The `totalBytes` of the records. */
+  readonly bytes: number
+}
 
 export class Sender {
   readonly #config: ProducerConfig
@@ -64,36 +72,27 @@ export class Sender {
     this.#lookups = new Lookups(config, options, { ...deps, queues: this.#queues, done: () => this.#scheduleDrain() })
   }
 
-  add(partition: TopicPartition, record: RecordToWrite, bytes: number, delivered: Delivered): void {
+  add({ topic, partition }: TopicPartition, record: RecordToWrite, bytes: number, delivered: Delivered): void {
     if (this.#closed) return delivered(new ClientClosedError(), null)
-    this.#queueOf(partition.topic, partition.partition).add(
-      record,
-      bytes,
-      this.#client.scheduler.monotonicMs(),
-      delivered,
-    )
+    const queue = this.#queueOf(topic, partition)
+    queue.add([record], bytes, null, new SingleRecord(queue.partition, record.timestamp, delivered))
     this.#scheduleDrain()
   }
 
-  /** `delivered` is called for each record. */
-  addAll(
-    partition: TopicPartition,
-    records: readonly RecordToWrite[],
-    options: SendOptions,
-    delivered: Delivered,
-  ): void {
-    if (this.#closed) return records.forEach(() => delivered(new ClientClosedError(), null))
-    const nowMs = this.#client.scheduler.monotonicMs()
-    if (this.#splitter === null)
-      this.#queueOf(partition.topic, partition.partition).addAll(records, options, nowMs, delivered)
-    else this.#queueOf(partition.topic, partition.partition).addWhole(records, options, nowMs, delivered)
+  addAll(call: PartitionCall, options: SendOptions): void {
+    const { topic, partition, records, bytes } = call
+    if (this.#closed)
+      return call.failed({ receiver: call, position: 0, count: records.length }, new ClientClosedError())
+    const queue = this.#queueOf(topic, partition)
+    if (this.#splitter === null) queue.addInBatches(records, options, call)
+    else queue.addWhole(records, bytes, options, call)
     this.#scheduleDrain()
   }
 
-  /** See `PartitionQueue.packFor`. The sender must be open. */
-  packFor(topic: string, partition: number, bytes: number, source: PackSource): PackedRecords {
+  /** See `PartitionQueue.batchOfStream`. The sender must be open. */
+  batchOfStream(topic: string, partition: number, bytes: number, source: StreamSource): RecordBatch {
     this.#scheduleDrain()
-    return this.#queueOf(topic, partition).packFor(bytes, source, this.#client.scheduler)
+    return this.#queueOf(topic, partition).batchOfStream(bytes, source)
   }
 
   #queueOf(topic: string, partition: number): PartitionQueue {
@@ -102,6 +101,7 @@ export class Sender {
 
   #newQueue({ topic, partition }: TopicPartition): PartitionQueue {
     const options = {
+      clock: this.#client.scheduler,
       batchBytesMax: Math.min(this.#config.batchSize, this.#requestRoomBytes - partitionOverheadBytes(topic)),
       isIdempotent: this.#config.enableIdempotence,
       isSerial: this.#isSerial,
@@ -142,12 +142,13 @@ export class Sender {
   #drain(): void {
     const nowMs = this.#client.scheduler.monotonicMs()
     const byLeader = new Map<number, PartitionQueue[]>()
+    const busy: PartitionQueue[] = []
     let wakeInMs = Infinity
     for (const queue of this.#queues.values()) {
       if (queue.isEmpty) continue
       this.#expire(queue, nowMs)
       if (this.#fallback !== null) queue.fallBackIfNeeded(nowMs)
-      wakeInMs = Math.min(wakeInMs, Math.max(1, queue.oldestWaitingMs + this.#config.deliveryTimeoutMs - nowMs))
+      busy.push(queue)
       const dueInMs = queue.dueInMs(nowMs, this.#isHurried ? 0 : this.#config.lingerMs)
       if (dueInMs === null) continue
       if (dueInMs > 0) wakeInMs = Math.min(wakeInMs, dueInMs)
@@ -157,6 +158,9 @@ export class Sender {
       else this.#assign(queue, byLeader)
     }
     for (const [leaderId, queues] of byLeader) this.#sendTo(leaderId, queues)
+    // Only the batches that still wait can expire, so a producer that has sent everything needs no timer.
+    for (const { oldestWaitingMs } of busy)
+      wakeInMs = Math.min(wakeInMs, Math.max(1, oldestWaitingMs + this.#config.deliveryTimeoutMs - nowMs))
     this.#wakeIn(wakeInMs)
   }
 
@@ -210,7 +214,7 @@ export class Sender {
     this.#inFlightCounts.set(leaderId, requests + 1)
     void this.#deliver(leaderId, sent)
     // More batches of the same partitions may already be ready.
-    this.#scheduleDrain()
+    if (queues.some(({ waiting }) => waiting.length > 0)) this.#scheduleDrain()
   }
 
   async #deliver(leaderId: number, sent: readonly Sent[]): Promise<void> {
@@ -248,17 +252,16 @@ export class Sender {
   }
 
   #settle({ queue, batch }: Sent, outcome: Outcome): void {
-    const { topic, partition } = queue.partition
     if (this.#fallback !== null && !batch.isPlain && rejectsIdempotence(outcome.errorCode)) {
       this.#fallback.onRejected(new BrokerError(outcome.errorCode, outcome.errorMessage))
       queue.suspendIdempotence(this.#client.scheduler.monotonicMs())
       return queue.putBack(batch, [batch], 0)
     }
-    const verdict = verdictOf(outcome, batch, { isFirst: queue.isFirst(batch), retries: this.#retriesOf(batch) })
+    const verdict = verdictOf(outcome, batch, queue, this.#retriesOf(batch))
     switch (verdict.kind) {
       case 'written':
         queue.settle(batch)
-        return batch.succeed(topic, partition, outcome)
+        return batch.succeed(outcome)
       case 'failed':
         return this.#giveUp(queue, batch, verdict.error)
       case 'split':

@@ -1,8 +1,8 @@
 /** Opens sockets with Node's TLS options, or through the application's `socketFactory`. */
-import { connect, isIP } from 'node:net'
+import { isIP } from 'node:net'
 import { connect as connectSecurely } from 'node:tls'
 import type { ConnectionOptions } from 'node:tls'
-import { checkPrivateHostName } from '@kavka/client'
+import { checkPrivateHostName, connectPlain } from '@kavka/client'
 import type { ConnectionSocket, Dial } from '@kavka/client'
 import { ADDRESS_ATTEMPTS } from '@kavka/kernel'
 import type { ISocketFactory, KafkaConfig } from '../types/kafka.ts'
@@ -16,7 +16,8 @@ const defaultFactory: ISocketFactory = ({ host, port, ssl, onConnect }) => {
     ...(isIP(host) === 0 && { servername: host }),
     ...(ssl?.ca && { checkServerIdentity: checkPrivateHostName }),
   }
-  const socket = ssl === null ? connect(target, onConnect) : connectSecurely({ ...target, ...names, ...ssl }, onConnect)
+  const socket =
+    ssl === null ? connectPlain(target, onConnect) : connectSecurely({ ...target, ...names, ...ssl }, onConnect)
   // Before the socket is connected, a system without the keep-alive option would fail the whole connection.
   return socket.setNoDelay(true).once('connect', () => socket.setKeepAlive(true, KEEP_ALIVE_MS))
 }

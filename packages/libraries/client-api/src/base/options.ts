@@ -149,7 +149,11 @@ export class OptionNames {
   warn(owner: string, options: unknown): void {
     const known = KNOWN.get(owner)
     if (known === undefined || typeof options !== 'object' || options === null) return
-    for (const [name, value] of Object.entries(options)) {
+    const names = Object.keys(options)
+    // Every `send` comes here, and this loop is much cheaper than an iterator until V8 has optimized it.
+    for (let index = 0; index < names.length; index++) {
+      const name = names[index]!
+      const value = (options as Record<string, unknown>)[name]
       if (value === undefined) continue
       if (!known.includes(name)) this.#report(owner, name, known)
       else if (NESTED.has(name))

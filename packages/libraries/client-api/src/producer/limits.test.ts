@@ -112,16 +112,19 @@ test.each([
     await broker.producer({ retry: { retries: 1 } }),
     await broker.producer({ retry: { retries: 99 } }),
   ]
-  const to = (value: string, ...partitions: number[]) => ({
+  const to = (value: string | Buffer, ...partitions: number[]) => ({
     topic: 't',
     messages: partitions.map((partition) => ({ partition, value })),
   })
-  const held = [patient.send(to('held', 0, 1)), patient.send(to('behind', 0))]
+  await patient.send(to('first', 2))
+  const reused = Buffer.from('held')
+  const held = [patient.send(to(reused, 0, 1)), patient.send(to('behind', 0))]
+  reused.fill(0)
   await patient.send(to('other', 2))
   await expect(impatient.send(to('rejected', 0, 1))).rejects.toMatchObject({ name: 'KafkaJSNumberOfRetriesExceeded' })
   leaders[1] = 1
   await Promise.all(held)
-  expect(broker.values).toEqual(['other', 'held', 'behind', 'held'])
+  expect(broker.values).toEqual(['first', 'other', 'held', 'behind', 'held'])
 })
 
 test.each([

@@ -1,10 +1,14 @@
-/** Validates the messages of a call and copies them into records, so that the caller can reuse its buffers. */
+/** Validates the messages of a call and converts them to records. */
 import { isDate, isUint8Array } from 'node:util/types'
 import type { RecordHeader, RecordToWrite } from '@kavka/protocol'
 import { invalid } from '../base/arguments.ts'
 import type { IHeaders, Message } from '../types/producer.ts'
 
+/** It refers to the caller's buffers until `copyBuffers` has replaced them. */
 export interface MessageRecord extends RecordToWrite {
+  key: Buffer | null
+  value: Buffer | null
+  headers: readonly RecordHeader[]
   readonly partition: number | undefined
 }
 
@@ -31,6 +35,14 @@ export function recordOf(message: Message, topic: string, index: number, nowMs: 
   }
 }
 
+/** Lets the caller reuse its buffers. Small copies come from Node's buffer pool. */
+export function copyBuffers(record: MessageRecord): void {
+  record.key &&= Buffer.from(record.key)
+  record.value &&= Buffer.from(record.value)
+  if (record.headers.length > 0)
+    record.headers = record.headers.map(({ key, value }) => ({ key, value: value && Buffer.from(value) }))
+}
+
 /** Returns NaN unless the value is an integer or its decimal string. */
 export function integerOf(value: unknown): number {
   const isDecimal = typeof value === 'bigint' || (typeof value === 'string' && /^-?\d+$/.test(value))
@@ -48,9 +60,7 @@ function bytesOf(field: string, value: unknown): Buffer | null {
   if (typeof value === 'string') return Buffer.from(value)
   if (value === null) return null
   if (!isUint8Array(value)) throw fieldError(field, BYTES, value)
-  const copy = Buffer.allocUnsafe(value.length)
-  copy.set(value)
-  return copy
+  return Buffer.isBuffer(value) ? value : Buffer.from(value)
 }
 
 function headersOf(headers: IHeaders): RecordHeader[] {

@@ -2,7 +2,7 @@
 import type { PartitionView, TopicRecords } from '@kavka/client'
 import { invalid } from '../base/arguments.ts'
 import type { ICustomPartitioner, Message, PartitionMetadata } from '../types/producer.ts'
-import { describeValue, integerOf } from './messages.ts'
+import { copyBuffers, describeValue, integerOf } from './messages.ts'
 import type { MessageRecord } from './messages.ts'
 import { Partitioners } from './partitioners.ts'
 
@@ -27,6 +27,12 @@ export class Partitioning {
     signal: AbortSignal | undefined,
   ): TopicRecords {
     const partitioner = this.#partitioner
+    let isKept = false
+    const keep = (): void => {
+      if (!isKept) for (const record of records) copyBuffers(record)
+      isKept = true
+    }
+    if (!this.#isBuiltIn) keep()
     // A built-in partitioner reads only the key and the partition, which a record also has.
     const snapshots = this.#isBuiltIn
       ? (records as readonly object[] as readonly Message[])
@@ -35,6 +41,7 @@ export class Partitioning {
     return {
       topic,
       records,
+      keep,
       partitionOf: (index, partitions) => {
         if (index === 0) {
           signal?.throwIfAborted()

@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises'
+import { partitionOfKey } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import { CompressionCodecs } from '../codecs/compression-codecs.ts'
 import { ProduceBroker } from '../testing/produce-broker.ts'
@@ -93,6 +94,30 @@ test('the caller can reuse its buffers and messages, even with a custom partitio
   expect(broker.batches.map(({ partition, values }) => `${partition}=${values[0]}`)).toEqual(['0=0', '1=1', '2=2'])
   const headers = ['0', 'x'].map((value) => ({ key: 'a', value: Buffer.from(value) }))
   expect(broker.batches[0]!.records).toMatchObject([{ timestamp: 5, headers }])
+})
+
+test.each([
+  ['nothing', {}, true],
+  ['metadata', {}, false],
+  ['buffer space', { bufferMemory: 1 }, true],
+])('the caller can reuse its buffers if a call waits for %s', async (_name, config, isTopicKnown) => {
+  const { send } = await broker.producer(config)
+  if (isTopicKnown) await send(one('first', 'three'))
+  broker.batches.length = 0
+  const buffer = Buffer.alloc(1)
+  const messages = [{ key: buffer, value: buffer, headers: { a: buffer } }]
+  const digits = numbers.slice(0, 10)
+  await Promise.all(digits.map((text) => (buffer.write(text), send({ topic: 'three', messages }))))
+  const stored = broker.batches.flatMap(({ partition, values, records }) =>
+    values.map((value, index) => ({ value, partition, headers: records[index]!.headers })),
+  )
+  expect(stored.toSorted((a, b) => a.value.localeCompare(b.value))).toEqual(
+    digits.map((value) => ({
+      value,
+      partition: partitionOfKey(Buffer.from(value), 3),
+      headers: [{ key: 'a', value: Buffer.from(value) }],
+    })),
+  )
 })
 
 test('a new partition is found without waiting for metadataMaxAge', async () => {

@@ -32,41 +32,62 @@ interface SendTarget extends SendRules {
   readonly core: () => CoreProducer
 }
 
+const DEFAULT_OPTIONS: CoreOptions = { acks: -1, compression: 'none', timeoutMs: 30_000 }
+
 /** Both methods queue their records before they return, which keeps concurrent calls in order. */
 export function senderOf(target: SendTarget): Sender {
   return {
-    send: async (record) => {
-      target.optionNames.check('send', record)
-      return await sendAll(target, [record], record)
+    send: (record) => {
+      try {
+        target.optionNames.check('send', record)
+        const options = coreOptionsOf(record, target.isIdempotent)
+        const { topic, messages } = checked(record)
+        const topics = messages.length === 0 ? [] : [topicRecordsOf(target, topic, messages, record.signal)]
+        return sendAll(target.core(), topics, options, record.signal)
+      } catch (error) {
+        return Promise.reject(error)
+      }
     },
     sendBatch: async (batch) => {
       target.optionNames.check('sendBatch', batch)
-      const { topicMessages = [] } = batch
+      const { topicMessages = [], signal } = batch
       if (!Array.isArray(topicMessages)) throw invalid('Invalid topicMessages: expected an array')
-      return await sendAll(target, topicMessages, batch)
+      const options = coreOptionsOf(batch, target.isIdempotent)
+      const topics: TopicRecords[] = []
+      for (const [topic, messages] of messagesByTopic(topicMessages))
+        if (messages.length > 0) topics.push(topicRecordsOf(target, topic, messages, signal))
+      return await sendAll(target.core(), topics, options, signal)
     },
   }
 }
 
-function sendAll(target: SendTarget, list: readonly TopicMessages[], call: SendOptions): Promise<RecordMetadata[]> {
-  const { signal } = call
-  const options = coreOptionsOf(call, target.isIdempotent)
+function topicRecordsOf(
+  { recordBytesMax, partitioning }: SendRules,
+  topic: string,
+  messages: readonly Message[],
+  signal: AbortSignal | undefined,
+): TopicRecords {
   const nowMs = systemScheduler.wallMs()
-  const topics: TopicRecords[] = []
-  for (const [topic, messages] of messagesByTopic(list)) {
-    // Unlike `map`, the loop also visits the holes of a sparse array.
-    const records: MessageRecord[] = []
-    for (let index = 0; index < messages.length; index++) records.push(recordOf(messages[index]!, topic, index, nowMs))
-    if (target.recordBytesMax < Infinity) checkSizes(topic, records, target.recordBytesMax)
-    if (records.length > 0) topics.push(target.partitioning.topicRecords(topic, messages, records, signal))
-  }
-  const core = target.core()
+  // Unlike `map`, the loop also visits the holes of a sparse array.
+  const records: MessageRecord[] = []
+  for (let index = 0; index < messages.length; index++) records.push(recordOf(messages[index]!, topic, index, nowMs))
+  if (recordBytesMax < Infinity) checkSizes(topic, records, recordBytesMax)
+  return partitioning.topicRecords(topic, messages, records, signal)
+}
+
+function sendAll(
+  core: CoreProducer,
+  topics: readonly TopicRecords[],
+  options: CoreOptions,
+  signal: AbortSignal | undefined,
+): Promise<RecordMetadata[]> {
   signal?.throwIfAborted()
-  const sent = core.sendAll(topics, options).then(
-    (results) => (options.acks === 0 ? [] : results.map(metadataOf)),
-    (error: unknown) => Promise.reject(sendError(error, core, topics)),
-  )
-  return abortable(sent, signal)
+  const { promise, resolve, reject } = Promise.withResolvers<RecordMetadata[]>()
+  core.deliverAll(topics, options, (outcome) => {
+    if (Array.isArray(outcome)) resolve(options.acks === 0 ? [] : outcome.map(metadataOf))
+    else reject(sendError(outcome, core, topics))
+  })
+  return abortable(promise, signal)
 }
 
 function checkSizes(topic: string, records: TopicRecords['records'], bytesMax: number): void {
@@ -80,6 +101,8 @@ function coreOptionsOf(
   { acks: givenAcks, timeout, compression, signal }: SendOptions,
   isIdempotent: boolean,
 ): CoreOptions {
+  if (givenAcks === undefined && timeout === undefined && compression === undefined && signal === undefined)
+    return DEFAULT_OPTIONS
   const acks = integerOf(givenAcks ?? -1)
   if (!(Math.abs(acks) <= 1)) throw invalid(`Invalid acks: expected -1, 0 or 1, but got ${describeValue(givenAcks)}`)
   if (isIdempotent && acks !== -1)
@@ -89,19 +112,23 @@ function coreOptionsOf(
     throw invalid(`Invalid compression: expected a value of CompressionTypes, but got ${describeValue(compression)}`)
   if (signal !== undefined && typeof signal?.throwIfAborted !== 'function')
     throw invalid('Invalid signal: expected an AbortSignal')
-  return { acks, compression: codec, timeoutMs: Math.min(INT32_MAX, Math.ceil(numberOf('timeout', timeout, 30_000))) }
+  const timeoutMs = Math.min(INT32_MAX, Math.ceil(numberOf('timeout', timeout, DEFAULT_OPTIONS.timeoutMs)))
+  return { acks, compression: codec, timeoutMs }
 }
 
 function messagesByTopic(list: readonly TopicMessages[]): Map<string, readonly Message[]> {
   const byTopic = new Map<string, readonly Message[]>()
   for (const entry of list) {
-    if (typeof entry?.topic !== 'string' || entry.topic === '') throw invalid('Invalid topic')
-    const { topic, messages } = entry
-    if (!Array.isArray(messages))
-      throw invalid(`Invalid messages array [${describeValue(messages)}] for topic "${topic}"`)
+    const { topic, messages } = checked(entry)
     byTopic.set(topic, byTopic.get(topic)?.concat(messages) ?? messages)
   }
   return byTopic
+}
+
+function checked(entry: TopicMessages): TopicMessages {
+  if (typeof entry?.topic !== 'string' || entry.topic === '') throw invalid('Invalid topic')
+  if (Array.isArray(entry.messages)) return entry
+  throw invalid(`Invalid messages array [${describeValue(entry.messages)}] for topic "${entry.topic}"`)
 }
 
 function metadataOf({
