@@ -282,6 +282,20 @@ test.each([
   )
 })
 
+test('large batches keep their bytes while the buffers of acknowledged ones are reused', async () => {
+  injectedErrors = [ErrorCode.NONE, ErrorCode.NONE, ErrorCode.NONE, ErrorCode.NOT_ENOUGH_REPLICAS]
+  const large = Array.from({ length: 24 }, (_, index) => String.fromCharCode(65 + index).repeat(40_000 + index))
+  const sent: string[] = []
+  const caller = async (): Promise<void> => {
+    while (sent.length < large.length) {
+      sent.push(large[sent.length]!)
+      await producer.send({ topic: 't', value: Buffer.from(sent.at(-1)!) })
+    }
+  }
+  await Promise.all([caller(), caller(), caller()])
+  expect(written.flatMap((batch) => batch.values).map((value) => large.indexOf(value))).toEqual([...large.keys()])
+})
+
 describe('buffer.memory', () => {
   const sized = (bytes: number, fill = 'x') => ({ topic: 't', value: Buffer.alloc(bytes, fill) })
   const open = (properties: object): void => {

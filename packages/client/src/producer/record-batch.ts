@@ -5,6 +5,7 @@ import type { BatchOptions, RecordRanges, RecordToWrite } from '@kavka/protocol'
 import type { BatchResult } from './batch-result.ts'
 import type { SendOptions } from './producer-options.ts'
 import type { ProducerRecord } from './producer-record.ts'
+import { SpareBuffers } from './spare-buffers.ts'
 
 /** Consecutive records of a batch that have the same receiver. */
 export interface Span {
@@ -73,6 +74,9 @@ export interface SplitCall {
   failure: Error | null
 }
 
+/** All producers share it, so that an idle one holds no memory. */
+const spareBuffers = new SpareBuffers(8 * 1024 * 1024)
+
 export class RecordBatch {
   readonly createdMs: number
   readonly position: number
@@ -102,7 +106,7 @@ export class RecordBatch {
     this.options = options
     this.createdMs = createdMs
     this.position = position
-    this.#builder = new BatchBuilder(expectedBytes)
+    this.#builder = new BatchBuilder(expectedBytes, spareBuffers)
   }
 
   /** `bytes` is the `totalBytes` of the records. */
@@ -183,6 +187,8 @@ export class RecordBatch {
 
   succeed(result: BatchResult): void {
     const { baseOffset } = result
+    // Only a response shows that a socket has finished with the bytes, and an earlier attempt may have had none.
+    if (baseOffset >= 0 && this.attempts === 1) this.#builder.release()
     if (this.call !== null) this.call.writtenCount += this.count
     const spans = this.#spans
     for (let index = 0; index < spans.length; index++) {

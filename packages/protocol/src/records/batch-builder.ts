@@ -16,12 +16,23 @@ export interface RecordRanges {
   readonly headers: readonly RecordHeader[]
 }
 
+/** Provides the buffers of builders. */
+export interface BuilderMemory {
+  /** The result has at least this size, and any content. */
+  take(bytes: number): Buffer
+  /** Nothing refers to the buffer any more. */
+  giveBack(buffer: Buffer): void
+}
+
+const NEW_MEMORY: BuilderMemory = { take: (bytes) => Buffer.allocUnsafe(bytes), giveBack: () => {} }
+const NO_BYTES = Buffer.alloc(0)
 const VARINT_BYTES_MAX = 5
 /** Below this size, a loop is faster than a native call. */
 const NATIVE_COPY_BYTES_MIN = 24
 
 /** Encodes records into a magic v2 batch one at a time, without keeping a reference to them. */
 export class BatchBuilder {
+  readonly #memory: BuilderMemory
   #buffer: Buffer
   #end = BATCH_HEADER_BYTES
   #count = 0
@@ -31,8 +42,9 @@ export class BatchBuilder {
   #valueAt = 0
 
   /** The buffer grows if `expectedBytes` is too small. */
-  constructor(expectedBytes = 0) {
-    this.#buffer = Buffer.allocUnsafe(BATCH_HEADER_BYTES + expectedBytes)
+  constructor(expectedBytes = 0, memory = NEW_MEMORY) {
+    this.#memory = memory
+    this.#buffer = memory.take(BATCH_HEADER_BYTES + expectedBytes)
   }
 
   /** The size of the batch without compression. */
@@ -77,7 +89,7 @@ export class BatchBuilder {
     return keyAt
   }
 
-  /** An uncompressed batch is a view of the builder's buffer, so the next call overwrites its header. */
+  /** An uncompressed batch is a view of the builder's buffer, so it is valid until the next call of any method. */
   build(options: Omit<BatchOptions, 'deleteHorizonMs'> = {}): Buffer {
     const summary = {
       recordCount: this.#count,
@@ -91,9 +103,16 @@ export class BatchBuilder {
   /** Makes room for more records in one step. */
   reserve(bytes: number): void {
     if (this.#end + bytes <= this.#buffer.length) return
-    const larger = Buffer.allocUnsafe(Math.max(this.#end + bytes, 2 * this.#buffer.length))
+    const larger = this.#memory.take(Math.max(this.#end + bytes, 2 * this.#buffer.length))
     this.#buffer.copy(larger, 0, 0, this.#end)
+    this.#memory.giveBack(this.#buffer)
     this.#buffer = larger
+  }
+
+  /** Neither the builder nor a batch that it has built may be used afterwards. */
+  release(): void {
+    this.#memory.giveBack(this.#buffer)
+    this.#buffer = NO_BYTES
   }
 }
 
