@@ -1,16 +1,16 @@
-// `workload.mjs LIBRARY HOME WORKLOAD BOOTSTRAP TOPIC COUNT`: runs one workload with one client library, which is
-// resolved from the directory HOME. Prints the CPU time and the elapsed time in microseconds; see main.ts.
+// `workload.mjs LIBRARY HOME BOOTSTRAP TOPIC LOAD`: runs one workload with one client library, which is resolved from
+// the directory HOME. LOAD is a `Load` of measure.ts as JSON. Prints the CPU time and the elapsed time in microseconds.
 import { randomUUID } from 'node:crypto'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 
-const [library, home, workload, bootstrap, topic] = process.argv.slice(2)
-const count = Number(process.argv[7])
+const [library, home, bootstrap, topic] = process.argv.slice(2)
+const { workload, records: count, valueBytes, callRecords, idleMs } = JSON.parse(process.argv[6])
 const brokers = bootstrap.split(',')
 const groupId = randomUUID()
-const value = Buffer.alloc(100, 'x')
+const value = Buffer.alloc(valueBytes, 'x')
 const keys = Array.from({ length: 10_000 }, (_, index) => Buffer.from(String(index).padStart(10, '0')))
 const require = createRequire(join(home, 'package.json'))
 
@@ -68,7 +68,7 @@ const nextRecord = () => client.record(keys[done++ % keys.length])
 const workloads = {
   async batches() {
     const send = await client.connectProducer()
-    while (hasMore()) await send(Array.from({ length: 1_000 }, nextRecord))
+    while (hasMore()) await send(Array.from({ length: Math.min(callRecords, count - done) }, nextRecord))
   },
   async single() {
     const send = await client.connectProducer()
@@ -81,13 +81,13 @@ const workloads = {
     new Promise((resolve, reject) => {
       client.consume((received) => received.length === value.length && ++done === count && resolve()).catch(reject)
     }),
-  idle: () => sleep(30_000),
+  idle: () => sleep(idleMs),
 }
 
 if (workload === 'idle') {
   await workloads.consume()
   // V8 compiles and collects garbage for a while after the last record.
-  await sleep(20_000)
+  await sleep((2 * idleMs) / 3)
 }
 const [startCpu, startMs] = [process.cpuUsage(), performance.now()]
 await workloads[workload]()

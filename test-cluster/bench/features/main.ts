@@ -8,6 +8,7 @@ import { peerVersion } from '../compare/clusters/compared-cluster.ts'
 import { commitOf, thisMachine } from '../compare/machine.ts'
 import type { ClusterFeature, ProgramFeature } from './feature.ts'
 import { admin } from './jobs/admin.ts'
+import { clients } from './jobs/clients.ts'
 import { compaction, crashRecovery, groups, openConnections, transactions } from './jobs/compared.ts'
 import { consumerProtocol } from './jobs/consumer-protocol.ts'
 import { copyFeatures } from './jobs/copies.ts'
@@ -22,7 +23,7 @@ import { changeTable, gapTable } from './report.ts'
 import type { FeatureResults } from './report.ts'
 
 const USAGE = `npm run bench -- features [OPTIONS]: times the brokers' features, and prints the rows sorted by their gap.
-  --all                  add the slow part: records
+  --all                  add the slow part: records, clients
   --only NAME…           these features only
   --list                 list the features
   --scale N              multiply the durations, the warm-ups and the volumes (default 1)
@@ -63,7 +64,7 @@ const onClusters: readonly ClusterFeature[] = [
   crashRecovery,
   ...copyFeatures(scratch),
 ]
-const programs = programFeatures(scratch)
+const programs = [...programFeatures(scratch), clients]
 const features = [...onClusters, ...programs]
 
 if (values.help) console.log(USAGE)
