@@ -13,8 +13,8 @@ const calls = fc.array(fc.array(record, { minLength: 1, maxLength: 5 }), { minLe
 const POSITION = 7
 const OPTIONS = { acks: -1, timeoutMs: 1, compression: 'none' } as const
 
-test('the parts of a split batch have its records, and each call learns the offsets of its own', () => {
-  fc.assert(
+test('the parts of a split batch have its records, and each call learns the offsets of its own', async () => {
+  await fc.assert(
     fc.property(calls, fc.nat(4), (recordsOfCalls, splits) => {
       const whole = new RecordBatch({ createdMs: 0, position: POSITION, options: OPTIONS, expectedBytes: 0 })
       const callAt: number[] = []

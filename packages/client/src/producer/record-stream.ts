@@ -34,7 +34,7 @@ export interface StreamDeps {
   readonly track: () => (reservedBytes: number) => void
 }
 
-/** Records that are written in one synchronous run share a reading of the clock, which costs as much as encoding one. */
+/** The records of one synchronous run share a reading of the clock, which is a large part of the cost of a record. */
 const RECORDS_PER_CLOCK_READ = 64
 
 export class RecordStream {
