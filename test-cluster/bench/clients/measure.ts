@@ -49,7 +49,7 @@ export const LOADS: Readonly<Record<'small' | 'large', readonly Load[]>> = {
   ],
   large: [
     { ...LARGE, workload: 'batches', title: 'produce, 100 records per call', records: 10_000 },
-    { ...LARGE, workload: 'single', title: SINGLE, records: 10_000 },
+    { ...LARGE, workload: 'single', title: SINGLE, records: 3_000 },
     { ...LARGE, workload: 'consume', title: 'consume', records: 20_000 },
   ],
 }
