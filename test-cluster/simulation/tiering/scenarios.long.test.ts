@@ -133,7 +133,7 @@ describe('uploads and retention', () => {
     withTieredCluster({ ...SMALL_SEGMENTS, properties: { 'log.cleaner.backoff.ms': '100' } }, async (cluster) => {
       await cluster.createTopic('orders', { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0' })
       for (const key of 'abbbbbcdddde') await cluster.produce('orders', 1, { key })
-      await cluster.until(async () => (await cluster.readAll('orders')).length < 12)
+      await cluster.until(async () => (await cluster.readAll('orders')).length === 6)
       await cluster.configure('orders', { 'cleanup.policy': 'delete', ...TIERED })
       await cluster.untilRemote('orders')
       const firstRecords: number[] = []

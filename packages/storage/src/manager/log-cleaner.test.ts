@@ -13,11 +13,15 @@ function partitionOf(topic: string): TopicPartition {
   return { topic, partition: 0 }
 }
 
-async function opened(config: LogFixtureOptions['config'] = {}, cleaner = {}): Promise<LogFixture> {
+async function opened(
+  config: LogFixtureOptions['config'] = {},
+  cleaner = {},
+  checkpointIntervalMs = 100,
+): Promise<LogFixture> {
   const fixture = new LogFixture({
     config: { cleanupPolicy: ['compact'], segmentBytes: SEGMENT_BYTES, fileDeleteDelayMs: 5, ...config },
     manager: {
-      recoveryPointCheckpointIntervalMs: 100,
+      recoveryPointCheckpointIntervalMs: checkpointIntervalMs,
       flushCheckIntervalMs: 100_000,
       highWatermarkCheckpointIntervalMs: 100_000,
       cleaner: () => ({ ...logManagerDefaults.cleaner(), isEnabled: true, backoffMs: 200, ...cleaner }),
@@ -63,6 +67,17 @@ test('repeatedly compacts due logs and updates its metrics', async () => {
   await write(fixture, 'states', 20)
   await fixture.scheduler.advance(1_000)
   expect(log.sizeBytes).toBeLessThan(before / 3)
+  await fixture.close()
+})
+
+test('a due log is compacted without waiting for the periodic checkpoint, and only a due log is checkpointed', async () => {
+  const fixture = await opened({}, {}, 60_000)
+  const [due, young] = [await write(fixture, 'due', 20), await write(fixture, 'young', 20)]
+  young.reconfigure({ ...fixture.config, minCompactionLagMs: 30_000 })
+  const before = due.sizeBytes
+  await fixture.scheduler.advance(600)
+  expect(due.sizeBytes).toBeLessThan(before / 3)
+  expect([due.flusher.recordedPoint, young.flusher.recordedPoint]).toEqual([due.logEndOffset, 0])
   await fixture.close()
 })
 

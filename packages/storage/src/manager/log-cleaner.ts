@@ -130,7 +130,7 @@ export class LogCleaner {
     for (let sealedMs = -Infinity; ;) {
       // The round of a busy node may never end.
       if (scheduler.monotonicMs() - sealedMs >= this.#backoffMs) {
-        for (const store of stores) await this.#sealOverdue(store)
+        for (const store of stores) await this.#makeCleanable(store)
         sealedMs = scheduler.monotonicMs()
       }
       const next = this.#mostUrgent()
@@ -148,11 +148,16 @@ export class LogCleaner {
     return !this.#isStopped && this.#dependencies.settings().isEnabled
   }
 
-  /** Makes the overdue and the requested records cleanable. Thousands of logs can be due at once. */
-  async #sealOverdue(store: LogDirectoryStore): Promise<void> {
+  /**
+   * Seals the overdue and the requested records, and advances the recovery points of the logs that are due, so that no
+   * pass waits for the periodic checkpoint. Thousands of logs can be due at once.
+   */
+  async #makeCleanable(store: LogDirectoryStore): Promise<void> {
     const waiting: DiskLog[] = []
     await forEachInSlices(this.#dependencies.scheduler, store.logs, (log) => {
-      if (log.cleaner.isCompacted && this.#isRunning && log.cleaner.sealOverdue()) waiting.push(log)
+      const { cleaner } = log
+      if (cleaner.isCompacted && this.#isRunning && (cleaner.sealOverdue() || cleaner.awaitsCheckpoint()))
+        waiting.push(log)
     })
     while (waiting.length > 0) {
       await store.settled()
@@ -188,6 +193,8 @@ export class LogCleaner {
 
   async #cleanLog({ log, store }: Candidate): Promise<void> {
     const { settings, scheduler, createRunner } = this.#dependencies
+    // A pass that ends at an old recovery point would be followed by another one for the rest.
+    if (log.cleaner.awaitsCheckpoint()) await store.checkpointRecoveryPoints([log])
     // The range depends on recovery points, which may still be being written.
     await store.settled()
     // The log may have been truncated or moved in the meantime.

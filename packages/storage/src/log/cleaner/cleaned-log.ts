@@ -175,16 +175,24 @@ export class CleanedLog implements LogCompaction {
     return log.guarded(() => compactionDelayMs(this.#cleanable(), log.config, expiryTimeMs(log.ports.scheduler))) ?? 0
   }
 
+  /** True if a pass is due, or would reach further, as soon as the recovery point has passed the sealed segments. */
+  awaitsCheckpoint(): boolean {
+    const { segments, recovery } = this.#log
+    if (segments.active.baseOffset <= recovery.recorded) return false
+    const range = this.range(Infinity)
+    return range?.isDue === true && range.endOffset > recovery.recorded
+  }
+
   /** Returns null if there is nothing to compact. */
-  range(): CleanableRange | null {
+  range(recoveryPoint = this.#log.recovery.recorded): CleanableRange | null {
     const log = this.#log
     const { segments, config } = log
     if (!this.isCompacted || segments.count === 1 || log.corruption !== null || log.unavailable() !== null) return null
     if (!log.access.canCompact) return null
-    return log.guarded(() => cleanableRange(this.#cleanable(), config, expiryTimeMs(log.ports.scheduler)))
+    return log.guarded(() => cleanableRange(this.#cleanable(recoveryPoint), config, expiryTimeMs(log.ports.scheduler)))
   }
 
-  #cleanable(): CleanableLog {
+  #cleanable(recoveryPoint = this.#log.recovery.recorded): CleanableLog {
     const log = this.#log
     const nowMs = expiryTimeMs(log.ports.scheduler)
     return {
@@ -192,7 +200,7 @@ export class CleanedLog implements LogCompaction {
       logStartOffset: log.logStartOffset,
       logEndOffset: log.logEndOffset,
       // Batches above the recovery point are not compacted, because recovery validates them in their original form.
-      stableEndOffset: Math.min(log.lastStableOffset, log.recovery.recorded, log.pins.lowest('stableOffset')),
+      stableEndOffset: Math.min(log.lastStableOffset, recoveryPoint, log.pins.lowest('stableOffset')),
       cleanedEndOffset: log.compaction.cleanedEndOffset,
       requestedEndOffset: this.#requestedEndOffset,
       hasRemovableTombstones:
