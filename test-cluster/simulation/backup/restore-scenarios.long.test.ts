@@ -271,6 +271,19 @@ describe('single topics', () => {
     }),
   )
 
+  test('a restore starts without waiting for the periodic round', () =>
+    withBackedUpCluster({}, async (cluster) => {
+      await cluster.fill('orders', 4)
+      await cluster.createPoint()
+      for (const newName of ['first', 'second', 'third', 'fourth']) {
+        const restoreId = await cluster.beginRestore({ topics: [{ name: 'orders', newName }] })
+        await cluster.sleep(100)
+        expect((await cluster.status()).restores).toContainEqual(
+          expect.objectContaining({ restoreId, state: 'complete' }),
+        )
+      }
+    }))
+
   test('deleting a loading topic ends its restore and frees the name and the point', () =>
     withBackedUpCluster({ properties: EXPIRE_AT_ONCE }, async (cluster) => {
       await cluster.fill('orders', 4)

@@ -43,6 +43,7 @@ export class Backup {
   #timer: TimerHandle | null = null
   #isEnabled = false
   #excluded = ''
+  #knownRestores: object | null = null
 
   constructor(ports: BackupContext) {
     const context: BackupContext = {
@@ -72,7 +73,12 @@ export class Backup {
       for (const view of replicas.partitions()) view.reviewTombstones()
     this.#isEnabled = kavkaBackupEnable
     this.#excluded = excluded
-    if (this.#hasWork() && stopped.count === 0) this.#timer ??= every(scheduler, TICK_MS, () => this.#tick())
+    if (!this.#hasWork() || stopped.count > 0) return
+    this.#timer ??= every(scheduler, TICK_MS, () => this.#tick())
+    // A new restore starts at once. A tick for each image would scan all partitions whenever one is loaded.
+    const { byId } = this.context.image().restores
+    if (byId !== this.#knownRestores) scheduler.soon(() => this.#restores.tick())
+    this.#knownRestores = byId
   }
 
   /** The cleaner keeps the tombstones from this offset on, or the next point would need a full upload. */

@@ -6,7 +6,8 @@ import { backupRequest, BUCKET_TIMEOUTS } from './backup-request.ts'
 import { backupStatus } from './backup-status.ts'
 import type { RestoreProgress } from './backup-status.ts'
 
-const POLL_MS = 250
+/** Between these limits, a poll waits for a tenth of the time so far, so that a small restore ends promptly. */
+const POLL_MS = { min: 20, max: 250 }
 /** A broker whose metadata lags does not know a new restore either. */
 const UNKNOWN_MS_MAX = 5_000
 
@@ -28,7 +29,10 @@ export async function waitForRestore(
   onProgress: (progress: RestoreProgress | null, problems: readonly string[]) => void = () => {},
 ): Promise<RestoreProgress | null> {
   let unknownSinceMs: number | null = null
-  for (; ; await client.pause(POLL_MS)) {
+  const startedMs = client.scheduler.monotonicMs()
+  const pollMs = (): number =>
+    Math.min(POLL_MS.max, Math.max(POLL_MS.min, Math.ceil((client.scheduler.monotonicMs() - startedMs) / 10)))
+  for (; ; await client.pause(pollMs())) {
     try {
       const { restores, problems, unknownOn } = await backupStatus(client)
       const progress = restores.find((one) => one.restoreId === restoreId) ?? null

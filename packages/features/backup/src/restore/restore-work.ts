@@ -53,6 +53,7 @@ export class RestoreWork {
 
   /** Called periodically. The metadata and the logs determine all jobs. */
   tick(): void {
+    if (this.#context.stopped.count > 0) return
     const restores = [...this.#context.image().restores.byId.values()].filter(({ state }) => state !== 'complete')
     const jobs = restores.flatMap((restore) => [...this.#jobsOf(restore)])
     const wanted = new Set(jobs.map(({ purpose }) => purpose))
