@@ -179,7 +179,8 @@ export class LogAppender {
     for (let i = from; i < to; i++) position -= batches[i]!.sizeBytes
     for (let start = from; start < to;) {
       let end = start + 1
-      while (end < to && isBehind(batches[end - 1]!, batches[end]!)) end++
+      const limit = caching === 'cached' ? batches[start]!.position + CACHED_RUN_BYTES : Infinity
+      while (end < to && batches[end]!.position < limit && isBehind(batches[end - 1]!, batches[end]!)) end++
       const first = batches[start]!
       const last = batches[end - 1]!
       const records = rangeOf(first.buffer, first.position, last.position + last.sizeBytes)
@@ -193,6 +194,9 @@ export class LogAppender {
 }
 
 type TailCaching = 'cached' | 'uncached'
+
+/** A cached run ends with the batch that reaches this size. A run above the size of a slab needs new memory. */
+const CACHED_RUN_BYTES = 64 * 1024
 
 // The rare steps are functions of their own. A closure would make V8 allocate its variables in every append, even in
 // those that never create it.

@@ -88,3 +88,19 @@ test.each([1, Number.MAX_SAFE_INTEGER])(
     expect(told).toEqual([6, 6])
   },
 )
+
+test('a copy that is larger than a slab is cached in several slabs', async () => {
+  const fixture = new LogFixture({ manager: { tailCacheBytesMax: 4 * 2 ** 20 } })
+  const log = await fixture.log()
+  const records = [{ timestamp: 1, key: null, value: Buffer.alloc(10_000) }]
+  const batches = Array.from({ length: 150 }, (_, baseOffset) =>
+    buildBatch(records, { baseOffset, partitionLeaderEpoch: 0 }),
+  )
+  log.appendAsFollower(Buffer.concat(batches), 0 as LeaderEpoch, 'cached')
+  for (const first of [0, 75]) {
+    const outcome = read(log, first) as LogReadOutcome & { readonly kind: 'read' }
+    expect(Buffer.concat(outcome.records).equals(Buffer.concat(batches.slice(first, first + 99)))).toBe(true)
+    expect(new Set(outcome.records.map(({ buffer }) => buffer.byteLength))).toEqual(new Set([2 ** 20]))
+  }
+  await fixture.close()
+})
