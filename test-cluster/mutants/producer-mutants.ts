@@ -5,8 +5,8 @@ export const producerMutants: readonly Mutant[] = [
   {
     name: 'the frame of a Produce request is reused before the log has written it',
     file: 'packages/broker/src/dispatch/frame-memory.ts',
-    find: '    this.#lent.delete(frame)\n',
-    replace: '    this.#lent.delete(frame)\n    if (this.#overwritesReleased) frame.fill(RELEASED_BYTE)\n',
+    find: '    this.#lent.delete(frame.buffer)\n',
+    replace: '    this.#lent.delete(frame.buffer)\n    if (this.#overwritesReleased) frame.fill(RELEASED_BYTE)\n',
     test: 'packages/broker/src/dispatch/frame-memory.test.ts',
     title: 'a write at the end of the tick sees the frame',
   },

@@ -30,6 +30,16 @@ export interface ObjectPage {
   readonly next: string | undefined
 }
 
+export interface ObjectRange {
+  readonly position: number
+  readonly length: number
+  /**
+   * Provides the memory for the content. Each attempt needs its own, because an abandoned one can still write. The
+   * caller may reuse only the buffer that contains the result.
+   */
+  readonly allocate?: ((sizeBytes: number) => Buffer) | undefined
+}
+
 /**
  * A bucket of objects. Keys are relative to the configured prefix and follow `isObjectKey`. A key must not also be a
  * directory of another key (`a` and `a/b`). Calls never reject and always end, because stalled requests time out.
@@ -43,7 +53,7 @@ export interface ObjectStore {
    */
   put(key: string, parts: readonly Uint8Array[]): Promise<Result<void, StoreError>>
   /** Reads an object or a range of it. A range past the end is cut, so it is empty if it starts there. */
-  get(key: string, range?: { readonly position: number; readonly length: number }): Promise<Result<Buffer, StoreError>>
+  get(key: string, range?: ObjectRange): Promise<Result<Buffer, StoreError>>
   /** Deletes any number of objects. A missing key is no error. After a failure, any subset may be deleted. */
   delete(keys: readonly string[]): Promise<Result<void, StoreError>>
   /** Lists the keys that start with `prefix`, which need not end at a slash. Listings may be stale. */

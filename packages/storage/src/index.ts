@@ -21,7 +21,7 @@ export type {
   TimestampedOffset,
 } from './partition-log.ts'
 export type { ReplicaDeletionReason } from './log/deletion/deletion-reasons.ts'
-export { ReadMemory } from './log/read/read-memory.ts'
+export { ReadMemory, SharedMemory } from './log/read/read-memory.ts'
 export type { LentMemory } from './log/read/read-memory.ts'
 export type { CleaningRunner } from './log/cleaner/cleaning-runner.ts'
 export { ThreadedCleaningRunner } from './log/cleaner/thread/threaded-cleaning-runner.ts'

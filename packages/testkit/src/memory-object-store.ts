@@ -207,7 +207,9 @@ export class MemoryObjectStore implements ObjectStore {
     if (content === undefined) return failure({ kind: 'not-found', cause: 'the object does not exist' })
     const part = range === undefined ? content : content.subarray(range.position, range.position + range.length)
     this.bytes.read += part.length
-    return success(Buffer.from(part))
+    const result = range?.allocate?.(part.length) ?? Buffer.allocUnsafe(part.length)
+    part.copy(result)
+    return success(result)
   }
 
   #delete(keys: readonly string[]): void {

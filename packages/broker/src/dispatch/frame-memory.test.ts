@@ -24,6 +24,17 @@ test.each([8193, 16_384, 130_000, 2 ** 21])(
   },
 )
 
+test('a view releases the whole frame, up to the configured size', async () => {
+  const scheduler = new VirtualScheduler()
+  const frames = new FrameMemory({ overwritesReleased: false, bytesMax: 2 ** 23 }, { scheduler })
+  const frame = frames.allocate(5_000_000)
+  frames.release(frame.subarray(10, 20))
+  frames.release(frame.subarray(30))
+  await scheduler.advance(0)
+  const next = [frames.allocate(6_000_000), frames.allocate(6_000_000)]
+  expect(next.map(({ buffer }) => buffer === frame.buffer)).toEqual([true, false])
+})
+
 test.each([0, 1, 8192, 2 ** 21 + 1])('a frame of %i bytes has its own memory', (size) => {
   expect(start().frames.allocate(size).buffer.byteLength).toBe(size)
 })

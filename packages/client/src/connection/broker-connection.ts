@@ -62,6 +62,8 @@ export interface ConnectionOptions {
   readonly waitsWhenThrottled?: boolean
   /** The default of `RequestOptions.brokerProof`. */
   readonly brokerProof?: Buffer | null
+  /** Provides the memory of a response that arrives in several chunks. */
+  readonly allocate?: ((sizeBytes: number) => Buffer) | undefined
   /** Called for each request that expects a response, when the request is written. */
   readonly observe?: (request: SentRequest) => RequestObserver | null
 }
@@ -83,10 +85,7 @@ export class BrokerConnection {
   readonly #options: ConnectionOptions
   readonly #socket: ConnectionSocket
   readonly #responses: ResponseQueue
-  readonly #assembler = new FrameAssembler({
-    frameBytesMax: RESPONSE_BYTES_MAX,
-    trustedBytesMax: PREALLOCATED_BYTES_MAX,
-  })
+  readonly #assembler: FrameAssembler
   readonly #scheduler: Scheduler
   readonly #throttle: Throttle
   #versions: ApiVersions | null = null
@@ -108,6 +107,11 @@ export class BrokerConnection {
     this.#scheduler = deps.scheduler
     this.#responses = new ResponseQueue(deps.scheduler)
     this.#throttle = new Throttle(deps.scheduler)
+    this.#assembler = new FrameAssembler({
+      frameBytesMax: RESPONSE_BYTES_MAX,
+      trustedBytesMax: PREALLOCATED_BYTES_MAX,
+      allocate: options.allocate,
+    })
     this.#usedMs = deps.scheduler.monotonicMs()
     this.#socket.on('data', (chunk: Buffer) => this.#receive(chunk))
     const { tls } = options.security ?? UNSECURED

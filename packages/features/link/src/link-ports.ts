@@ -1,6 +1,6 @@
 import type { Dial, KafkaClient } from '@kavka/client'
 import type { ControllerChannel, MetadataImage } from '@kavka/controller'
-import type { BrokerConfig, Logger, Random, Scheduler, Signal, TopicConfig } from '@kavka/kernel'
+import type { BrokerConfig, BufferPool, Logger, Random, Scheduler, Signal, TopicConfig } from '@kavka/kernel'
 import type { LinkProgress, NodeId, Uuid } from '@kavka/protocol'
 import type { PartitionView, ReplicaManager } from '@kavka/replication'
 
@@ -26,6 +26,7 @@ export interface LinkPorts {
   readonly config: () => BrokerConfig
   readonly topicConfig: (topic: string) => TopicConfig
   readonly dial: Dial
+  readonly buffers: BufferPool
   /** A client of this cluster, with the permissions of a node. */
   readonly local: KafkaClient
   /** Resolves with null if no response arrives. */

@@ -1,15 +1,10 @@
 /** The part of an `ObjectStore` that differs between S3 and a directory. */
-import type { ObjectPage, StoreErrorKind } from '@kavka/kernel'
-
-export interface ByteRange {
-  readonly position: number
-  readonly length: number
-}
+import type { ObjectPage, ObjectRange, StoreErrorKind } from '@kavka/kernel'
 
 /** The arguments are valid. Calls reject with a `StoreFailure`. */
 export interface Backend {
   put(key: string, parts: readonly Uint8Array[]): Promise<void>
-  get(key: string, range: ByteRange | undefined): Promise<Buffer>
+  get(key: string, range: ObjectRange | undefined): Promise<Buffer>
   delete(keys: readonly string[]): Promise<void>
   list(prefix: string, token: string | undefined): Promise<ObjectPage>
   /** Releases sockets and timers, and starts no further I/O. */

@@ -1,7 +1,7 @@
 import { failure, problemOfObjects, success, visibleLine } from '@kavka/kernel'
-import type { ObjectPage, ObjectStore, Result, StoreError } from '@kavka/kernel'
+import type { ObjectPage, ObjectRange, ObjectStore, Result, StoreError } from '@kavka/kernel'
 import { closedFailure, messageOf, StoreFailure } from './backend.ts'
-import type { Backend, ByteRange, Suspect } from './backend.ts'
+import type { Backend, Suspect } from './backend.ts'
 
 /** The probe uses the suspect to choose its next test. */
 export interface DiagnosedError extends StoreError {
@@ -24,7 +24,7 @@ export class CheckedStore implements ObjectStore {
     return this.#call(`put ${key}`, problemOfObjects([key], parts), () => this.#backend.put(key, parts))
   }
 
-  get(key: string, range?: ByteRange): Promise<Result<Buffer, StoreError>> {
+  get(key: string, range?: ObjectRange): Promise<Result<Buffer, StoreError>> {
     const problem = problemOfObjects([key]) ?? problemOfRange(range)
     return this.#call(`get ${key}`, problem, () => this.#backend.get(key, range))
   }
@@ -62,7 +62,7 @@ export class CheckedStore implements ObjectStore {
   }
 }
 
-function problemOfRange({ position, length }: ByteRange = { position: 0, length: 0 }): string | undefined {
+function problemOfRange({ position, length }: ObjectRange = { position: 0, length: 0 }): string | undefined {
   const isValid = [position, length].every((value) => Number.isSafeInteger(value) && value >= 0)
   return isValid ? undefined : `the range of ${length} bytes at position ${position} is invalid`
 }

@@ -75,7 +75,7 @@ export class ReplicaTier {
     })
     this.reader = new TierReader({
       stored,
-      blocks: new PartitionBlocks(stored, context.memory, context.downloads),
+      blocks: new PartitionBlocks(stored, context),
       clock: context.scheduler,
       batchWorkers: context.batchWorkers,
       state: () => this.state,

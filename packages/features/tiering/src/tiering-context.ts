@@ -1,4 +1,4 @@
-import type { BrokerConfig, Logger, Random, Scheduler, Signal, TopicConfig } from '@kavka/kernel'
+import type { BrokerConfig, BufferPool, Logger, Random, Scheduler, Signal, TopicConfig } from '@kavka/kernel'
 import type { ControllerChannel, MetadataImage } from '@kavka/controller'
 import type { NodeId } from '@kavka/protocol'
 import type { BatchWorkers } from '@kavka/storage'
@@ -17,6 +17,7 @@ export interface TieringPorts {
   readonly random: Random
   readonly logger: Logger
   readonly batchWorkers: BatchWorkers
+  readonly buffers: BufferPool
   readonly config: () => BrokerConfig
   readonly topicConfig: (topic: string) => TopicConfig
 }

@@ -1,4 +1,5 @@
 /** The list of a broker's optional features. */
+import { FrameMemory } from '@kavka/broker'
 import type { DynamicConfig } from '@kavka/broker'
 import { nodeId } from '@kavka/protocol'
 import { backupFeature } from '../features/backup/backup-feature.ts'
@@ -18,8 +19,11 @@ export type FeatureDependencies = CoordinatorSideDependencies & LinkDependencies
 export type BrokerFeatures = ReturnType<typeof createFeatures>
 type BrokerParts = CoordinatorSide & Pick<FeatureHost, 'logs' | 'replicas'> & { readonly dynamicConfig: DynamicConfig }
 
+/** A link's full Fetch response has a little more than 8 MiB. */
+const POOLED_BYTES_MAX = 16 * 2 ** 20
+
 export function createFeatures(
-  { config, clusterId, layout }: NodeSettings,
+  { config, overwritesReleasedMemory: overwritesReleased = false, clusterId, layout }: NodeSettings,
   { channel, loader }: MetadataSide,
   { logs, replicas, channels, transactions, dynamicConfig }: BrokerParts,
   deps: FeatureDependencies,
@@ -30,6 +34,7 @@ export function createFeatures(
     ...parts,
     nodeId: nodeId(config.nodeId),
     controller: channel,
+    buffers: new FrameMemory({ bytesMax: POOLED_BYTES_MAX, overwritesReleased }, deps),
     image: () => dynamicConfig.image,
     publishedImage: () => loader.publishedImage,
     config: () => dynamicConfig.current,

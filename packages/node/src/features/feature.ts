@@ -1,7 +1,7 @@
 /** The interfaces between a broker and its optional features. */
 import type { AnyApiHandler, BrokerChannels, BrokerServices, FeatureReports, LoggerLevels } from '@kavka/broker'
 import type { ControllerChannel, MetadataImage, MetadataPublisher } from '@kavka/controller'
-import type { BrokerConfig, Metrics, TopicConfig } from '@kavka/kernel'
+import type { BrokerConfig, BufferPool, Metrics, TopicConfig } from '@kavka/kernel'
 import type { BrokerSelfReport, NodeId } from '@kavka/protocol'
 import type { ReplicaManagerShell } from '@kavka/replication'
 import type { LogManager } from '@kavka/storage'
@@ -31,6 +31,8 @@ export interface FeatureHost extends Pick<World, 'scheduler' | 'calendar' | 'ran
   readonly controller: ControllerChannel
   readonly channels: BrokerChannels
   readonly logs: LogManager
+  /** For records from a bucket or from another cluster. */
+  readonly buffers: BufferPool
   readonly replicas: ReplicaManagerShell
   /** The image that the replicas have applied. It is empty until the broker has registered. */
   readonly image: () => MetadataImage

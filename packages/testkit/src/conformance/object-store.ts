@@ -81,6 +81,13 @@ export function objectStoreConformance(name: string, open: () => Promise<ObjectS
       expect(await read('a', 3, 0)).toBe('')
     })
 
+    test("reads a range into the caller's memory", async () => {
+      await put('a', '0123456789')
+      const memory = Buffer.alloc(5, '.')
+      const result = await store.get('a', { position: 7, length: 4, allocate: (size) => memory.subarray(0, size) })
+      expect([result.ok && result.value.toString(), memory.toString()]).toEqual(['789', '789..'])
+    })
+
     test('reports a missing object as not-found', async () => {
       expect(await store.get('no/thing')).toEqual(failed('not-found', 'no/thing'))
       await put('a/b')

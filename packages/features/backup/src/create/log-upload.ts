@@ -186,7 +186,7 @@ export class LogUpload {
     const read = await readRecords(this.view.log, range, { attempt, nowMs: calendar.wallMs(), source: 'pinned' })
     if (!this.#isLeading) return problem('its leader changed during the upload')
     if (!read.ok) return problem(read.error)
-    const { chunk, objects } = read.value
+    const { chunk, objects, memory } = read.value
     const lastEpoch = this.#epochBefore(chunk.endOffset) ?? -1
     for (const [name, parts] of objects) {
       if (draft.nodes.length > 0 && batchBaseOffset(parts[0]!, 0) < startOffset) return success('overlaps')
@@ -194,6 +194,7 @@ export class LogUpload {
       const written = await stored.bucket.put(stored.keyOf(this.#empty, name), parts)
       if (!written.ok) return written
     }
+    memory.giveBack()
     draft.add(chunk)
     return success({ endOffset: chunk.endOffset, lastEpoch })
   }

@@ -104,9 +104,10 @@ export class PartitionLoad {
   }
 
   async #loadChunk(chunk: Chunk): Work {
+    const { downloads, buffers } = this.#context
     for (const located of blocksOf(chunk).filter(({ block }) => block.endOffset > this.#view.log.logEndOffset)) {
       const { sizeBytes, endOffset } = located.block
-      const batches = this.#context.downloads.throttle(sizeBytes).then(() => this.#objects.records(located))
+      const batches = downloads.throttle(sizeBytes).then(() => this.#objects.records(located, buffers))
       this.#downloads.push({ name: chunk.name + ChunkSuffix.records, endOffset, batches })
       const appended = await this.#appendDownloads(READ_AHEAD_BLOCKS - 1)
       if (!appended.ok) return appended
@@ -122,6 +123,7 @@ export class PartitionLoad {
       if (!read.ok && !this.#losses.maySkip(read.error)) return read
       if (!read.ok) this.#lostKey = this.#objects.keyOf(name)
       const appended = await (read.ok && this.#lostKey === null ? this.#append(read.value) : this.#skipTo(endOffset))
+      if (read.ok) this.#context.buffers.release(read.value)
       if (!appended.ok) return appended
     }
     return DONE

@@ -6,7 +6,6 @@ import {
   BATCH_HEADER_BYTES,
   batchAttributes,
   batchBaseOffset,
-  batchesIn,
   batchExactProducerId,
   batchLastOffset,
   batchLeaderEpoch,
@@ -81,12 +80,13 @@ export function inspectFetched(fetched: Buffer, expected: Expectation): Result<F
   const run = { overlap: null as Buffer | null, epochs, gapEnd: -1, showsCompaction: false, lastTimestampMs: -1 }
   let epoch = expected.continuesEpochs ? Math.max(-1, epochBefore(epochs, position)) : -1
   let [start, end, nextOffset] = [0, 0, position]
-  for (const step of batchesIn(records)) {
-    if (step.kind === 'truncated') break
-    if (step.kind === 'corrupt' || step.sizeBytes < BATCH_HEADER_BYTES)
-      return failure(`the batch at offset ${nextOffset} is malformed`)
-    const { at } = step
-    const [baseOffset, lastOffset] = [batchBaseOffset(records, at), batchLastOffset(records, at)]
+  // The conversion has left only whole batches.
+  while (end < records.length) {
+    const at = end
+    const sizeBytes = batchSizeBytes(records, at)
+    if (sizeBytes < BATCH_HEADER_BYTES) return failure(`the batch at offset ${nextOffset} is malformed`)
+    const baseOffset = batchBaseOffset(records, at)
+    const lastOffset = batchLastOffset(records, at)
     if (!allowsGaps && end > start && baseOffset > nextOffset) break
     // The checksum does not cover the base offset.
     if (baseOffset < 0 || (end > start && baseOffset < nextOffset))
@@ -95,7 +95,7 @@ export function inspectFetched(fetched: Buffer, expected: Expectation): Result<F
       if (end > start || position >= sourceEnd) break
       return failure(`offset ${lastOffset} is beyond the high watermark ${sourceEnd}`)
     }
-    end = at + step.sizeBytes
+    end = at + sizeBytes
     if (lastOffset < position) {
       const fault = overlapFault(records, at, run.overlap)
       if (fault !== null) return failure(fault)
@@ -103,8 +103,8 @@ export function inspectFetched(fetched: Buffer, expected: Expectation): Result<F
       start = end
       continue
     }
-    const recordCount = batchRecordCount(records, at)
-    const [followsGap, lacksRecords] = [baseOffset > nextOffset, recordCount <= lastOffset - baseOffset]
+    const followsGap = baseOffset > nextOffset
+    const lacksRecords = batchRecordCount(records, at) <= lastOffset - baseOffset
     nextOffset = lastOffset + 1
     if (followsGap || lacksRecords) run.gapEnd = lacksRecords ? nextOffset : baseOffset
     run.showsCompaction ||= followsGap || (lacksRecords && !isFiller(records, at))

@@ -92,7 +92,7 @@ export class LinkCopier {
   }
 
   #connect(link: LinkRecord): Session {
-    const source = new Source(this.#ports, link)
+    const source = new Source(this.#ports, link, this.#ports.buffers)
     const audit = new LeaderAudit(this.#ports, source)
     const ends = new EndPoll(this.#ports, source)
     return { version: link.version, source, audit, ends, fetchers: new Map(), isRouting: false }

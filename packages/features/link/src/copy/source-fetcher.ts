@@ -118,6 +118,11 @@ export class SourceFetcher {
     const receivedMs = scheduler.monotonicMs()
     if (response.throttleTimeMs > 0) this.#throttledUntilMs = receivedMs + response.throttleTimeMs
     let sizeBytes = 0
+    const appends: Promise<void>[] = []
+    const append: typeof appendFetched = (...parameters) => {
+      appends.push(appendFetched(...parameters))
+      return appends.at(-1)!
+    }
     /** The first partition that has returned nothing below its high watermark. */
     let withheld: Routed | null = null
     for (const routed of routes) {
@@ -134,10 +139,11 @@ export class SourceFetcher {
       if (isByName && receivedMs - (led.fetchedMs ?? receivedMs) > INTERRUPTION_MS) route.wasInterrupted = true
       if ((data.records?.length ?? 0) > 0 && this.partitions.delete(led)) this.partitions.set(led, route)
       const fetched = { ...sent, data, isExhaustive, fullDirectory: this.#disks.directoryOf(led) }
-      if (data.errorCode === ErrorCode.NONE) led.run(() => appendFetched(led, route, fetched))
+      if (data.errorCode === ErrorCode.NONE) led.run(() => append(led, route, fetched))
       else if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) led.run(() => checkRange(led, route, this.#source))
       else led.run(() => checkError(led, route, data.errorCode))
     }
+    void Promise.allSettled(appends).then(() => this.#release(response))
     if (withheld !== null && this.partitions.get(withheld[0]) === withheld[1]) {
       this.partitions.delete(withheld[0])
       this.partitions.set(...withheld)
@@ -154,6 +160,13 @@ export class SourceFetcher {
         ? Math.max(RESPONSE_BYTES_MIN, this.#responseBytes >> 1)
         : Math.min(RESPONSE_BYTES_MAX, this.#responseBytes + (sizeBytes >> 2))
     return Math.max(response.throttleTimeMs, sizeBytes < SMALL_RESPONSE_BYTES ? SHORT_WAIT_MS : 0)
+  }
+
+  /** The partitions of a response share one buffer. */
+  #release({ responses }: FetchResponse): void {
+    for (const { partitions } of responses)
+      for (const { records } of partitions)
+        if (records !== null && records.length > 0) this.#ports.buffers.release(records)
   }
 }
 

@@ -28,6 +28,9 @@ export function withEpoch(
   baseOffset: number,
   lastOffset = baseOffset,
 ): SourceEpochs {
+  // This is the case for nearly every batch, and it needs no search.
+  const newest = epochs.at(-1)
+  if (newest?.epoch === epoch && newest.startOffset <= baseOffset) return epochs
   const known = epochs.findLast(({ startOffset }) => startOffset <= lastOffset)
   if (known === undefined ? epoch === -1 : known.epoch === epoch && known.startOffset <= baseOffset) return epochs
   // A log that a rewind has emptied receives lower epochs again, and not always from offset 0.

@@ -9,6 +9,7 @@ import {
   withoutStoreFiles,
 } from '@kavka/client'
 import type { BrokerView } from '@kavka/client'
+import type { BufferPool } from '@kavka/kernel'
 import { ClientRole, SOURCE_CLIENT_ID_PREFIX } from '@kavka/protocol'
 import type { LinkRecord, MetadataResponse } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
@@ -42,8 +43,8 @@ export class Source {
   #wasReached = false
   #isClosed = false
 
-  /** Throws ClientConfigError. */
-  constructor(ports: LinkPorts, link: LinkRecord) {
+  /** Throws ClientConfigError. With `buffers`, the caller can release the records of a response there. */
+  constructor(ports: LinkPorts, link: LinkRecord, buffers?: BufferPool) {
     const { scheduler, random, stopped } = ports
     this.#ports = ports
     this.#link = link
@@ -65,7 +66,11 @@ export class Source {
         random,
         connect: async (address, options) => {
           if (properties === null) throw new ClientError(undecryptableText(link))
-          return openChecked(ports, link.sourceClusterId, address, { ...options, clientRole: ClientRole.REMOTE_LINK })
+          return openChecked(ports, link.sourceClusterId, address, {
+            ...options,
+            allocate: buffers?.allocate,
+            clientRole: ClientRole.REMOTE_LINK,
+          })
         },
       },
     )

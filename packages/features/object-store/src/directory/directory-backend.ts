@@ -1,9 +1,9 @@
 import { open, readdir, rename, stat, unlink } from 'node:fs/promises'
 import { dirname, join, posix, resolve } from 'node:path'
 import { isObjectKey, PRIVATE_FILE_MODE, restrictDirectory } from '@kavka/kernel'
-import type { ObjectPage, Random, Scheduler, StoredObject } from '@kavka/kernel'
+import type { ObjectPage, ObjectRange, Random, Scheduler, StoredObject } from '@kavka/kernel'
 import { codeOf, messageOf, StoreFailure } from '../backend.ts'
-import type { Backend, ByteRange } from '../backend.ts'
+import type { Backend } from '../backend.ts'
 import { directoriesUpTo, ignoring, makeDirectories, MISSING, pruneDirectories, syncDirectory } from './directories.ts'
 import { OperationSlots } from './operation-slots.ts'
 import { walkKeys } from './walk-keys.ts'
@@ -67,7 +67,7 @@ export class DirectoryBackend implements Backend {
     })
   }
 
-  get(key: string, range: ByteRange | undefined): Promise<Buffer> {
+  get(key: string, range: ObjectRange | undefined): Promise<Buffer> {
     return this.#run(async () => {
       const content = await ignoring([...MISSING, 'EISDIR'], readRange(join(this.#root, key), range))
       if (content === undefined) {
@@ -181,13 +181,13 @@ async function writeDurably(path: string, parts: readonly Uint8Array[]): Promise
 }
 
 /** Resolves with undefined for a directory. */
-async function readRange(path: string, range: ByteRange | undefined): Promise<Buffer | undefined> {
+async function readRange(path: string, range: ObjectRange | undefined): Promise<Buffer | undefined> {
   const file = await open(path, 'r')
   try {
     const stats = await file.stat()
     if (!stats.isFile()) return undefined
-    const { position, length } = range ?? { position: 0, length: stats.size }
-    const content = Buffer.allocUnsafe(Math.max(0, Math.min(length, stats.size - position)))
+    const { position, length, allocate = Buffer.allocUnsafe } = range ?? { position: 0, length: stats.size }
+    const content = allocate(Math.max(0, Math.min(length, stats.size - position)))
     for (let filled = 0; filled < content.length;) {
       const { bytesRead } = await file.read(content, filled, content.length - filled, position + filled)
       if (bytesRead === 0) throw new StoreFailure('unavailable', 'the file was truncated during the read')

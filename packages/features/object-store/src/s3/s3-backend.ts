@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto'
 import { inSlices, isObjectKey } from '@kavka/kernel'
-import type { ObjectPage, Scheduler, StoredObject } from '@kavka/kernel'
+import type { ObjectPage, ObjectRange, Scheduler, StoredObject } from '@kavka/kernel'
 import { StoreFailure } from '../backend.ts'
-import type { Backend, ByteRange } from '../backend.ts'
+import type { Backend } from '../backend.ts'
 import { slicesOf } from './s3-connections.ts'
 import type { HttpResponse, S3Dependencies } from './s3-connections.ts'
 import { S3Requests } from './s3-requests.ts'
@@ -52,7 +52,7 @@ export class S3Backend implements Backend {
     })
   }
 
-  get(key: string, range: ByteRange | undefined): Promise<Buffer> {
+  get(key: string, range: ObjectRange | undefined): Promise<Buffer> {
     // HTTP has no empty range, so that case requests one byte.
     const last = range === undefined ? 0 : range.position + Math.max(1, range.length) - 1
     return this.#requests.send({
@@ -60,6 +60,7 @@ export class S3Backend implements Backend {
       target: this.#prefix + key,
       permission: 's3:GetObject',
       headers: range === undefined ? {} : { range: `bytes=${range.position}-${last}` },
+      allocate: range?.allocate,
       read: (response, reject) => {
         const { status, headers, body } = response
         if (range !== undefined && status === 416) return Buffer.alloc(0)

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises'
 import type { Agent, ClientRequest, IncomingHttpHeaders, IncomingMessage, request } from 'node:http'
 import type { LookupFunction } from 'node:net'
 import { ADDRESS_ATTEMPTS, OBJECT_BYTES_MAX } from '@kavka/kernel'
-import type { Random, Scheduler, TimerHandle } from '@kavka/kernel'
+import type { ObjectRange, Random, Scheduler, TimerHandle } from '@kavka/kernel'
 import { closedFailure, codeOf, StoreFailure } from '../backend.ts'
 
 export interface S3Dependencies {
@@ -18,6 +18,8 @@ export interface HttpRequest {
   readonly path: string
   readonly headers: Readonly<Record<string, string>>
   readonly body: readonly Uint8Array[]
+  /** For the body of the response. */
+  readonly allocate: ObjectRange['allocate']
 }
 
 export interface HttpResponse {
@@ -52,7 +54,7 @@ export class S3Connections {
   }
 
   /** Resolves with any complete response. Rejects with a `StoreFailure` or with the error of the socket. */
-  async exchange({ method, path, headers, body }: HttpRequest): Promise<HttpResponse> {
+  async exchange({ method, path, headers, body, allocate }: HttpRequest): Promise<HttpResponse> {
     const { agent, request } = this.#pool ?? (await this.#createPool())
     if (this.#isClosed) throw closedFailure()
     const outgoing = request(this.#origin, { agent, method, path, headers })
@@ -61,7 +63,10 @@ export class S3Connections {
       const response = await new Promise<HttpResponse>((resolve, reject) => {
         watch.stalled.catch(reject)
         outgoing.on('error', reject)
-        outgoing.on('response', (incoming) => void readResponse(incoming, watch.progress).then(resolve, reject))
+        outgoing.on(
+          'response',
+          (incoming) => void readResponse(incoming, watch.progress, allocate).then(resolve, reject),
+        )
         writeBody(outgoing, slicesOf(body), watch.progress)
       })
       // A store can reject an upload before it has read the body. The connection is then unusable.
@@ -128,10 +133,14 @@ function writeBody(outgoing: ClientRequest, slices: Iterator<Uint8Array, void>, 
  * Copies each chunk as it arrives, because concatenating a large body at its end would block the event loop. Node.js
  * reports a body that is shorter than its Content-Length as an error.
  */
-function readResponse(incoming: IncomingMessage, progress: () => void): Promise<HttpResponse> {
+function readResponse(
+  incoming: IncomingMessage,
+  progress: () => void,
+  allocate: HttpRequest['allocate'] = Buffer.allocUnsafe,
+): Promise<HttpResponse> {
   return new Promise((resolve, reject) => {
     const { statusCode: status = 0, headers } = incoming
-    let body = Buffer.allocUnsafe(Math.min(Number(headers['content-length'] ?? 0), OBJECT_BYTES_MAX))
+    let body = allocate(Math.min(Number(headers['content-length'] ?? 0), OBJECT_BYTES_MAX))
     let size = 0
     progress()
     incoming.on('error', reject)

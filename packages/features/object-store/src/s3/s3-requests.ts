@@ -15,7 +15,7 @@ export interface S3Options extends BucketSettings {
   readonly pageSize: number
 }
 
-export interface S3Request<T> extends Partial<Pick<HttpRequest, 'headers' | 'body'>> {
+export interface S3Request<T> extends Partial<Pick<HttpRequest, 'headers' | 'body' | 'allocate'>> {
   readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE'
   /** The full key or a query, relative to the bucket. */
   readonly target: string
@@ -91,7 +91,7 @@ export class S3Requests {
 
   async #exchange(request: S3Request<unknown>, credentials: Credentials): Promise<HttpResponse> {
     const { default: aws4 } = await import('aws4')
-    const { method, target, body = [] } = request
+    const { method, target, body = [], allocate } = request
     const { isPathStyle, location } = this.#options
     const { host } = this.#origin
     const bucketPath = target.startsWith('?') ? `/${location.bucket}` : `/${location.bucket}/`
@@ -109,7 +109,7 @@ export class S3Requests {
     )
     try {
       const headers = signed.headers as HttpRequest['headers']
-      return await this.#connections.exchange({ method, path: signed.path!, headers, body })
+      return await this.#connections.exchange({ method, path: signed.path!, headers, body, allocate })
     } catch (error) {
       throw failureOfSocket(error, host)
     }

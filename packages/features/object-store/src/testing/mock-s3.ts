@@ -83,7 +83,8 @@ export class MockS3 {
     if (first >= content.length) return s3Error(416, 'InvalidRange')
     const part = content.subarray(first, last + 1)
     const contentRange = `bytes ${first}-${first + part.length - 1}/${content.length}`
-    return (_, response) => response.writeHead(206, { 'content-range': contentRange }).end(part)
+    return (_, response) =>
+      response.writeHead(206, { 'content-range': contentRange, 'content-length': part.length }).end(part)
   }
 
   /** The token contains characters that need escaping in XML and in a query. */

@@ -1,6 +1,6 @@
 /** A broker's access to the bucket. It verifies what it reads, counts the requests, and caches the JSON objects. */
 import { failure, success } from '@kavka/kernel'
-import type { ObjectPage, ObjectStore, Result, StoreErrorKind } from '@kavka/kernel'
+import type { ObjectPage, ObjectRange, ObjectStore, Result, StoreErrorKind } from '@kavka/kernel'
 import { crc32c } from '@kavka/protocol'
 import { decodeChecked } from './checked-json.ts'
 
@@ -68,11 +68,7 @@ export class Bucket {
   }
 
   /** Reads an object or a range of it, which must have the given checksum. */
-  async bytes(
-    key: string,
-    crc: number,
-    range?: { readonly position: number; readonly length: number },
-  ): Outcome<Buffer> {
+  async bytes(key: string, crc: number, range?: ObjectRange): Outcome<Buffer> {
     const read = await this.#get(key, range)
     return !read.ok || crc32c(read.value) === crc ? read : this.#corrupt(key, range?.position ?? 0)
   }
@@ -156,7 +152,7 @@ export class Bucket {
     this.#json.delete(key)
   }
 
-  async #get(key: string, range?: { readonly position: number; readonly length: number }): Outcome<Buffer> {
+  async #get(key: string, range?: ObjectRange): Outcome<Buffer> {
     const result = await this.#request<Buffer>('get', async (store) => {
       const read = await store.get(key, range)
       return !read.ok && read.error.kind === 'not-found' ? this.#confirmed('read', read) : read

@@ -7,6 +7,8 @@ import { ChunkSuffix } from '../bucket/layout.ts'
 
 /** One request uploads a chunk, so no multipart upload can be left unfinished. */
 export const CHUNK_BYTES = 16 * 2 ** 20
+/** Only a block with a single batch can be larger. */
+export const BLOCK_BYTES = 2 * 2 ** 20
 
 interface Summary {
   /** Relative to the partition's prefix. */

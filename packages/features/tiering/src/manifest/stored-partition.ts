@@ -1,12 +1,16 @@
 /** Reads the objects of one partition. */
 import { success } from '@kavka/kernel'
+import type { BufferPool } from '@kavka/kernel'
 import { isLost } from '../bucket/bucket.ts'
 import type { Bucket, Outcome } from '../bucket/bucket.ts'
 import { ChunkSuffix, manifestName } from '../bucket/layout.ts'
 import type { Attempt } from '../bucket/layout.ts'
 import type { LocatedBlock, ReadPage } from './manifest-search.ts'
-import { EMPTY_MANIFEST } from './manifest.ts'
+import { BLOCK_BYTES, EMPTY_MANIFEST } from './manifest.ts'
 import type { AbortedContent, Chunk, ManifestContent, PageContent } from './manifest.ts'
+
+/** A pool rounds sizes up, but the limits on memory count only the records. */
+const POOLED_BYTES_MIN = 0.85 * BLOCK_BYTES
 
 export interface ObjectLocation {
   readonly bucket: Bucket
@@ -42,8 +46,10 @@ export class PartitionObjects {
     return this.#json<ManifestContent>(manifestName(state))
   }
 
-  records({ chunk, block, position }: LocatedBlock): Outcome<Buffer> {
-    const range = { position, length: block.sizeBytes }
+  /** With `buffers`, the caller can release the result there. */
+  records({ chunk, block, position }: LocatedBlock, buffers?: BufferPool): Outcome<Buffer> {
+    const isPooled = block.sizeBytes >= POOLED_BYTES_MIN && block.sizeBytes <= BLOCK_BYTES
+    const range = { position, length: block.sizeBytes, allocate: isPooled ? buffers?.allocate : undefined }
     return this.#read(chunk.name + ChunkSuffix.records, ({ bucket, key }) => bucket.bytes(key, block.crc32c, range))
   }
 

@@ -1,5 +1,7 @@
 /** The blocks of one partition that are downloaded or being downloaded. */
 import { success } from '@kavka/kernel'
+import type { BufferPool } from '@kavka/kernel'
+import { SharedMemory } from '@kavka/storage'
 import type { Outcome } from '../bucket/bucket.ts'
 import type { TransferLimits } from '../bucket/transfer-limits.ts'
 import type { LocatedBlock } from '../manifest/manifest-search.ts'
@@ -13,19 +15,29 @@ export interface CachedBlock extends Resident {
   readonly endOffset: number
   use: Resident['use']
   content: BlockContent | null
+  /** The cache has a share until the eviction. A reader needs its own before the block can be evicted. */
+  readonly users: SharedMemory
   readonly loaded: Outcome<BlockContent>
+}
+
+interface BlocksDependencies {
+  readonly memory: DownloadMemory
+  readonly buffers: BufferPool
+  readonly downloads: TransferLimits
 }
 
 export class PartitionBlocks {
   readonly #stored: StoredPartition
   readonly #memory: DownloadMemory
+  readonly #buffers: BufferPool
   readonly #downloads: TransferLimits
   /** By end offset. */
   readonly #blocks = new Map<number, CachedBlock>()
 
-  constructor(stored: StoredPartition, memory: DownloadMemory, downloads: TransferLimits) {
+  constructor(stored: StoredPartition, { memory, buffers, downloads }: BlocksDependencies) {
     this.#stored = stored
     this.#memory = memory
+    this.#buffers = buffers
     this.#downloads = downloads
   }
 
@@ -51,10 +63,23 @@ export class PartitionBlocks {
 
   #download(located: LocatedBlock, use: 'wanted' | 'ahead'): CachedBlock | null {
     const { endOffset, sizeBytes } = located.block
-    const evicted = (): void => void this.#blocks.delete(endOffset)
+    const users = new SharedMemory({ giveBack: () => block.content && this.#buffers.release(block.content.batches) })
+    const evicted = (): void => {
+      this.#blocks.delete(endOffset)
+      users.giveBack()
+    }
     const { promise: loaded, resolve } = Promise.withResolvers<Awaited<Outcome<BlockContent>>>()
     const fromOffset = located.startOffset
-    const block: CachedBlock = { fromOffset, endOffset, sizeBytes, use: 'loading', content: null, loaded, evicted }
+    const block: CachedBlock = {
+      fromOffset,
+      endOffset,
+      sizeBytes,
+      use: 'loading',
+      content: null,
+      users,
+      loaded,
+      evicted,
+    }
     if (use === 'ahead' && !this.#memory.reserveAhead(block)) return null
     this.#blocks.set(endOffset, block)
     resolve(this.#fill(block, located, use))
@@ -77,7 +102,10 @@ export class PartitionBlocks {
 
   async #fetch(located: LocatedBlock): Outcome<BlockContent> {
     await this.#downloads.throttle(located.block.sizeBytes)
-    const [batches, aborted] = await Promise.all([this.#stored.records(located), this.#stored.aborted(located.chunk)])
+    const [batches, aborted] = await Promise.all([
+      this.#stored.records(located, this.#buffers),
+      this.#stored.aborted(located.chunk),
+    ])
     if (!batches.ok) return batches
     if (!aborted.ok) return aborted
     // The list of the whole chunk would stay in memory once for each block.

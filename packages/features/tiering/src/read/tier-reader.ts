@@ -54,9 +54,10 @@ export class TierReader {
     if (block?.content != null) {
       const read = readBlock(block.content, request)
       const isFinished = read.nextOffset >= block.endOffset
+      const outcome = read.sizeBytes === 0 ? read : { ...read, memory: block.users.share() }
       blocks.used(block, isFinished ? 'finished' : 'wanted')
       if (isFinished) void this.#readAhead(block.endOffset)
-      return read
+      return outcome
     }
     const exhausted = this.#exhausted
     if (exhausted.manifestVersion === state()?.manifestVersion && startOffset >= exhausted.offset) return null
@@ -111,6 +112,8 @@ export class TierReader {
     const located = await this.#locate(before, offset, timestampMs)
     if (located.ok && located.value === null) return success(null)
     const block = located.ok ? blocks.load(located.value!) : null
+    // The callers keep the batches, so this share is never released and the buffer is not reused.
+    block?.users.share()
     const content = block === null ? (located as Result<never, TierError>) : await block.loaded
     if (!content.ok) {
       if (this.#isReplaced(before, content.error)) return this.#withBlock(offset, timestampMs)

@@ -1,19 +1,24 @@
 /** Reads the next chunk to upload from the local log. The log verifies each batch that it returns. */
 import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
-import { batchBaseOffset, batchMaxTimestamp, batchRecordCount, batchSizeBytes, crc32c } from '@kavka/protocol'
+import {
+  batchBaseOffset,
+  batchLastOffset,
+  batchMaxTimestamp,
+  batchRecordCount,
+  batchSizeBytes,
+  crc32c,
+} from '@kavka/protocol'
 import type { Offset } from '@kavka/protocol'
-import { BatchView } from '@kavka/storage'
-import type { PartitionLog } from '@kavka/storage'
+import type { LentMemory, PartitionLog } from '@kavka/storage'
 import { encodeChecked } from '../bucket/checked-json.ts'
 import { chunkName, ChunkSuffix } from '../bucket/layout.ts'
 import type { Attempt } from '../bucket/layout.ts'
-import { CHUNK_BYTES, maxTimestampOf, sizeOf } from '../manifest/manifest.ts'
+import { BLOCK_BYTES, CHUNK_BYTES, maxTimestampOf, sizeOf } from '../manifest/manifest.ts'
 import type { AbortedContent, Block, Chunk } from '../manifest/manifest.ts'
 import { spanningAfter } from './spanning-transactions.ts'
 import type { SpanningTransactions } from './spanning-transactions.ts'
 
-export const BLOCK_BYTES = 2 * 2 ** 20
 /** The version, the checksum and the count. */
 const EMPTY_SNAPSHOT_BYTES = 10
 
@@ -21,6 +26,8 @@ export interface ChunkUpload {
   readonly chunk: Chunk
   /** By name. */
   readonly objects: ReadonlyMap<string, readonly Buffer[]>
+  /** Release it only after a successful upload, because a put that has timed out can still read the objects. */
+  readonly memory: LentMemory
 }
 
 interface ChunkRange {
@@ -60,6 +67,7 @@ export async function readChunk(
   return success({
     chunk: { ...read.value.chunk, hasCheckpoint, hasAborted: ranges.length > 0, producersCrc32c },
     objects,
+    memory: read.value.memory,
     spanningTransactions: spanningAfter(spanning, objects.get(name + ChunkSuffix.records) ?? [], ranges),
   })
 }
@@ -72,9 +80,10 @@ export async function readRecords(
 ): Promise<Result<ChunkUpload, string>> {
   const parts: Buffer[] = []
   const blocks: Block[] = []
+  const lent: LentMemory[] = []
   let endOffset = range.startOffset
   while (endOffset < range.endOffset && sizeOf(blocks) + BLOCK_BYTES <= CHUNK_BYTES) {
-    const read = await readBatches(log, endOffset, range.endOffset, source)
+    const read = await readBatches(log, endOffset, range.endOffset, source, lent)
     if (!read.ok) return read
     if (read.value !== null) {
       parts.push(read.value)
@@ -97,15 +106,17 @@ export async function readRecords(
     producersCrc32c: null,
     blocks,
   }
-  return success({ chunk, objects: new Map(parts.length > 0 ? [[name + ChunkSuffix.records, parts]] : []) })
+  const objects = new Map(parts.length > 0 ? [[name + ChunkSuffix.records, parts]] : [])
+  return success({ chunk, objects, memory: { giveBack: () => lent.forEach((one) => one.giveBack()) } })
 }
 
-/** Returns up to a block of batches, or null if compaction has left none in the range. */
+/** Returns up to a block of batches, or null if compaction has left none in the range. Adds their memory to `lent`. */
 async function readBatches(
   log: PartitionLog,
   start: number,
   end: number,
   source: 'files' | 'pinned',
+  lent: LentMemory[],
 ): Promise<Result<Buffer | null, string>> {
   // An empty result proves nothing, so the read is allowed to find the first batch after the range.
   const read = await log.read({
@@ -120,7 +131,9 @@ async function readBatches(
   // A large read has memory of its own, which is kept instead of copied.
   const isKept = read.memory !== undefined && read.records.length === 1 && read.sizeBytes > 0.9 * BLOCK_BYTES
   const batches = isKept ? read.records[0]! : Buffer.concat(read.records)
-  if (!isKept) read.memory?.giveBack()
+  if (isKept) lent.push(read.memory)
+  else read.memory?.giveBack()
+  if (read.nextOffset <= end) return success(batches)
   let length = 0
   while (length < batches.length && batchBaseOffset(batches, length) < end) length += batchSizeBytes(batches, length)
   return success(length === 0 ? null : batches.subarray(0, length))
@@ -138,12 +151,13 @@ function lastTimestampOf(parts: readonly Buffer[]): number {
 }
 
 function blockOf(batches: Buffer): Block {
-  let endOffset = 0
+  let last = 0
   let maxTimestampMs = -1
   for (let position = 0; position < batches.length; position += batchSizeBytes(batches, position)) {
-    const batch = new BatchView(batches, position)
-    endOffset = batch.lastOffset + 1
-    maxTimestampMs = Math.max(maxTimestampMs, batch.recordsMaxTimestampMs)
+    last = position
+    if (batchRecordCount(batches, position) > 0)
+      maxTimestampMs = Math.max(maxTimestampMs, batchMaxTimestamp(batches, position))
   }
+  const endOffset = batchLastOffset(batches, last) + 1
   return { endOffset, sizeBytes: batches.length, maxTimestampMs, crc32c: crc32c(batches) }
 }

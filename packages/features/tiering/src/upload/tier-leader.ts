@@ -340,11 +340,12 @@ export class TierLeader {
       // DeleteRecords has removed the records, so the next step starts after them.
       if (!isLeading() || startOffset < log.logStartOffset) break
       if (!read.ok) return failure({ kind: 'local', message: read.error })
-      const { chunk, objects, spanningTransactions } = read.value
+      const { chunk, objects, memory, spanningTransactions } = read.value
       const lastEpoch = epochBefore(log, chunk.endOffset) ?? -1
       await uploads.throttle(chunk.sizeBytes)
       const written = await this.#writer.put(objects)
       if (!written.ok) return written
+      memory.giveBack()
       draft.add(chunk)
       change = { endOffset: chunk.endOffset, lastEpoch, spanningTransactions }
     }
