@@ -313,7 +313,8 @@ describe('a replica that has copied a compacted log', () => {
       await standby.link('pause')
       await standby.link('resolve', { choice: 'rewind' })
       await original.electUnclean('orders', 4)
-      await original.produce('orders', count, { key: 'new' })
+      // Each record has its own key, because a gap from compaction would be another reason to stop.
+      for (let index = 0; index < count; index++) await original.produce('orders', 1, { key: `new-${index}` })
       await standby.link('resume')
       expect((await standby.untilStopped('orders')).reason).toBe('truncated')
       await standby.link('resolve', { choice: 'rewind' })
