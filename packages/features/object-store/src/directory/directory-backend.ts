@@ -186,8 +186,9 @@ async function readRange(path: string, range: ObjectRange | undefined): Promise<
   try {
     const stats = await file.stat()
     if (!stats.isFile()) return undefined
-    const { position, length, allocate = Buffer.allocUnsafe } = range ?? { position: 0, length: stats.size }
-    const content = allocate(Math.max(0, Math.min(length, stats.size - position)))
+    const { position, length } = range ?? { position: 0, length: stats.size }
+    const sizeBytes = Math.max(0, Math.min(length, stats.size - position))
+    const content = range?.allocate?.(sizeBytes) ?? Buffer.allocUnsafe(sizeBytes)
     for (let filled = 0; filled < content.length;) {
       const { bytesRead } = await file.read(content, filled, content.length - filled, position + filled)
       if (bytesRead === 0) throw new StoreFailure('unavailable', 'the file was truncated during the read')

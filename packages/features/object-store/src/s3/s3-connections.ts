@@ -136,11 +136,12 @@ function writeBody(outgoing: ClientRequest, slices: Iterator<Uint8Array, void>, 
 function readResponse(
   incoming: IncomingMessage,
   progress: () => void,
-  allocate: HttpRequest['allocate'] = Buffer.allocUnsafe,
+  allocate: HttpRequest['allocate'],
 ): Promise<HttpResponse> {
   return new Promise((resolve, reject) => {
     const { statusCode: status = 0, headers } = incoming
-    let body = allocate(Math.min(Number(headers['content-length'] ?? 0), OBJECT_BYTES_MAX))
+    const announcedBytes = Math.min(Number(headers['content-length'] ?? 0), OBJECT_BYTES_MAX)
+    let body = allocate?.(announcedBytes) ?? Buffer.allocUnsafe(announcedBytes)
     let size = 0
     progress()
     incoming.on('error', reject)
