@@ -17,13 +17,14 @@ import { programFeatures } from './jobs/programs.ts'
 import { queues } from './jobs/queues.ts'
 import { abortedReads, reads } from './jobs/reads.ts'
 import { registry } from './jobs/registry.ts'
+import { streams } from './jobs/streams.ts'
 import { measureOnClusters } from './on-clusters.ts'
 import type { Outcomes } from './on-clusters.ts'
 import { changeTable, gapTable } from './report.ts'
 import type { FeatureResults } from './report.ts'
 
 const USAGE = `npm run bench -- features [OPTIONS]: times the brokers' features, and prints the rows sorted by their gap.
-  --all                  add the slow part: records, clients
+  --all                  add the slow part: records, clients, streams
   --only NAME…           these features only
   --list                 list the features
   --scale N              multiply the durations, the warm-ups and the volumes (default 1)
@@ -64,7 +65,7 @@ const onClusters: readonly ClusterFeature[] = [
   crashRecovery,
   ...copyFeatures(scratch),
 ]
-const programs = [...programFeatures(scratch), clients]
+const programs = [...programFeatures(scratch), clients, streams]
 const features = [...onClusters, ...programs]
 
 if (values.help) console.log(USAGE)

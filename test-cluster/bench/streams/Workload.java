@@ -1,7 +1,10 @@
-// `Workload WORKLOAD BOOTSTRAP APPLICATION STATE_DIR RECORDS`: the Kafka Streams side of main.ts. See workload.mjs.
+// `Workload (WORKLOAD BOOTSTRAP APPLICATION STATE_DIR RECORDS)…`: the Kafka Streams side of main.ts. See workload.mjs.
+import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import org.apache.kafka.common.serialization.Serdes;
@@ -10,24 +13,42 @@ import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.*;
 
 public class Workload {
-  static final StreamsBuilder builder = new StreamsBuilder();
-  static final CountDownLatch done = new CountDownLatch(1);
-  static long records, seen, halfCpuUs, endCpuUs;
+  final StreamsBuilder builder = new StreamsBuilder();
+  final CountDownLatch done = new CountDownLatch(1);
+  long records, seen, halfCpuUs, endCpuUs, halfCompilerUs, endCompilerUs;
 
   static long cpuUs() {
     return ProcessHandle.current().info().totalCpuDuration().get().toNanos() / 1000;
   }
 
-  static KStream<String, byte[]> input(String topic) {
+  /** The CPU time of the JIT compiler's threads. */
+  static long compilerUs() {
+    long nanos = 0;
+    for (var thread : new File("/proc/self/task").listFiles()) {
+      try {
+        if (!Files.readString(thread.toPath().resolve("comm")).contains("CompilerThre")) continue;
+        nanos += Long.parseLong(Files.readString(thread.toPath().resolve("schedstat")).split(" ")[0]);
+      } catch (IOException _) {
+        // The thread has ended.
+      }
+    }
+    return nanos / 1000;
+  }
+
+  KStream<String, byte[]> input(String topic) {
     return builder.stream(topic, Consumed.with(Serdes.String(), Serdes.ByteArray())).peek((key, value) -> {
-      if (++seen == records / 2) halfCpuUs = cpuUs();
+      if (++seen == records / 2) {
+        halfCompilerUs = compilerUs();
+        halfCpuUs = cpuUs();
+      }
       if (seen != records) return;
       endCpuUs = cpuUs();
+      endCompilerUs = compilerUs();
       done.countDown();
     });
   }
 
-  static void define(String workload, String output) {
+  void define(String workload, String output) {
     switch (workload) {
       case "count" -> input("events").groupByKey().count(Materialized.as("counts"))
           .toStream().to(output, Produced.with(Serdes.String(), Serdes.Long()));
@@ -43,6 +64,10 @@ public class Workload {
   }
 
   public static void main(String[] args) throws Exception {
+    for (int at = 0; at < args.length; at += 5) new Workload().run(Arrays.copyOfRange(args, at, at + 5));
+  }
+
+  void run(String[] args) throws Exception {
     records = Long.parseLong(args[4]);
     define(args[0], args[2]);
     var settings = new Properties();
@@ -59,6 +84,7 @@ public class Workload {
     done.await();
     streams.close();
     var peak = Files.readString(Path.of("/proc/self/status")).replaceAll("(?s).*VmHWM:\\s*(\\d+).*", "$1");
-    System.out.printf("{\"warmCpuUs\":%d,\"cpuUs\":%d,\"peakKibibytes\":%s}%n", endCpuUs - halfCpuUs, cpuUs(), peak);
+    System.out.printf("{\"warmCpuUs\":%d,\"warmCompilerUs\":%d,\"cpuUs\":%d,\"peakKibibytes\":%s}%n",
+        endCpuUs - halfCpuUs, Math.max(0, endCompilerUs - halfCompilerUs), cpuUs(), peak);
   }
 }

@@ -1,13 +1,27 @@
 /** The input of the workloads, and the check of their output. */
 import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
 import { Kafka, logLevel } from '@kavka/client-api'
 import { eventually } from '../../support/process/eventually.ts'
 
 export type Workload = 'count' | 'window' | 'join'
 
 const PARTITIONS = 6
-const VALUE = Buffer.alloc(100, 'x')
 export const RECORDS_PER_SEND = 5_000
+
+export interface Input {
+  readonly records: number
+  readonly keys: number
+  /** Records take turns. */
+  readonly values: readonly Buffer[]
+}
+
+export const SMALL_VALUES = [Buffer.alloc(100, 'x')]
+
+/** Text that compresses little. */
+export function randomValues(bytes: number): Buffer[] {
+  return Array.from({ length: 1_009 }, () => Buffer.from(randomBytes(bytes).toString('base64').slice(0, bytes)))
+}
 
 export class Topics {
   readonly #kafka: Kafka
@@ -28,7 +42,7 @@ export class Topics {
    * Keys take turns, and event time advances by 1 ms per record. Each left record has one right record 500 ms later.
    * The next record with its key is outside the join's window, if there are at least 2,000 keys.
    */
-  async fill(keys: number): Promise<void> {
+  async fill({ keys, values }: Input): Promise<void> {
     const startMs = Date.now() - this.#records
     const inputs = [
       { topic: 'events', records: this.#records, delayMs: 0 },
@@ -42,7 +56,7 @@ export class Topics {
       for (let first = 0; first < records; first += RECORDS_PER_SEND) {
         const messages = Array.from({ length: RECORDS_PER_SEND }, (_, index) => ({
           key: String((first + index) % keys).padStart(10, '0'),
-          value: VALUE,
+          value: values[(first + index) % values.length]!,
           timestamp: String(startMs + first + index + delayMs),
         }))
         await producer.send({ topic, messages })
