@@ -167,14 +167,19 @@ export class Producer {
   }
 
   /** For large inputs. Waits for the topic's metadata. `onBatch` is called when a batch is written or has failed. */
-  async openStream(topic: string, onBatch: (batch: StreamBatch) => void): Promise<RecordStream> {
+  async openStream(
+    topic: string,
+    onBatch: (batch: StreamBatch) => void,
+    { limitsSize = true } = {},
+  ): Promise<RecordStream> {
     while (!this.#topics.isKnown(topic)) await this.#topics.find(topic)
     const deps: StreamDeps = {
       client: this.client,
       partitioner: this.#partitioner,
       sender: this.#sender,
       memory: this.#memory,
-      errorFor: (bytes) => this.#sendError ?? this.#sizeError(bytes),
+      // Without `limitsSize`, only the broker limits the size of a record.
+      errorFor: (bytes) => this.#sendError ?? (limitsSize ? this.#sizeError(bytes) : null),
       onFailure: (error) => this.#transactions?.fail(error),
       track: () => {
         const flushGroup = this.#undelivered.add()

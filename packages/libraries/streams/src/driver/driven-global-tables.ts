@@ -1,7 +1,7 @@
 import { globalQueries, GlobalTableSerdes } from '../operators/global-table.ts'
 import { KeyValueStore } from '../state/key-value-store.ts'
 import { MemoryDisk } from '../state/memory-disk.ts'
-import { ReadCache } from '../state/read-cache.ts'
+import { CellCache } from '../state/cell-cache.ts'
 import { TaskState } from '../state/task-state.ts'
 import type { CompiledTopology } from '../topology/topology.ts'
 import { StreamsError } from '../types/errors.ts'
@@ -16,7 +16,7 @@ export class DrivenGlobalTables {
   constructor(topology: CompiledTopology) {
     this.#topology = topology
     const specs = topology.globalTables.map(({ spec }) => spec)
-    this.#state = new TaskState('global', specs, new MemoryDisk(), new ReadCache(0))
+    this.#state = new TaskState('global', specs, new MemoryDisk(), new CellCache(0))
   }
 
   store(name: string): KeyValueStore {

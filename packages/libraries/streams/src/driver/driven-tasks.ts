@@ -1,9 +1,10 @@
 import { countsOf, type JoinCounts } from '../operators/operator.ts'
 import { changelogTopicOf } from '../operators/store-serdes.ts'
+import { bytesOf } from '../state/binary-string.ts'
 import { MemoryDisk } from '../state/memory-disk.ts'
-import { ReadCache } from '../state/read-cache.ts'
+import { CellCache } from '../state/cell-cache.ts'
 import { TaskState } from '../state/task-state.ts'
-import type { TaskPorts } from '../task/task-ports.ts'
+import type { OutputRecord, TaskPorts } from '../task/task-ports.ts'
 import { Task } from '../task/task.ts'
 import type { CompiledTopology, Subtopology } from '../topology/topology.ts'
 import type { ProducedRecord, TestDriverOptions } from '../types/test-driver.ts'
@@ -16,6 +17,16 @@ interface DrivenTask {
 }
 
 const CACHE_BYTES = 1 << 20
+
+function producedOf({ topic, key, value, timestamp, headers }: OutputRecord): ProducedRecord {
+  return {
+    topic,
+    key: key === null ? null : bytesOf(key),
+    value: value === null ? null : bytesOf(value),
+    timestamp,
+    headers,
+  }
+}
 
 /** One task for each subtopology, connected by topics that have one partition and exist only in memory. */
 export class DrivenTasks {
@@ -32,8 +43,7 @@ export class DrivenTasks {
     this.globalTables = new DrivenGlobalTables(topology)
     const ports: TaskPorts = {
       prepare: (record) => record,
-      send: ({ topic, key, value, timestamp, headers }) =>
-        this.#undelivered.push({ topic, key, value, timestamp, headers }),
+      send: (record) => this.#undelivered.push(producedOf(record)),
       hasLag: () => false,
       dropped: (reason) => this.dropped[reason]++,
       deadLettered: () => {},
@@ -47,7 +57,7 @@ export class DrivenTasks {
         `${subtopology.id}_0`,
         subtopology.stores,
         new MemoryDisk(),
-        new ReadCache(CACHE_BYTES),
+        new CellCache(CACHE_BYTES),
       )
       const task = new Task({
         subtopology,
@@ -89,7 +99,7 @@ export class DrivenTasks {
   #commit({ subtopology, state }: DrivenTask): number {
     for (const [store, records] of state.undo.isRecording ? [] : state.takeChangelog()) {
       const topic = changelogTopicOf(subtopology.applicationId, store)
-      for (const record of records) this.#undelivered.push({ ...record, topic, headers: [] })
+      for (const record of records) this.#undelivered.push(producedOf({ ...record, topic, headers: [] }))
     }
     const records = this.#undelivered
     this.#undelivered = []

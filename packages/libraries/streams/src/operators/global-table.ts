@@ -1,5 +1,7 @@
 import { inspect } from 'node:util'
 
+import { type Decode, decoderOf } from '../serdes/binary-forms.ts'
+import { bytesOf } from '../state/binary-string.ts'
 import type { KeyValueView } from '../state/key-value-store.ts'
 import type { ReadOnlyKeyValueStore } from '../types/queries.ts'
 import { StoreSerdes } from './store-serdes.ts'
@@ -17,22 +19,24 @@ export interface GlobalTableDeclaration extends StoreDeclaration {
  */
 export class GlobalTableSerdes extends StoreSerdes {
   readonly #table: GlobalTableDeclaration
+  readonly #decodeRow: Decode<unknown>
 
   constructor(applicationId: string, table: GlobalTableDeclaration) {
     super(applicationId, { ...table, store: table.spec.name })
     this.#table = table
+    this.#decodeRow = decoderOf(table.value)
   }
 
   /** Producers can encode one key in several ways, such as JSON with spaces, so the store has its own encoding. */
   storedKey(bytes: Buffer | null): Buffer | null {
     const key = bytes === null ? null : (this.#table.key.deserialize(bytes, this.#table.topic) ?? null)
-    return key === null ? null : Buffer.from(this.keyBytes(key))
+    return key === null ? null : bytesOf(this.keyBytes(key))
   }
 
-  rowValue(key: unknown, bytes: Buffer): unknown {
-    const { value, topic, spec } = this.#table
+  rowValue(key: unknown, bytes: string): unknown {
+    const { topic, spec } = this.#table
     try {
-      return value.deserialize(bytes, topic) ?? null
+      return this.#decodeRow(bytes, topic) ?? null
     } catch (cause) {
       const reason = cause instanceof Error ? cause.message : String(cause)
       throw new Error(
@@ -56,7 +60,7 @@ export function globalReader(table: GlobalTableDeclaration): TableReader {
 }
 
 export function globalQueries<K, V>(serdes: GlobalTableSerdes, store: () => KeyValueView): ReadOnlyKeyValueStore<K, V> {
-  const bound = (key: K | null): Buffer | null => (key === null ? null : serdes.keyBytes(key))
+  const bound = (key: K | null): string | null => (key === null ? null : serdes.keyBytes(key))
   async function* range(from: K | null, to: K | null) {
     for await (const entry of store().range(bound(from), bound(to))) {
       const key = serdes.key(entry.key) as K

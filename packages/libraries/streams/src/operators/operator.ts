@@ -7,11 +7,11 @@ import type { DropReason } from '../types/record.ts'
  */
 export type Forward = (key: unknown, value: unknown, timestamp: number, previous?: unknown) => void
 
-/** The final aggregate or an unmatched record of a closed window, with the bytes that its store has. */
+/** The final aggregate or an unmatched record of a closed window, with the binary strings that its store has. */
 export interface WindowResult {
   readonly store: string
-  readonly key: Buffer
-  readonly value: Buffer
+  readonly key: string
+  readonly value: string
   readonly timestamp: number
 }
 

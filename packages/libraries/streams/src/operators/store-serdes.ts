@@ -1,3 +1,6 @@
+import { decoderOf, encoderOf } from '../serdes/binary-forms.ts'
+import type { Decode, Encode } from '../serdes/binary-forms.ts'
+import { binaryOf } from '../state/binary-string.ts'
 import { StreamsError } from '../types/errors.ts'
 import type { Serde } from '../types/serde.ts'
 
@@ -12,43 +15,53 @@ export function changelogTopicOf(applicationId: string, store: string): string {
   return `${applicationId}-${store}-changelog`
 }
 
-/** Converts the keys and values of one store. */
+function storeEncoderOf(serde: Serde<unknown>, topic: string): Encode<unknown> {
+  return encoderOf(serde) ?? ((value) => binaryOf(serde.serialize(value, topic)))
+}
+
+/** Converts the keys and values of one store to binary strings and back. */
 export class StoreSerdes {
-  readonly #options: StoreSerdeOptions
+  readonly #store: string
   readonly #topic: string
+  readonly #encodeKey: Encode<unknown>
+  readonly #encodeValue: Encode<unknown>
+  readonly #decodeKey: Decode<unknown>
+  readonly #decodeValue: Decode<unknown>
 
-  constructor(applicationId: string, options: StoreSerdeOptions) {
-    this.#options = options
-    this.#topic = changelogTopicOf(applicationId, options.store)
+  constructor(applicationId: string, { store, key, value }: StoreSerdeOptions) {
+    this.#store = store
+    this.#topic = changelogTopicOf(applicationId, store)
+    this.#encodeKey = storeEncoderOf(key, this.#topic)
+    this.#encodeValue = storeEncoderOf(value, this.#topic)
+    this.#decodeKey = decoderOf(key)
+    this.#decodeValue = decoderOf(value)
   }
 
-  keyBytes(key: unknown): Buffer {
-    return this.#options.key.serialize(key, this.#topic)
+  keyBytes(key: unknown): string {
+    return this.#encodeKey(key)
   }
 
-  valueBytes(value: unknown): Buffer | null {
-    return value === null ? null : this.#options.value.serialize(value, this.#topic)
+  valueBytes(value: unknown): string | null {
+    return value === null ? null : this.#encodeValue(value)
   }
 
-  key(bytes: Buffer): unknown {
-    return this.#deserialize('key', bytes)
+  key(bytes: string): unknown {
+    return this.#deserialize('key', this.#decodeKey, bytes)
   }
 
-  value(bytes: Buffer): unknown {
-    return this.#deserialize('value', bytes)
+  value(bytes: string): unknown {
+    return this.#deserialize('value', this.#decodeValue, bytes)
   }
 
   /** The record in process is not at fault, so a failure stops the application. */
-  #deserialize(part: 'key' | 'value', bytes: Buffer): unknown {
+  #deserialize(part: 'key' | 'value', decode: Decode<unknown>, bytes: string): unknown {
     try {
-      return this.#options[part].deserialize(bytes, this.#topic) ?? null
+      return decode(bytes, this.#topic) ?? null
     } catch (cause) {
       const reason = cause instanceof Error ? cause.message : String(cause)
       const advice =
         'If its serde has changed, reset the application (kavka streams reset), or give the store a new name.'
-      throw new StreamsError(`Cannot deserialize a ${part} of store ${this.#options.store}: ${reason}. ${advice}`, {
-        cause,
-      })
+      throw new StreamsError(`Cannot deserialize a ${part} of store ${this.#store}: ${reason}. ${advice}`, { cause })
     }
   }
 }

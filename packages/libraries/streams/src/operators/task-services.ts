@@ -37,7 +37,8 @@ export interface TaskServices extends OperatorContext, Origin {
   checkOutputTopic(topic: string): void
   /** A table join that sorts this topic by time still takes the task's records in the order in which it sent them. */
   keepOrder(topic: string): void
-  send(topic: string, key: Buffer | null, value: Buffer | null, timestamp: number, partitionKey?: Buffer): void
+  /** The keys and the value are binary strings. */
+  send(topic: string, key: string | null, value: string | null, timestamp: number, partitionKey?: string): void
   /** Continues with a record that an operator held back, and handles an exception of `work`. */
   continueWith(origin: Origin, work: () => void): void
   /** Fails the current record. Returns the exception to throw. */

@@ -22,11 +22,11 @@ export class TypedStore extends StoreSerdes {
     this.bytes = context.state.store(spec.name, KeyValueStore)
   }
 
-  valueIn(entry: { readonly value: Buffer } | undefined): unknown {
+  valueIn(entry: { readonly value: string } | undefined): unknown {
     return entry === undefined ? null : this.value(entry.value)
   }
 
-  put(key: Buffer, value: unknown, timestamp: number): void {
+  put(key: string, value: unknown, timestamp: number): void {
     this.bytes.put(key, this.valueBytes(value), timestamp)
   }
 }

@@ -7,11 +7,11 @@ export function userStore(
   store: TypedStore,
   writeTimestamp: () => number,
 ): KeyValueStore<unknown, unknown> {
-  const encode = (key: unknown): Buffer => {
+  const encode = (key: unknown): string => {
     if (key === null || key === undefined) throw new TypeError(`Store ${name} does not accept the key ${key}`)
     return store.keyBytes(key)
   }
-  const bound = (key: unknown): Buffer | null => (key === null ? null : encode(key))
+  const bound = (key: unknown): string | null => (key === null ? null : encode(key))
   async function* range(from: unknown, to: unknown) {
     for await (const { key, value } of store.bytes.range(bound(from), bound(to))) {
       yield { key: store.key(key), value: store.value(value) }

@@ -24,6 +24,8 @@ import { WatermarkPoller } from './time/watermark-poller.ts'
 
 const RECOVERY_BACKOFF_MS = 50
 const RECOVERY_BACKOFF_MS_MAX = 5_000
+/** The longest time for which committed state waits for the disk. A crash replays that much more of the changelogs. */
+const WRITE_DELAY_MS = 5_000
 const STALL_CHECK_MS = 10_000
 const REPEATED_RECOVERY_ADVICE =
   '. If this repeats, raise transactionTimeout, and check that no other instance uses a copy of the state directory'
@@ -49,6 +51,7 @@ export class ProcessingLoop {
   #outdated: readonly TaskId[] = []
   #knowsStores = false
   #committedMs = -Infinity
+  #writeMs = Infinity
   #housekeepingMs = Infinity
   #recoveriesSinceCommit = 0
   #firstIndex = 0
@@ -131,10 +134,12 @@ export class ProcessingLoop {
     const isBusy = await this.#process().catch((error: unknown) => this.#stopAfterCommit(error))
     if (!settings.isExactlyOnce) this.#writer.dispatch()
     if (this.#commitDelayMs === 0) await this.#commit()
+    if (scheduler.monotonicMs() >= this.#writeMs) await this.#writeState()
     if (scheduler.monotonicMs() >= this.#housekeepingMs) this.#keepHouse()
     if (isBusy) return
     const timerMs = Math.min(...this.tasks.running.map((task) => task.nextTimerMs)) - scheduler.wallMs()
-    const idleMs = Math.min(this.#commitDelayMs, timerMs, this.#housekeepingMs - scheduler.monotonicMs(), UNLIMITED_MS)
+    const choreMs = Math.min(this.#writeMs, this.#housekeepingMs) - scheduler.monotonicMs()
+    const idleMs = Math.min(this.#commitDelayMs, timerMs, choreMs, UNLIMITED_MS)
     // A remainder from rounding can be too small to advance the clock, and the loop would spin.
     await woken.until(() => woken.count !== wakeups || ending.aborted, scheduler, Math.ceil(idleMs))
   }
@@ -186,9 +191,15 @@ export class ProcessingLoop {
     await withTimeLimit(abortable(committing, halted), { scheduler, limitMs, error })
     await Promise.all(commits.map((commit) => commit.complete()))
     this.#committedMs = scheduler.monotonicMs()
+    this.#writeMs = Math.min(this.#writeMs, this.#committedMs + WRITE_DELAY_MS)
     this.#recoveriesSinceCommit = 0
     counters.commits++
     counters.commitMs += this.#committedMs - startedMs
+  }
+
+  async #writeState(): Promise<void> {
+    this.#writeMs = Infinity
+    await Promise.all(this.tasks.running.map(({ held }) => held.state.write()))
   }
 
   async #reconcile(): Promise<void> {

@@ -3,6 +3,7 @@ import { partitionOfKey } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { assert, assertPresent } from '@kavka/kernel'
 import { changelogTopicOf } from '../operators/store-serdes.ts'
+import { binaryOf, bytesOf } from '../state/binary-string.ts'
 import type { StoreSpec } from '../state/store-spec.ts'
 import type { TaskState } from '../state/task-state.ts'
 import type { CompiledTopology, Subtopology } from '../topology/topology.ts'
@@ -57,18 +58,18 @@ export class QueriedStore<K, V> {
     this.#current = current
   }
 
-  keyBytes(key: K): Buffer {
+  keyBytes(key: K): string {
     if (key === null || key === undefined) throw new StreamsError(`Cannot query store ${this.#name} with key ${key}`)
     this.#started()
-    return this.#serdes.key.serialize(key, this.#topic)
+    return binaryOf(this.#serdes.key.serialize(key, this.#topic))
   }
 
-  key(bytes: Buffer): K {
-    return this.#serdes.key.deserialize(bytes, this.#topic)
+  key(bytes: string): K {
+    return this.#serdes.key.deserialize(bytesOf(bytes), this.#topic)
   }
 
-  value(bytes: Buffer): V {
-    return this.#serdes.value.deserialize(bytes, this.#topic)
+  value(bytes: string): V {
+    return this.#serdes.value.deserialize(bytesOf(bytes), this.#topic)
   }
 
   metadata(key: K): KeyQueryMetadata {
@@ -90,7 +91,7 @@ export class QueriedStore<K, V> {
   }
 
   /** Reads every local task, because a producer or a processor may have put the key into another partition. */
-  find<View, Found>(kind: ViewClass<View>, key: Buffer, read: (view: View) => Found | undefined): Found | undefined {
+  find<View, Found>(kind: ViewClass<View>, key: string, read: (view: View) => Found | undefined): Found | undefined {
     const views = this.#views(kind)
     const home = views.get(this.#partitionOf(key))
     for (const view of new Set([...(home ? [home] : []), ...views.values()])) {
@@ -104,7 +105,7 @@ export class QueriedStore<K, V> {
   /** Throws if the result could lack the entries of `key`, or without a key those of an assigned task. */
   async *scan<View, Entry, Result>(
     kind: ViewClass<View>,
-    key: Buffer | null,
+    key: string | null,
     read: (view: View) => AsyncIterable<Entry>,
     decode: (entry: Entry) => Result,
   ): AsyncGenerator<Result, void> {
@@ -143,10 +144,10 @@ export class QueriedStore<K, V> {
     return views
   }
 
-  #partitionOf(key: Buffer): number {
+  #partitionOf(key: string): number {
     const topic = this.#started().admin.cluster.topic(this.#topic)
     if (topic === null) throw this.#unavailable('the instance is joining its group. Retry later')
-    return partitionOfKey(key, topic.partitions.length)
+    return partitionOfKey(bytesOf(key), topic.partitions.length)
   }
 
   #started(): NonNullable<ReturnType<Current>> {

@@ -28,7 +28,7 @@ export class Queries {
     if (table !== undefined)
       return globalQueries(new GlobalTableSerdes(this.#topology.applicationId, table), () => this.#globalStore(name))
     const store = new QueriedStore<K, V>(this.#topology, this.#current, name, 'keyValue')
-    const bound = (key: K | null): Buffer | null => (key === null ? null : store.keyBytes(key))
+    const bound = (key: K | null): string | null => (key === null ? null : store.keyBytes(key))
     const range: ReadOnlyKeyValueStore<K, V>['range'] = (from, to) =>
       store.scan(
         KeyValueView,
@@ -46,7 +46,7 @@ export class Queries {
 
   window<K, V>(name: string): ReadOnlyWindowStore<K, V> {
     const store = new QueriedStore<K, V>(this.#topology, this.#current, name, 'window')
-    const scan = (key: Buffer | null, from = 0, to = Infinity) =>
+    const scan = (key: string | null, from = 0, to = Infinity) =>
       store.scan(
         WindowView,
         key,

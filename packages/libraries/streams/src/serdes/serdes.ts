@@ -1,34 +1,43 @@
 import { isUtf8 } from 'node:buffer'
 import { inspect } from 'node:util'
 
+import { binaryOf, binaryOfText, bytesOf, int32, int64, isAscii, readInt64 } from '../state/binary-string.ts'
 import type { Serde } from '../types/serde.ts'
+import { withDecoder, withEncoder } from './binary-forms.ts'
 import { lostValueIn } from './exact-json.ts'
 import { isInteger, LongNumber, parseExactly } from './long-numbers.ts'
 
 const TWO_TO_32 = 2 ** 32
 
 const string: Serde<string> = {
-  serialize(value) {
+  serialize: withEncoder((value) => {
     if (typeof value !== 'string') throw wrongValue('string', 'a string', value)
-    if (!value.isWellFormed()) throw wrongValue('string', 'text without a lone surrogate (see toWellFormed())', value)
-    return Buffer.from(value)
-  },
-  deserialize: (bytes) => textOf('string', bytes),
+    const binary = binaryOfText(value)
+    // Only ASCII text keeps its length.
+    if (binary.length === value.length || value.isWellFormed()) return binary
+    throw wrongValue('string', 'text without a lone surrogate (see toWellFormed())', value)
+  }),
+  deserialize: withDecoder(
+    (binary) => textOfBinary('string', binary),
+    (bytes) => textOf('string', bytes),
+  ),
 }
 
 const long: Serde<number> = {
-  serialize(value) {
+  serialize: withEncoder((value) => {
     if (!Number.isSafeInteger(value)) throw wrongValue('long', 'an integer number of at most 53 bits', value)
-    const bytes = Buffer.allocUnsafe(8)
-    bytes.writeInt32BE(Math.floor(value / TWO_TO_32), 0)
-    bytes.writeUInt32BE(value >>> 0, 4)
-    return bytes
-  },
-  deserialize(bytes) {
-    const value = sized('long', 8, bytes).readInt32BE(0) * TWO_TO_32 + bytes.readUInt32BE(4)
-    if (Number.isSafeInteger(value)) return value
-    throw new RangeError(`Serdes.long cannot represent ${bytes.readBigInt64BE()} as a number; use Serdes.bigint`)
-  },
+    return int64(value)
+  }),
+  deserialize: withDecoder((binary) => {
+    const value = binary.length === 8 ? readInt64(binary, 0) : NaN
+    return Number.isSafeInteger(value) ? value : longOf(bytesOf(binary))
+  }, longOf),
+}
+
+function longOf(bytes: Buffer): number {
+  const value = sized('long', 8, bytes).readInt32BE(0) * TWO_TO_32 + bytes.readUInt32BE(4)
+  if (Number.isSafeInteger(value)) return value
+  throw new RangeError(`Serdes.long cannot represent ${bytes.readBigInt64BE()} as a number; use Serdes.bigint`)
 }
 
 const bigint: Serde<bigint> = {
@@ -44,13 +53,11 @@ const bigint: Serde<bigint> = {
 }
 
 const integer: Serde<number> = {
-  serialize(value) {
+  serialize: withEncoder((value) => {
     if (typeof value !== 'number' || (value | 0) !== value)
       throw wrongValue('integer', 'a signed 32-bit integer', value)
-    const bytes = Buffer.allocUnsafe(4)
-    bytes.writeInt32BE(value)
-    return bytes
-  },
+    return int32(value)
+  }),
   deserialize: (bytes) => sized('integer', 4, bytes).readInt32BE(),
 }
 
@@ -66,36 +73,40 @@ const double: Serde<number> = {
 }
 
 /** Both directions copy, so that a callback that changes its buffer cannot change stored or unsent bytes. */
-const binary: Serde<Buffer> = {
-  serialize(value) {
+const buffer: Serde<Buffer> = {
+  serialize: withEncoder((value: Buffer | ArrayBufferView) => {
+    if (Buffer.isBuffer(value)) return binaryOf(value)
     if (!ArrayBuffer.isView(value)) throw wrongValue('bytes', 'a Buffer', value)
-    return Buffer.from(new Uint8Array(value.buffer, value.byteOffset, value.byteLength))
-  },
-  deserialize: (bytes) => Buffer.from(bytes),
+    return binaryOf(Buffer.from(value.buffer, value.byteOffset, value.byteLength))
+  }),
+  deserialize: withDecoder(bytesOf, (bytes) => Buffer.from(bytes)),
 }
 
-function jsonBytes(value: unknown): Buffer {
+const serializeJson = withEncoder((value: unknown) => {
   const text: string | undefined = JSON.stringify(value)
   if (text === undefined) throw wrongValue('json', 'a value that JSON can represent', value)
   const lost = lostValueIn(value, text)
-  if (lost === null) return Buffer.from(text)
+  if (lost === null) return binaryOfText(text)
   const where = lost.path.length === 0 ? '' : ` in property ${lost.path.join('.')}`
   throw wrongValue('json', lost.expected + where, lost.value)
-}
+})
 
 function json(roundsLargeIntegers: boolean | undefined): Serde<unknown> {
+  const parse = (text: string, topic: string): unknown => {
+    try {
+      if (roundsLargeIntegers === true) return JSON.parse(text)
+      return parseExactly(text, roundsLargeIntegers === false ? (source) => rejectInteger(source, topic) : undefined)
+    } catch (cause) {
+      if (!(cause instanceof RoundedIntegerError)) throw syntaxError(text, cause)
+      throw cause
+    }
+  }
   return {
-    serialize: jsonBytes,
-    deserialize(bytes, topic) {
-      const text = textOf('json', bytes)
-      try {
-        if (roundsLargeIntegers === true) return JSON.parse(text)
-        return parseExactly(text, roundsLargeIntegers === false ? (source) => rejectInteger(source, topic) : undefined)
-      } catch (cause) {
-        if (!(cause instanceof RoundedIntegerError)) throw syntaxError(text, cause)
-        throw cause
-      }
-    },
+    serialize: serializeJson,
+    deserialize: withDecoder(
+      (binary, topic) => parse(textOfBinary('json', binary), topic),
+      (bytes, topic) => parse(textOf('json', bytes), topic),
+    ),
   }
 }
 
@@ -125,7 +136,7 @@ export const Serdes = {
   bigint,
   integer,
   double,
-  bytes: binary,
+  bytes: buffer,
   /**
    * `T` is not checked at run time. Keys are equal only if their properties are in the same order. A number that
    * JavaScript would round is a `Number` object that keeps its digits. With `roundLargeIntegers`, such an integer is
@@ -145,6 +156,10 @@ function sized(serde: string, size: number, bytes: Buffer): Buffer {
   throw new RangeError(
     `Serdes.${serde} needs ${size} bytes, but the data has ${bytes.length}; check the topic's format`,
   )
+}
+
+function textOfBinary(serde: string, binary: string): string {
+  return isAscii(binary) ? binary : textOf(serde, bytesOf(binary))
 }
 
 /** Replacing invalid bytes would silently merge different keys. */

@@ -1,6 +1,8 @@
+import { binaryOf, int64 } from '../state/binary-string.ts'
 import { TopologyError } from '../types/errors.ts'
 import type { Window, Windowed } from '../types/record.ts'
 import type { Serde } from '../types/serde.ts'
+import { encoderOf, withEncoder, withPartitionKey } from './binary-forms.ts'
 
 const TIME_BYTES = 8
 
@@ -30,15 +32,21 @@ function windowedSerde<K>(
     if (bytes.length >= suffixBytes) return bytes.subarray(0, -suffixBytes)
     throw new RangeError(`A windowed key has at least ${suffixBytes} bytes, but this one has ${bytes.length}`)
   }
+  const suffixOf = (window: Window): string => {
+    let suffix = ''
+    for (const field of fields) suffix += timeOf(window[field])
+    return suffix
+  }
+  const serialize: Serde<Windowed<K>>['serialize'] = ({ key, window }, topic) => {
+    const keyBytes = inner.serialize(key, topic)
+    const bytes = Buffer.allocUnsafe(keyBytes.length + suffixBytes)
+    bytes.set(keyBytes)
+    bytes.write(suffixOf(window), keyBytes.length, 'latin1')
+    return bytes
+  }
+  const encodeKey = encoderOf(inner)
   return {
-    serialize({ key, window }, topic) {
-      const keyBytes = inner.serialize(key, topic)
-      const bytes = Buffer.allocUnsafe(keyBytes.length + suffixBytes)
-      bytes.set(keyBytes)
-      let at = keyBytes.length
-      for (const field of fields) at = bytes.writeBigInt64BE(BigInt(window[field]), at)
-      return bytes
-    },
+    serialize: encodeKey ? withEncoder(({ key, window }) => encodeKey(key) + suffixOf(window), serialize) : serialize,
     deserialize(bytes, topic) {
       const key = inner.deserialize(keyOf(bytes), topic)
       const timeBefore = (distance: number): number => Number(bytes.readBigInt64BE(bytes.length - distance))
@@ -46,6 +54,14 @@ function windowedSerde<K>(
     },
     prepare: async (use) => inner.prepare?.(use),
     prepareFor: (bytes, topic, signal) => inner.prepareFor?.(keyOf(bytes), topic, signal),
-    partitionKey: keyOf,
+    partitionKey: withPartitionKey((binary) => binary.slice(0, -suffixBytes), keyOf),
   }
+}
+
+/** A key that Java has written can have any 64-bit time. Other values throw. */
+function timeOf(time: number): string {
+  if (Number.isSafeInteger(time)) return int64(time)
+  const bytes = Buffer.allocUnsafe(TIME_BYTES)
+  bytes.writeBigInt64BE(BigInt(time))
+  return binaryOf(bytes)
 }

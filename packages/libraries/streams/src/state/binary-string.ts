@@ -1,12 +1,17 @@
 /**
- * Stores keep bytes as binary strings, with one character per byte. Such a string can be the key of a `Map`, sorts as
- * its bytes do, cannot be changed by an application, and does not keep a pooled buffer or a fetch response alive.
+ * Stores and outputs keep bytes as binary strings, with one character per byte. Such a string sorts as its bytes do,
+ * cannot be changed by an application, and does not keep a pooled buffer or a fetch response alive.
  */
 
 export const INT32_BYTES = 4
 export const INT64_BYTES = 8
 
 const TWO_TO_32 = 2 ** 32
+/** V8 makes a substring of this length a view, which would keep the application's whole text alive. */
+const VIEW_LENGTH_MIN = 13
+const UTF8_BYTES_MAX = 3
+const NOT_ASCII = /[\u0080-\uffff]/
+const scratch = Buffer.allocUnsafeSlow(49_152)
 
 export function binaryOf(bytes: Buffer): string {
   return bytes.toString('latin1')
@@ -14,6 +19,21 @@ export function binaryOf(bytes: Buffer): string {
 
 export function bytesOf(binary: string): Buffer {
   return Buffer.from(binary, 'latin1')
+}
+
+/** ASCII text is its own binary string. */
+export function isAscii(text: string): boolean {
+  if (text.length >= VIEW_LENGTH_MIN) return !NOT_ASCII.test(text)
+  let bits = 0
+  for (let index = 0; index < text.length; index++) bits |= text.charCodeAt(index)
+  return bits < 0x80
+}
+
+/** The bytes of the text in UTF-8. */
+export function binaryOfText(text: string): string {
+  if (text.length < VIEW_LENGTH_MIN && isAscii(text)) return text
+  if (text.length * UTF8_BYTES_MAX > scratch.length) return binaryOf(Buffer.from(text))
+  return scratch.toString('latin1', 0, scratch.write(text))
 }
 
 export function int32(value: number): string {

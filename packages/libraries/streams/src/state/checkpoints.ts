@@ -1,6 +1,6 @@
 import { rangeOfPrefix } from './disk.ts'
 import type { Disk, DiskWrite } from './disk.ts'
-import type { ReadCache } from './read-cache.ts'
+import type { CellCache } from './cell-cache.ts'
 import type { StoreSpec } from './store-spec.ts'
 
 /** How much of its changelog partition a store on disk contains. */
@@ -54,7 +54,7 @@ export async function readCheckpoints(disk: Disk, task?: string): Promise<Stored
 }
 
 /** The checkpoint is invalidated first and removed last, so that the next start completes an interrupted deletion. */
-export async function deleteStore(disk: Disk, cache: ReadCache, task: string, store: string): Promise<void> {
+export async function deleteStore(disk: Disk, cache: CellCache, task: string, store: string): Promise<void> {
   await disk.write([checkpointWrite({ task, store, layout: '' })])
   await disk.clear(rangeOfPrefix(cellPrefixOf(task, store)))
   cache.evict(cellPrefixOf(task, store))

@@ -1,14 +1,4 @@
-import {
-  binaryOf,
-  bytesOf,
-  delimited,
-  int32,
-  INT32_BYTES,
-  int64,
-  INT64_BYTES,
-  readInt32,
-  readInt64,
-} from './binary-string.ts'
+import { delimited, int32, INT32_BYTES, int64, INT64_BYTES, readInt32, readInt64 } from './binary-string.ts'
 import type { Cells } from './cells.ts'
 import { foreignRecordError } from './changelog.ts'
 import type { Changelog, LoggedStore } from './changelog.ts'
@@ -39,10 +29,8 @@ export class JoinStore implements LoggedStore {
   }
 
   /** As in Java, a null value is logged under a sequence number of its own, and deletes nothing. */
-  add(key: Buffer, value: Buffer | null, timestamp: number): void {
-    const binaryKey = binaryOf(key)
-    const binaryValue = value === null ? null : binaryOf(value)
-    const records = this.#recordsOf(this.segments.prefixOf(timestamp), binaryKey)
+  add(key: string, value: string | null, timestamp: number): void {
+    const records = this.#recordsOf(this.segments.prefixOf(timestamp), key)
     let sequence = this.#lastSequence()
     let position: string
     // A number can only be in use after the counter has wrapped around.
@@ -51,16 +39,16 @@ export class JoinStore implements LoggedStore {
       position = int64(timestamp) + int32(sequence)
     } while (records.get(position) !== undefined)
     this.#cells.set(LAST_SEQUENCE, int32(sequence))
-    if (binaryValue !== null && this.segments.admit(this.#cells, timestamp)) records.set(position, binaryValue)
-    this.#changelog.add(binaryKey + position, binaryValue, timestamp)
+    if (value !== null && this.segments.admit(this.#cells, timestamp)) records.set(position, value)
+    this.#changelog.append(key + position, value, timestamp)
   }
 
   /** Ordered by timestamp, then by arrival. Both bounds are included. */
-  *fetch(key: Buffer, from: number, to: number): Generator<TimestampedValue, void> {
+  *fetch(key: string, from: number, to: number): Generator<TimestampedValue, void> {
     const first = Math.max(from, this.segments.retainedFrom)
     for (const segment of this.segments.prefixes(first, to)) {
-      for (const [position, value] of this.#recordsOf(segment, binaryOf(key)).range(timeRange(first, to))) {
-        yield { value: bytesOf(value), timestamp: readInt64(position, 0) }
+      for (const [position, value] of this.#recordsOf(segment, key).range(timeRange(first, to))) {
+        yield { value, timestamp: readInt64(position, 0) }
       }
     }
   }

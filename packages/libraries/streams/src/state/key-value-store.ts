@@ -1,15 +1,15 @@
-import { binaryOf, bytesOf, int64, INT64_BYTES, readInt64 } from './binary-string.ts'
+import { int64, INT64_BYTES, readInt64 } from './binary-string.ts'
 import type { CellReader, Cells } from './cells.ts'
 import type { Changelog, LoggedStore } from './changelog.ts'
 import { rangeOfPrefix } from './disk.ts'
 
 export interface TimestampedValue {
-  readonly value: Buffer
+  readonly value: string
   readonly timestamp: number
 }
 
 export interface KeyValueEntry extends TimestampedValue {
-  readonly key: Buffer
+  readonly key: string
 }
 
 export function timestampedCell(value: string | null, timestamp: number): string | null {
@@ -17,7 +17,7 @@ export function timestampedCell(value: string | null, timestamp: number): string
 }
 
 export function timestampedValueOf(cell: string): TimestampedValue {
-  return { value: bytesOf(cell.slice(INT64_BYTES)), timestamp: readInt64(cell, 0) }
+  return { value: cell.slice(INT64_BYTES), timestamp: readInt64(cell, 0) }
 }
 
 export class KeyValueView {
@@ -27,16 +27,16 @@ export class KeyValueView {
     this.#cells = cells
   }
 
-  get(key: Buffer): TimestampedValue | undefined {
-    const cell = this.#cells.get(binaryOf(key))
+  get(key: string): TimestampedValue | undefined {
+    const cell = this.#cells.get(key)
     return cell === null ? undefined : timestampedValueOf(cell)
   }
 
   /** Reads a snapshot in the order of the keys' bytes. Both bounds are included, and null leaves one open. */
-  async *range(from: Buffer | null, to: Buffer | null): AsyncGenerator<KeyValueEntry, void> {
+  async *range(from: string | null, to: string | null): AsyncGenerator<KeyValueEntry, void> {
     const all = rangeOfPrefix('')
-    const range = { from: from === null ? all.from : binaryOf(from), to: to === null ? all.to : `${binaryOf(to)}\0` }
-    for await (const [key, cell] of this.#cells.scan(range)) yield { key: bytesOf(key), ...timestampedValueOf(cell) }
+    const range = { from: from ?? all.from, to: to === null ? all.to : `${to}\0` }
+    for await (const [key, cell] of this.#cells.scan(range)) yield { key, ...timestampedValueOf(cell) }
   }
 
   all(): AsyncGenerator<KeyValueEntry, void> {
@@ -56,11 +56,8 @@ export class KeyValueStore extends KeyValueView implements LoggedStore {
   }
 
   /** A null value deletes the key. */
-  put(key: Buffer, value: Buffer | null, timestamp: number): void {
-    const binaryKey = binaryOf(key)
-    const binaryValue = value === null ? null : binaryOf(value)
-    this.restore(binaryKey, binaryValue, timestamp)
-    this.#changelog.add(binaryKey, binaryValue, timestamp)
+  put(key: string, value: string | null, timestamp: number): void {
+    this.#changelog.addFor(this.#cells.set(key, timestampedCell(value, timestamp)), key, value, timestamp)
   }
 
   restore(key: string, value: string | null, timestamp: number): void {

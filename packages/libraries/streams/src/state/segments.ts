@@ -1,5 +1,6 @@
 import { int64, INT64_BYTES, readInt64 } from './binary-string.ts'
 import type { CellReader, Cells } from './cells.ts'
+import { rangeOfPrefix } from './disk.ts'
 import type { KeyRange } from './disk.ts'
 import { SortedMap, SortedMapView } from './sorted-map.ts'
 import type { SegmentedStoreSpec } from './store-spec.ts'
@@ -43,6 +44,7 @@ export class Segments {
   readonly #segmentMs: number
   /** The last cell that was read or written. Each record needs it several times. */
   #decoded = timesOf(null)
+  #last = { segment: NaN, prefix: '' }
 
   constructor(cells: CellReader, { retentionMs, extraRetentionMs = 0 }: SegmentedStoreSpec) {
     this.#cells = cells
@@ -73,7 +75,9 @@ export class Segments {
   }
 
   prefixOf(time: number): string {
-    return SEGMENT + int64(Math.floor(time / this.#segmentMs))
+    const segment = Math.floor(time / this.#segmentMs)
+    if (segment !== this.#last.segment) this.#last = { segment, prefix: SEGMENT + int64(segment) }
+    return this.#last.prefix
   }
 
   /** The live segments that overlap the bounds, oldest first. */
@@ -129,6 +133,11 @@ export class Segments {
       if (ahead.get(start) === undefined) ahead.set(start, '')
     }
     return time < expiryTime - this.#retentionMs ? undefined : this.prefixOf(time)
+  }
+
+  /** The segments after the newest entry. */
+  unused(): KeyRange {
+    return { from: this.prefixOf(this.#startOf(this.storeTime) + this.#segmentMs), to: rangeOfPrefix(SEGMENT).to }
   }
 
   expired(): KeyRange {

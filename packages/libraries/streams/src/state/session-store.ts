@@ -1,6 +1,6 @@
 import { assertPresent } from '@kavka/kernel'
 
-import { binaryOf, bytesOf, delimited, int64, INT64_BYTES, readInt64 } from './binary-string.ts'
+import { delimited, int64, INT64_BYTES, readInt64 } from './binary-string.ts'
 import type { CellReader, Cells } from './cells.ts'
 import { foreignRecordError } from './changelog.ts'
 import type { Changelog, LoggedStore } from './changelog.ts'
@@ -9,10 +9,10 @@ import { SortedMap, SortedMapView } from './sorted-map.ts'
 import type { SegmentedStoreSpec } from './store-spec.ts'
 
 export interface SessionEntry {
-  readonly key: Buffer
+  readonly key: string
   readonly start: number
   readonly end: number
-  readonly value: Buffer
+  readonly value: string
 }
 
 /** In a segment: a map of ends and starts for each key, and one of ends, starts and keys. */
@@ -26,8 +26,8 @@ function sessionsOf(segment: string, key: string): string {
   return segment + SESSIONS + delimited(key)
 }
 
-function entryOf(key: Buffer, bounds: string, value: string): SessionEntry {
-  return { key, start: readInt64(bounds, INT64_BYTES), end: readInt64(bounds, 0), value: bytesOf(value) }
+function entryOf(key: string, bounds: string, value: string): SessionEntry {
+  return { key, start: readInt64(bounds, INT64_BYTES), end: readInt64(bounds, 0), value }
 }
 
 export class SessionView {
@@ -40,13 +40,13 @@ export class SessionView {
   }
 
   /** The sessions of a key that overlap the bounds, oldest first. */
-  find(key: Buffer, earliestEnd: number, latestStart: number): SessionEntry[] {
+  find(key: string, earliestEnd: number, latestStart: number): SessionEntry[] {
     const from = Math.max(earliestEnd, this.segments.retainedFrom)
     const found: SessionEntry[] = []
     // The store can be a whole backlog ahead of its watermark, and a search must not visit all of those segments.
     const latestEnd = Math.max(this.segments.expiryTime, latestStart + this.longestMs)
     for (const segment of this.segments.prefixes(from, latestEnd)) {
-      const sessions = new SortedMapView(this.#cells, sessionsOf(segment, binaryOf(key)))
+      const sessions = new SortedMapView(this.#cells, sessionsOf(segment, key))
       for (const [bounds, value] of sessions.range(timeRange(from, Infinity))) {
         // The sessions of a key do not overlap, so they are also ordered by start.
         if (readInt64(bounds, INT64_BYTES) > latestStart) return found
@@ -56,7 +56,7 @@ export class SessionView {
     return found
   }
 
-  async *fetch(key: Buffer, earliestEnd = 0, latestStart = Infinity): AsyncGenerator<SessionEntry, void> {
+  async *fetch(key: string, earliestEnd = 0, latestStart = Infinity): AsyncGenerator<SessionEntry, void> {
     yield* this.find(key, earliestEnd, latestStart)
   }
 
@@ -80,11 +80,10 @@ export class SessionStore extends SessionView implements LoggedStore {
   }
 
   /** A null value deletes the session. Only the changelog record has the timestamp. */
-  put(key: Buffer, start: number, end: number, value: Buffer | null, timestamp: number): void {
-    const changelogKey = binaryOf(key) + int64(end) + int64(start)
-    const binaryValue = value === null ? null : binaryOf(value)
-    this.restore(changelogKey, binaryValue)
-    this.#changelog.add(changelogKey, binaryValue, timestamp)
+  put(key: string, start: number, end: number, value: string | null, timestamp: number): void {
+    const changelogKey = key + int64(end) + int64(start)
+    this.restore(changelogKey, value)
+    this.#changelog.add(changelogKey, value, timestamp)
   }
 
   /** Ordered by end, start and key. Both bounds are included. Needs `indexedByTime`. */
@@ -94,7 +93,7 @@ export class SessionStore extends SessionView implements LoggedStore {
         const bounds = indexKey.slice(0, BOUNDS_BYTES)
         const key = indexKey.slice(BOUNDS_BYTES)
         const value = new SortedMap(this.#cells, sessionsOf(segment, key)).get(bounds)
-        yield entryOf(bytesOf(key), bounds, assertPresent(value, 'an indexed session'))
+        yield entryOf(key, bounds, assertPresent(value, 'an indexed session'))
       }
     }
   }

@@ -5,18 +5,19 @@ import { Cells } from './cells.ts'
 import { byKey, isInRange, rangeOfPrefix } from './disk.ts'
 import type { DiskWrite } from './disk.ts'
 import { MemoryDisk } from './memory-disk.ts'
-import { ReadCache } from './read-cache.ts'
+import { CellCache } from './cell-cache.ts'
 import { SortedMap } from './sorted-map.ts'
 
 function createMap() {
   const disk = new MemoryDisk()
-  const cells = new Cells(disk, new ReadCache(4096), '')
+  const cells = new Cells(disk, new CellCache(4096), '')
   const flush = async (): Promise<DiskWrite[]> => {
     const batch: DiskWrite[] = []
     cells.stage()
-    cells.beginFlush(batch)
+    cells.commit()
+    cells.beginWrite(batch)
     await disk.write(batch)
-    cells.endFlush()
+    cells.endWrite()
     return batch
   }
   return { disk, flush, map: new SortedMap(cells, 'm') }

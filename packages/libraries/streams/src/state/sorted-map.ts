@@ -3,7 +3,7 @@ import { assertPresent } from '@kavka/kernel'
 import { int64, readInt64 } from './binary-string.ts'
 import type { CellReader, Cells } from './cells.ts'
 import type { DiskEntry, KeyRange } from './disk.ts'
-import type { Page } from './read-cache.ts'
+import type { Page } from './slot-table.ts'
 
 /**
  * A B+ tree in the cells of a store. `level` has no synchronous range read, so this gives one from point reads, and a

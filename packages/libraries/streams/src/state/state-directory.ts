@@ -2,14 +2,14 @@ import { cellPrefixOf, deleteStore, layoutOf, readCheckpoints } from './checkpoi
 import type { Checkpoint } from './checkpoints.ts'
 import { rangeOfPrefix } from './disk.ts'
 import type { Disk } from './disk.ts'
-import { ReadCache } from './read-cache.ts'
+import { CellCache } from './cell-cache.ts'
 import type { StoreSpec } from './store-spec.ts'
 import { TaskState } from './task-state.ts'
 
 const PROCESS_ID = 'p'
 
 export interface StateDirectoryOptions {
-  /** The size of the read cache that all tasks share. */
+  /** The size of the cache that all tasks share. */
   readonly cacheBytes: number
   /** Becomes the process ID if the disk has none. */
   readonly newProcessId: string
@@ -20,10 +20,10 @@ export class StateDirectory {
   /** Survives restarts, so that the coordinator can return tasks to the instance that has their state. */
   readonly processId: string
   readonly #disk: Disk
-  readonly #cache: ReadCache
+  readonly #cache: CellCache
   readonly #tasks = new Map<string, TaskState>()
 
-  private constructor(disk: Disk, cache: ReadCache, processId: string) {
+  private constructor(disk: Disk, cache: CellCache, processId: string) {
     this.#disk = disk
     this.#cache = cache
     this.processId = processId
@@ -32,7 +32,7 @@ export class StateDirectory {
   static async open(disk: Disk, options: StateDirectoryOptions): Promise<StateDirectory> {
     const processId = disk.get(PROCESS_ID) ?? options.newProcessId
     await disk.write([[PROCESS_ID, processId]])
-    return new StateDirectory(disk, new ReadCache(options.cacheBytes), processId)
+    return new StateDirectory(disk, new CellCache(options.cacheBytes), processId)
   }
 
   /** Closes the task's previous `TaskState`. Deletes stores that the topology has dropped or changed. */

@@ -1,5 +1,6 @@
 import { assert, assertPresent } from '@kavka/kernel'
 
+import type { Header } from '../types/record.ts'
 import { binaryOf } from './binary-string.ts'
 import { Cells } from './cells.ts'
 import { Changelog, foreignRecordError, watermarkOf } from './changelog.ts'
@@ -9,7 +10,7 @@ import type { Checkpoint } from './checkpoints.ts'
 import type { Disk, DiskWrite } from './disk.ts'
 import { JoinStore } from './join-store.ts'
 import { KeyValueStore, KeyValueView } from './key-value-store.ts'
-import type { ReadCache } from './read-cache.ts'
+import type { CellCache } from './cell-cache.ts'
 import { Segments } from './segments.ts'
 import { SessionStore, SessionView } from './session-store.ts'
 import type { SegmentedStoreSpec, StoreSpec } from './store-spec.ts'
@@ -18,8 +19,11 @@ import { encodeUnmatchedList, UnmatchedStore } from './unmatched-store.ts'
 import { WindowStore, WindowView } from './window-store.ts'
 
 /** A record that was read from a changelog topic. */
-export interface RestoredRecord extends Omit<ChangelogRecord, 'key'> {
+export interface RestoredRecord {
   readonly key: Buffer | null
+  readonly value: Buffer | null
+  readonly timestamp: number
+  readonly headers?: readonly Header[]
 }
 
 interface OpenStore {
@@ -48,25 +52,30 @@ function createStore(spec: StoreSpec, cells: Cells, changelog: Changelog): Logge
 
 /**
  * All stores of one task. Writes stay in memory until `commit`, so the disk holds only committed state. The stores
- * remain valid after `discard` and `wipe`. Calls of `commit` and `wipe` must not overlap.
+ * remain valid after `discard` and `wipe`. Commits, writes and wipes must not overlap.
  */
 export class TaskState {
   readonly undo = new UndoLog()
   readonly #task: string
   readonly #disk: Disk
-  readonly #cache: ReadCache
+  readonly #cache: CellCache
   readonly #checkpoints: Map<string, Checkpoint>
+  /** The stores whose checkpoint is newer than that on the disk. */
+  readonly #unwrittenCheckpoints = new Set<string>()
   readonly #stores = new Map<string, OpenStore>()
   /** Deleting a segment takes time in proportion to its size, so commits do not wait for it. */
   #expiry = Promise.resolve()
-  #expiryFailure: unknown
+  /** Never rejects. */
+  #writing = Promise.resolve()
+  /** The error of a write or a deletion. The task then writes nothing more. */
+  #failure: unknown
 
   /** `StateDirectory.openTask` calls this. With an empty disk, it can be called directly. */
   constructor(
     task: string,
     specs: readonly StoreSpec[],
     disk: Disk,
-    cache: ReadCache,
+    cache: CellCache,
     checkpoints = new Map<string, Checkpoint>(),
   ) {
     this.#task = task
@@ -78,6 +87,7 @@ export class TaskState {
       const changelog = new Changelog(this.undo, spec.kind === 'unmatched' ? encodeUnmatchedList : undefined)
       this.#stores.set(spec.name, { spec, cells, changelog, store: createStore(spec, cells, changelog), expiredTo: '' })
     }
+    this.#noteUnusedSegments()
   }
 
   /** For operators, as in `store('counts', KeyValueStore)`. Reads see uncommitted writes. */
@@ -121,6 +131,7 @@ export class TaskState {
   /** Removes every trace of a store's expired segments, so that they can be written again. */
   async completeExpiry(name: string): Promise<void> {
     const open = this.#open(name)
+    await this.write()
     this.#deleteExpiredSegments(open)
     await this.#expiry
     open.expiredTo = ''
@@ -168,19 +179,38 @@ export class TaskState {
 
   /** Writes the taken and restored changes with the checkpoints in one batch. Other stores keep their checkpoint. */
   async commit(checkpoints: ReadonlyMap<string, Checkpoint>): Promise<void> {
-    if (this.#expiryFailure !== undefined) throw this.#expiryFailure
+    this.#commitInMemory(checkpoints)
+    await this.write()
+  }
+
+  /**
+   * As `commit`, but while the cache has room, the changes wait for `write` or `close`. A key that changes in several
+   * commits is then written once. A crash loses nothing, because the checkpoints wait too.
+   */
+  async commitLazily(checkpoints: ReadonlyMap<string, Checkpoint>): Promise<void> {
+    this.#commitInMemory(checkpoints)
+    if (this.#cache.needsWrite || this.#stores.values().some(({ cells }) => cells.wasScanned)) await this.write()
+  }
+
+  /** Writes the committed changes and checkpoints that the disk lacks, in one batch. */
+  async write(): Promise<void> {
+    if (this.#failure !== undefined) throw this.#failure
     const batch: DiskWrite[] = []
-    for (const { cells } of this.#stores.values()) cells.beginFlush(batch)
-    for (const [store, checkpoint] of checkpoints) {
+    for (const { cells } of this.#stores.values()) cells.beginWrite(batch)
+    for (const store of this.#unwrittenCheckpoints) {
+      const checkpoint = assertPresent(this.#checkpoints.get(store), 'a committed checkpoint')
       batch.push(checkpointWrite({ task: this.#task, store, layout: layoutOf(this.#open(store).spec), checkpoint }))
     }
-    if (batch.length === 0) return
-    await this.#disk.write(batch)
-    for (const [store, checkpoint] of checkpoints) this.#checkpoints.set(store, checkpoint)
-    for (const open of this.#stores.values()) {
-      open.cells.endFlush()
-      this.#deleteExpiredSegments(open)
-    }
+    this.#unwrittenCheckpoints.clear()
+    if (batch.length === 0) return this.#stores.forEach(({ cells }) => cells.endWrite())
+    const writing = this.#disk.write(batch).then(() => {
+      for (const open of this.#stores.values()) {
+        open.cells.endWrite()
+        this.#deleteExpiredSegments(open)
+      }
+    })
+    this.#writing = writing.catch(this.#fail)
+    await writing
   }
 
   /** Returns to the last commit. */
@@ -200,18 +230,41 @@ export class TaskState {
   /** Empties a store and removes its checkpoint. */
   async wipe(name: string): Promise<void> {
     const open = this.#open(name)
-    open.cells.discard()
+    open.cells.reset()
     open.changelog.clear()
     open.expiredTo = ''
     this.#checkpoints.delete(name)
+    this.#unwrittenCheckpoints.delete(name)
     await this.#expiry
     await deleteStore(this.#disk, this.#cache, this.#task, name)
   }
 
-  /** Discards uncommitted writes, and waits for deletions in progress. The committed state stays on disk. */
+  /** Discards uncommitted writes, writes the committed state, and waits for deletions in progress. */
   async close(): Promise<void> {
     this.discard()
+    await this.#writing
+    // The changelogs have what a failed write lacks. The next owner of the cache must not see more than the disk has.
+    await this.write().catch(() => this.#stores.forEach(({ cells }) => cells.reset()))
     await this.#expiry
+  }
+
+  #commitInMemory(checkpoints: ReadonlyMap<string, Checkpoint>): void {
+    if (this.#failure !== undefined) throw this.#failure
+    for (const { cells } of this.#stores.values()) cells.commit()
+    this.#noteUnusedSegments()
+    for (const [store, checkpoint] of checkpoints) {
+      this.#checkpoints.set(store, checkpoint)
+      this.#unwrittenCheckpoints.add(store)
+    }
+  }
+
+  #noteUnusedSegments(): void {
+    for (const { spec, cells } of this.#stores.values())
+      if ('retentionMs' in spec) cells.noteUnused(() => this.committedSegments(spec).unused())
+  }
+
+  readonly #fail = (error: unknown): void => {
+    this.#failure ??= error
   }
 
   #open(name: string): OpenStore {
@@ -224,10 +277,6 @@ export class TaskState {
     if (to === open.expiredTo) return
     const range = open.cells.diskRange({ from: open.expiredTo || from, to })
     open.expiredTo = to
-    this.#expiry = this.#expiry
-      .then(() => this.#disk.clear(range))
-      .catch((error: unknown) => {
-        this.#expiryFailure = error
-      })
+    this.#expiry = this.#expiry.then(() => this.#disk.clear(range)).catch(this.#fail)
   }
 }

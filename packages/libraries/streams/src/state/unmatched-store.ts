@@ -1,14 +1,4 @@
-import {
-  binaryOf,
-  bytesOf,
-  delimited,
-  int32,
-  INT32_BYTES,
-  int64,
-  INT64_BYTES,
-  readInt32,
-  readInt64,
-} from './binary-string.ts'
+import { delimited, int32, INT32_BYTES, int64, INT64_BYTES, readInt32, readInt64 } from './binary-string.ts'
 import type { Cells } from './cells.ts'
 import { foreignRecordError } from './changelog.ts'
 import type { Changelog, LoggedStore } from './changelog.ts'
@@ -37,8 +27,8 @@ function valuesOf(items: string): string[] {
 }
 
 /** The header is added when the changelog is taken, so that adding an item does not copy the list. */
-export function encodeUnmatchedList(items: string): Buffer {
-  return bytesOf(VARIABLE_SIZE_ITEMS + int32(valuesOf(items).length) + items)
+export function encodeUnmatchedList(items: string): string {
+  return VARIABLE_SIZE_ITEMS + int32(valuesOf(items).length) + items
 }
 
 /**
@@ -73,14 +63,14 @@ export class UnmatchedStore implements LoggedStore {
     return this.newestTimestamp
   }
 
-  add(key: Buffer, value: Buffer, timestamp: number, isLeft = true): void {
+  add(key: string, value: string, timestamp: number, isLeft = true): void {
     const side = isLeft ? LEFT_SIDE : RIGHT_SIDE
-    const listKey = int64(timestamp) + side + binaryOf(key)
-    this.#write(listKey, (this.#lists.get(listKey) ?? '') + delimited(side + binaryOf(value)), timestamp)
+    const listKey = int64(timestamp) + side + key
+    this.#write(listKey, (this.#lists.get(listKey) ?? '') + delimited(side + value), timestamp)
   }
 
-  remove(key: Buffer, timestamp: number, now: number, isLeft = true): void {
-    const listKey = int64(timestamp) + (isLeft ? LEFT_SIDE : RIGHT_SIDE) + binaryOf(key)
+  remove(key: string, timestamp: number, now: number, isLeft = true): void {
+    const listKey = int64(timestamp) + (isLeft ? LEFT_SIDE : RIGHT_SIDE) + key
     if (this.#lists.get(listKey) !== undefined) this.#write(listKey, null, now)
   }
 
@@ -90,9 +80,9 @@ export class UnmatchedStore implements LoggedStore {
       const timestamp = readInt64(listKey, 0)
       const isLeft = listKey[INT64_BYTES] === LEFT_SIDE
       if (timestamp >= (isLeft ? leftTime : rightTime)) continue
-      const key = bytesOf(listKey.slice(INT64_BYTES + LEFT_SIDE.length))
+      const key = listKey.slice(INT64_BYTES + LEFT_SIDE.length)
       this.#write(listKey, null, now)
-      for (const value of valuesOf(items)) yield { key, value: bytesOf(value), timestamp, isLeft }
+      for (const value of valuesOf(items)) yield { key, value, timestamp, isLeft }
     }
   }
 

@@ -1,6 +1,6 @@
 import { assertPresent } from '@kavka/kernel'
 
-import { binaryOf, bytesOf, delimited, int32, INT32_BYTES, int64, INT64_BYTES, readInt64 } from './binary-string.ts'
+import { delimited, int32, INT32_BYTES, int64, INT64_BYTES, readInt64 } from './binary-string.ts'
 import type { CellReader, Cells } from './cells.ts'
 import { foreignRecordError } from './changelog.ts'
 import type { Changelog, LoggedStore } from './changelog.ts'
@@ -9,6 +9,7 @@ import type { KeyRange } from './disk.ts'
 import { timestampedCell, timestampedValueOf } from './key-value-store.ts'
 import type { KeyValueEntry, TimestampedValue } from './key-value-store.ts'
 import { Segments, timeRange } from './segments.ts'
+import type { Slot } from './slot-table.ts'
 import { SortedMap } from './sorted-map.ts'
 import type { SegmentedStoreSpec } from './store-spec.ts'
 
@@ -29,23 +30,25 @@ function valuesOf(segment: string, key: string): string {
 export class WindowView {
   readonly segments: Segments
   readonly #cells: CellReader
+  /** A write follows the read of the same window, and a new string would be copied and hashed again. */
+  readonly #last = { key: '', start: NaN, cellKey: '' }
 
   constructor(spec: SegmentedStoreSpec, cells: CellReader) {
     this.segments = new Segments(cells, spec)
     this.#cells = cells
   }
 
-  get(key: Buffer, start: number): TimestampedValue | undefined {
+  get(key: string, start: number): TimestampedValue | undefined {
     if (start < this.segments.retainedFrom) return undefined
-    const cell = this.#cells.get(valuesOf(this.segments.prefixOf(start), binaryOf(key)) + int64(start))
+    const cell = this.#cells.get(this.cellKeyOf(key, start))
     return cell === null ? undefined : timestampedValueOf(cell)
   }
 
   /** The windows of one key, oldest first. */
-  fetch(key: Buffer, from: number, to: number): AsyncGenerator<WindowEntry, void> {
+  fetch(key: string, from: number, to: number): AsyncGenerator<WindowEntry, void> {
     const starts = timeRange(from, to)
     return this.#scan(from, to, (segment) => {
-      const values = valuesOf(segment, binaryOf(key))
+      const values = valuesOf(segment, key)
       return { from: values + starts.from, to: values + starts.to }
     })
   }
@@ -55,13 +58,21 @@ export class WindowView {
     return this.#scan(from, to, (segment) => rangeOfPrefix(segment + VALUES))
   }
 
+  protected cellKeyOf(key: string, start: number): string {
+    const last = this.#last
+    if (last.start === start && last.key === key) return last.cellKey
+    last.key = key
+    last.start = start
+    return (last.cellKey = valuesOf(this.segments.prefixOf(start), key) + int64(start))
+  }
+
   async *#scan(from: number, to: number, rangeOf: (segment: string) => KeyRange): AsyncGenerator<WindowEntry, void> {
     const first = Math.max(from, this.segments.retainedFrom)
     for (const segment of this.segments.prefixes(first, to)) {
       for await (const [cellKey, cell] of this.#cells.scan(rangeOf(segment))) {
         const start = readInt64(cellKey, cellKey.length - INT64_BYTES)
         if (start < first || start > to) continue
-        const key = bytesOf(cellKey.slice(segment.length + VALUES.length + INT32_BYTES, -INT64_BYTES))
+        const key = cellKey.slice(segment.length + VALUES.length + INT32_BYTES, -INT64_BYTES)
         yield { key, start, ...timestampedValueOf(cell) }
       }
     }
@@ -82,11 +93,11 @@ export class WindowStore extends WindowView implements LoggedStore {
   }
 
   /** A null value deletes the window. */
-  put(key: Buffer, start: number, value: Buffer | null, timestamp: number): void {
-    const binaryKey = binaryOf(key)
-    const binaryValue = value === null ? null : binaryOf(value)
-    this.#apply(binaryKey, start, timestampedCell(binaryValue, timestamp))
-    this.#changelog.add(binaryKey + int64(start) + NO_SEQUENCE, binaryValue, timestamp)
+  put(key: string, start: number, value: string | null, timestamp: number): void {
+    const slot = this.#apply(key, start, timestampedCell(value, timestamp))
+    const changelogKey = slot?.logged?.key ?? key + (int64(start) + NO_SEQUENCE)
+    if (slot === undefined) this.#changelog.add(changelogKey, value, timestamp)
+    else this.#changelog.addFor(slot, changelogKey, value, timestamp)
   }
 
   /** Ordered by start, then by key. Needs `indexedByTime`. */
@@ -96,7 +107,7 @@ export class WindowStore extends WindowView implements LoggedStore {
         const key = indexKey.slice(INT64_BYTES)
         const start = readInt64(indexKey, 0)
         const cell = assertPresent(this.#cells.get(valuesOf(segment, key) + int64(start)), 'an indexed window')
-        yield { key: bytesOf(key), start, ...timestampedValueOf(cell) }
+        yield { key, start, ...timestampedValueOf(cell) }
       }
     }
   }
@@ -107,13 +118,14 @@ export class WindowStore extends WindowView implements LoggedStore {
     this.#apply(key.slice(0, keyBytes), readInt64(key, keyBytes), timestampedCell(value, timestamp))
   }
 
-  #apply(key: string, start: number, cell: string | null): void {
+  /** Returns nothing if the window has expired. */
+  #apply(key: string, start: number, cell: string | null): Slot | undefined {
     const segment = this.segments.admit(this.#cells, start)
-    if (segment === undefined) return
-    const cellKey = valuesOf(segment, key) + int64(start)
+    if (segment === undefined) return undefined
+    const cellKey = this.cellKeyOf(key, start)
     if (this.#spec.indexedByTime && (cell === null || this.#cells.get(cellKey) === null)) {
       new SortedMap(this.#cells, segment + TIME_INDEX).set(int64(start) + key, cell === null ? null : '')
     }
-    this.#cells.set(cellKey, cell)
+    return this.#cells.set(cellKey, cell)
   }
 }

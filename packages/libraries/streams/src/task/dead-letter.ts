@@ -1,4 +1,5 @@
 import type { WindowResult } from '../operators/operator.ts'
+import { binaryOf } from '../state/binary-string.ts'
 import { withoutDisorder } from '../time/disorder-header.ts'
 import type { Header } from '../types/record.ts'
 import type { InputRecord, OutputRecord } from './task-ports.ts'
@@ -38,7 +39,9 @@ export function divertedRecord(
           header('offset', from.offset),
         ]
   if (from.timestamp >= 0) headers.push(header('timestamp', from.timestamp))
-  return { topic, key: from.key, value: from.value, timestamp: Math.floor(nowMs), headers }
+  const [key, value] =
+    'store' in from ? [from.key, from.value] : [from.key && binaryOf(from.key), from.value && binaryOf(from.value)]
+  return { topic, key, value, timestamp: Math.floor(nowMs), headers }
 }
 
 /** The limit keeps an error that quotes a large record from making the dead-letter record too large. */

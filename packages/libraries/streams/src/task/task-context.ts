@@ -177,7 +177,7 @@ export class TaskContext implements TaskServices, Watermarks {
     this.#orderEntries.set(topic, `${storeTagOf(topic)}:sent`)
   }
 
-  send(topic: string, key: Buffer | null, value: Buffer | null, timestamp: number, partitionKey?: Buffer): void {
+  send(topic: string, key: string | null, value: string | null, timestamp: number, partitionKey?: string): void {
     let { headers } = this
     const limits = this.time?.plan.disorderLimits.get(topic)
     if (limits !== undefined && this.sendsDisorder) {

@@ -14,19 +14,19 @@ export interface InputRecord {
   readonly headers: readonly Header[]
 }
 
-/** The client's `ProducerRecord` accepts it. The producer's default partitioner chooses the partition. */
+/** The keys and the value are binary strings. Java's default partitioner chooses the partition. */
 export interface OutputRecord {
   readonly topic: string
-  readonly key: Buffer | null
-  readonly value: Buffer | null
+  readonly key: string | null
+  readonly value: string | null
   readonly timestamp: number
   readonly headers: readonly Header[]
   /** If set, these bytes replace the key in the partitioner: Java partitions a windowed key by its inner key. */
-  readonly partitionKey?: Buffer | undefined
+  readonly partitionKey?: string | undefined
 }
 
 export interface TaskPorts {
-  /** Copies an output, repartition or dead-letter record. Throws if the producer would reject it. */
+  /** Copies the headers of an output, repartition or dead-letter record. Throws if the producer would reject it. */
   prepare(record: OutputRecord): OutputRecord
   /** Takes a prepared record that can no longer be undone. A timer also calls it while `Task.pending` is set. */
   send(record: OutputRecord): void

@@ -3,7 +3,7 @@ import { JoinWindows, SessionWindows, TimeWindows } from '../dsl/windows.ts'
 import { Serdes } from '../serdes/serdes.ts'
 import { KeyValueView } from '../state/key-value-store.ts'
 import { MemoryDisk } from '../state/memory-disk.ts'
-import { ReadCache } from '../state/read-cache.ts'
+import { CellCache } from '../state/cell-cache.ts'
 import { TaskState } from '../state/task-state.ts'
 import { timePlanOf } from '../time/time-plan.ts'
 import { compile } from '../topology/compile.ts'
@@ -27,7 +27,7 @@ function open(define: (builder: StreamsBuilder) => void, committed = new Map<str
     pagesOf: () => ({ bytesMax: Infinity, load: () => {} }),
     reportFutureTime: () => {},
   }
-  const state = new TaskState('0_3', subtopology.stores, new MemoryDisk(), new ReadCache(1024))
+  const state = new TaskState('0_3', subtopology.stores, new MemoryDisk(), new CellCache(1024))
   const sent: OutputRecord[] = []
   const world = { lagging: new Set<string>(), nowMs: 0 }
   const ports = {

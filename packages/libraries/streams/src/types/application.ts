@@ -49,8 +49,8 @@ export interface StreamsConfig extends KafkaConfig {
    */
   maxTimestampAhead?: number | undefined
   /**
-   * The size of the read cache that all stores share. Default: 16 MiB. Each repartitioned input partition of a table
-   * join may use half as much for its waiting records.
+   * The size of the cache that all stores share, for reads and for committed writes that wait for the disk. Default:
+   * 16 MiB. Each repartitioned input partition of a table join may use half as much for its waiting records.
    */
   cacheMaxBytes?: number | undefined
   /** Uncommitted writes of this size cause an early commit. Default: 16 MiB. */

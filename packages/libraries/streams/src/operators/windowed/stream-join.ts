@@ -150,12 +150,12 @@ class StreamJoin {
   }
 
   /** Whether a record of the other side has already been emitted without a match. */
-  #wasEmittedUnmatched(own: Side, other: Side, keyBytes: Buffer, timestamp: number): boolean {
+  #wasEmittedUnmatched(own: Side, other: Side, keyBytes: string, timestamp: number): boolean {
     if (!this.#time.followsWatermark || timestamp + other.after + this.#grace >= this.#time.current) return false
     return own.store.fetch(keyBytes, timestamp - other.before, timestamp + other.after).next().done === true
   }
 
-  #emitMatches(isLeftSide: boolean, key: unknown, keyBytes: Buffer, value: unknown, timestamp: number): boolean {
+  #emitMatches(isLeftSide: boolean, key: unknown, keyBytes: string, value: unknown, timestamp: number): boolean {
     const own = isLeftSide ? this.#left : this.#right
     const other = isLeftSide ? this.#right : this.#left
     let isMatched = false

@@ -13,7 +13,7 @@ type Options = WindowedAggregateOptions<TimeWindows>
 interface Update {
   readonly start: number
   readonly value: unknown
-  readonly bytes: Buffer | null
+  readonly bytes: string | null
   readonly previous: unknown
   readonly timestamp: number
 }
@@ -92,7 +92,7 @@ class TimeWindowAggregate {
     this.#context.metadata.set(entry, windows.size)
   }
 
-  #update(key: unknown, keyBytes: Buffer, input: unknown, timestamp: number, start: number): Update {
+  #update(key: unknown, keyBytes: string, input: unknown, timestamp: number, start: number): Update {
     const stored = this.#store.get(keyBytes, start)
     let previous = stored === undefined ? null : this.#serdes.value(stored.value)
     const value = this.#options.aggregator(key, input, previous ?? this.#options.initializer())

@@ -1,8 +1,8 @@
-import type { ChangelogRecord } from '../../state/changelog.ts'
+import { bytesOf } from '../../state/binary-string.ts'
 import { MemoryDisk } from '../../state/memory-disk.ts'
-import { ReadCache } from '../../state/read-cache.ts'
+import { CellCache } from '../../state/cell-cache.ts'
 import type { StoreSpec } from '../../state/store-spec.ts'
-import { TaskState } from '../../state/task-state.ts'
+import { type RestoredRecord, TaskState } from '../../state/task-state.ts'
 import type { Windowed } from '../../types/record.ts'
 import type { Serde } from '../../types/serde.ts'
 import type { Forward, JoinOperator, Operator } from '../operator.ts'
@@ -50,7 +50,7 @@ function join(isLeft: boolean, after = 10): Subject {
 /** Runs one operator. An input is `KEY VALUE TIME`, where `-` is null and a value `r…` goes to a join's right side. */
 class Run {
   readonly metadata = new Map<string, number>()
-  readonly changelog: [store: string, ChangelogRecord][] = []
+  readonly changelog: [store: string, RestoredRecord][] = []
   readonly #subject: Subject
   #output: string[] = []
   #streamTime = -1
@@ -63,7 +63,7 @@ class Run {
   }
 
   failOver(): void {
-    const state = new TaskState('0_0', this.#subject.specs, new MemoryDisk(), new ReadCache(4096))
+    const state = new TaskState('0_0', this.#subject.specs, new MemoryDisk(), new CellCache(4096))
     for (const [store, record] of this.changelog) state.restore(store, [record])
     const dropped = (reason: string): void => void this.#output.push(reason)
     const context = {
@@ -94,7 +94,8 @@ class Run {
       this.#output.push(String(error))
     }
     for (const [store, records] of this.#state.takeChangelog()) {
-      for (const record of records) this.changelog.push([store, record])
+      for (const { key, value, ...rest } of records)
+        this.changelog.push([store, { ...rest, key: bytesOf(key), value: value === null ? null : bytesOf(value) }])
     }
     return this.#output.join(', ')
   }
@@ -259,7 +260,7 @@ test.each([
   for (const line of lines) run.pipe(line)
   const records = run.changelog.map(
     ([store, { key, value, timestamp }]) =>
-      `${store} ${key.toString('hex')} ${value?.toString('hex') ?? '-'} ${timestamp}`,
+      `${store} ${key?.toString('hex')} ${value?.toString('hex') ?? '-'} ${timestamp}`,
   )
   expect(records).toEqual(expected)
 })

@@ -2,6 +2,7 @@
 import { abortable } from '@kavka/client-api/connection'
 import { GlobalTableSerdes } from '../../operators/global-table.ts'
 import type { GlobalTableDeclaration } from '../../operators/global-table.ts'
+import { bytesOf } from '../../state/binary-string.ts'
 import { KeyValueView } from '../../state/key-value-store.ts'
 import type { RestoredRecord } from '../../state/task-state.ts'
 import type { InputRecord } from '../../task/task-ports.ts'
@@ -61,7 +62,8 @@ export class GlobalTableReader {
     }
     logger.info(`Loading global table ${spec.name} from topic ${topic}`)
     if (value.prepareFor !== undefined)
-      for await (const row of globalState.store(spec.name, KeyValueView).all()) await this.#prepare('value', row.value)
+      for await (const row of globalState.store(spec.name, KeyValueView).all())
+        await this.#prepare('value', bytesOf(row.value))
     const kept = globalState.checkpoint(spec.name)?.partitionOffsets
     for (const cursor of cursors) this.#add({ ...cursor, offset: kept?.[cursor.partition] ?? cursor.offset })
   }

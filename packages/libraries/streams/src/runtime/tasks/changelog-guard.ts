@@ -6,7 +6,7 @@ import { BrokerError, offsetsAt, OffsetTime } from '@kavka/client'
 import type { OffsetToCommit } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
 import { changelogTopicOf } from '../../operators/store-serdes.ts'
-import { INT64_BYTES } from '../../state/binary-string.ts'
+import { INT64_BYTES, readInt64 } from '../../state/binary-string.ts'
 import type { ChangelogRecord } from '../../state/changelog.ts'
 import { ADDITIONAL_RETENTION_MS } from '../../state/store-spec.ts'
 import type { StoreSpec } from '../../state/store-spec.ts'
@@ -65,7 +65,7 @@ export class ChangelogGuard {
     if (!this.#needed.has(store) && records.length > 0) this.#needed.set(store, 0)
     if (!this.#task.subtopology.stores.some(({ name, kind }) => name === store && kind === 'session')) return records
     return records.map((record) => {
-      const end = Number(record.key.readBigInt64BE(record.key.length - 2 * INT64_BYTES))
+      const end = readInt64(record.key, record.key.length - 2 * INT64_BYTES)
       return record.timestamp < end ? { ...record, timestamp: end } : record
     })
   }

@@ -39,7 +39,7 @@ export interface StartingPoint {
 export interface TaskCommit {
   readonly changelogs: readonly ChangelogWrite[]
   readonly offsets: readonly OffsetToCommit[]
-  /** Writes the state to the disk. Call it after the transaction has committed. */
+  /** Commits the local state. Call it after the transaction has committed. */
   complete(): Promise<void>
 }
 
@@ -196,7 +196,7 @@ export class RunningTask {
     const complete = (): Promise<void> => {
       this.offsets = offsets
       this.#counts.report()
-      return state.commit(checkpoints)
+      return state.commitLazily(checkpoints)
     }
     return { changelogs, offsets, complete }
   }
