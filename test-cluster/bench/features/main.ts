@@ -17,6 +17,7 @@ import { programFeatures } from './jobs/programs.ts'
 import { queues } from './jobs/queues.ts'
 import { abortedReads, reads } from './jobs/reads.ts'
 import { registry } from './jobs/registry.ts'
+import { replicaFeatures } from './jobs/replicas.ts'
 import { streams } from './jobs/streams.ts'
 import { measureOnClusters } from './on-clusters.ts'
 import type { Outcomes } from './on-clusters.ts'
@@ -64,6 +65,7 @@ const onClusters: readonly ClusterFeature[] = [
   compaction,
   crashRecovery,
   ...copyFeatures(scratch),
+  ...replicaFeatures,
 ]
 const programs = [...programFeatures(scratch), clients, streams]
 const features = [...onClusters, ...programs]
