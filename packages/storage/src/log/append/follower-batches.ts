@@ -1,8 +1,9 @@
 /** Selects and validates the replicated batches that a follower appends. Pure. */
-import { BATCH_HEADER_BYTES, batchStep, ErrorCode, verifyBatchCrc } from '@kavka/protocol'
+import { BATCH_HEADER_BYTES, batchStep, ErrorCode, nextBatchBytes } from '@kavka/protocol'
 import type { LeaderEpoch } from '@kavka/protocol'
 import type { FollowerAppendOutcome } from '../../partition-log.ts'
 import { BatchView } from '../batches/batch-view.ts'
+import { verifiedEnd } from '../read/verify-batches.ts'
 
 /** The offset range of the follower's log. */
 export interface FollowerPosition {
@@ -21,21 +22,30 @@ export function selectForFollower(
   log: FollowerPosition,
 ): FollowerSelection {
   const batches: BatchView[] = []
+  let refusal: Refusal | null = null
   let previousEnd = -1
-  for (let at = 0; at < records.length;) {
-    const step = batchStep(records, at, records.length)
-    if (step.kind === 'truncated') break
-    if (step.kind === 'corrupt') return refuse(step.fault.errorCode, step.fault.message)
-    const batch = new BatchView(records, at)
-    at += step.sizeBytes
-    const refusal = checkFetched(batch, step.sizeBytes, previousEnd, log.name)
-    if (refusal !== null) return refusal
-    // A stale response after a leader change. Batches of a later epoch may not belong to the history that this replica
-    // follows.
-    if (batch.leaderEpoch > leaderEpochMax) break
+  /** The end of the batches whose checksums count. A mismatch explains any other fault of a header, so it comes first. */
+  let end = 0
+  while (end < records.length) {
+    const sizeBytes = nextBatchBytes(records, end, records.length)
+    if (sizeBytes <= 0) {
+      refusal = refuseMalformed(records, end)
+      break
+    }
+    const batch = new BatchView(records, end)
+    refusal = checkFormat(batch, log.name)
+    if (refusal !== null) break
+    end += sizeBytes
+    refusal = checkOrder(batch, previousEnd, log.name)
+    // A later epoch is a stale response after a leader change. Such batches may not belong to the history that this
+    // replica follows.
+    if (refusal !== null || batch.leaderEpoch > leaderEpochMax) break
     previousEnd = batch.lastOffset + 1
     if (previousEnd > log.logEndOffset) batches.push(batch)
   }
+  const intactEnd = verifiedEnd(records, 0, end)
+  if (intactEnd < end) return refuseCorrupt(new BatchView(records, intactEnd), log.name)
+  if (refusal !== null) return refusal
   const first = batches[0]
   if (first !== undefined && first.baseOffset < log.logEndOffset && log.logEndOffset > log.logStartOffset) {
     return refuse(
@@ -46,15 +56,23 @@ export function selectForFollower(
   return { kind: 'selected', batches }
 }
 
-function checkFetched(batch: BatchView, sizeBytes: number, previousEnd: number, name: string): Refusal | null {
+/** Returns null for a partial batch, which is normal at the end of a fetch response. */
+function refuseMalformed(records: Buffer, at: number): Refusal | null {
+  const step = batchStep(records, at, records.length)
+  return step.kind === 'corrupt' ? refuse(step.fault.errorCode, step.fault.message) : null
+}
+
+function checkFormat(batch: BatchView, name: string): Refusal | null {
   if (batch.magic !== 2)
     return refuse(ErrorCode.INVALID_RECORD, `Record batch of magic ${batch.magic} in append to ${name}`)
-  if (sizeBytes < BATCH_HEADER_BYTES || !verifyBatchCrc(batch.buffer, batch.position)) {
-    return refuse(
-      ErrorCode.CORRUPT_MESSAGE,
-      `Record is corrupt (stored crc = ${batch.crc}) in topic partition ${name}.`,
-    )
-  }
+  return batch.sizeBytes < BATCH_HEADER_BYTES ? refuseCorrupt(batch, name) : null
+}
+
+function refuseCorrupt({ crc }: BatchView, name: string): Refusal {
+  return refuse(ErrorCode.CORRUPT_MESSAGE, `Record is corrupt (stored crc = ${crc}) in topic partition ${name}.`)
+}
+
+function checkOrder(batch: BatchView, previousEnd: number, name: string): Refusal | null {
   const isInOrder = batch.lastOffsetDelta >= 0 && batch.baseOffset >= 0 && batch.baseOffset >= previousEnd
   return isInOrder
     ? null
