@@ -32,7 +32,10 @@ export class ReassignmentChecks {
 
   /** Call it when the registration of the partition has changed. */
   review(partition: Partition): void {
-    if (verifierOf(partition.registration) !== this.#localId) return this.forget(partition)
+    const { registration } = partition
+    // Such a handover needs no verification. If it is abandoned, the registration changes again.
+    const isCompleting = registration.handover?.completesReassignment === true
+    if (isCompleting || verifierOf(registration) !== this.#localId) return this.forget(partition)
     this.#waiting.getOrInsert(partition, 'none')
     this.#timer ??= this.#dependencies.scheduler.after(0, () => this.#poll())
   }
