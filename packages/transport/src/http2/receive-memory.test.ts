@@ -79,13 +79,26 @@ test('memory is reused only after the tick ends', () => {
   expect(to.frames.every((payload) => payload.equals(Buffer.alloc(50_000, 1)))).toBe(true)
 })
 
+test('large frames reuse their slabs, but only after the tick ends', () => {
+  const to = reader()
+  const memories = new Set<ArrayBufferLike>()
+  for (let tick = 0; tick < 20; tick++) {
+    const contents = [3 * SLAB_BYTES + tick, 4 * SLAB_BYTES - 100, 10].map((bytes, i) => Buffer.alloc(bytes, tick + i))
+    read(to, Buffer.concat(contents.map(data)), Infinity)
+    expect(to.frames.map((payload, i) => payload.equals(contents[i]!))).toEqual([true, true, true])
+    for (const { buffer } of to.frames.splice(0)) if (buffer.byteLength > SLAB_BYTES) memories.add(buffer)
+    to.scheduler.advanceSync(1)
+  }
+  expect(memories.size).toBeLessThanOrEqual(3)
+})
+
 test('data from external buffers is copied in', () => {
   const to = reader()
   to.memory.copy(Buffer.concat([data(Buffer.alloc(2 * SLAB_BYTES, 7)), data(Buffer.from('x'))]))
   expect(to.frames.map(({ length }) => length)).toEqual([2 * SLAB_BYTES, 1])
 })
 
-test('the pool is bounded and keeps only slabs of the standard size', () => {
+test('the pool is bounded and keeps no slab below the standard size', () => {
   const pool = new SlabPool({ slabsMax: 1 })
   const first = pool.take()
   const second = pool.take()

@@ -17,6 +17,9 @@ export const SLAB_BYTES = 512 * 1024
 const ROOM_BYTES_MIN = 32 * 1024
 const MOVED_BYTES_MAX = 16 * 1024
 
+/** A larger frame gets a slab of its own, whose size is a multiple of `SLAB_BYTES`. A stream has up to four in use. */
+const FREE_LARGE_SLABS_MAX = 8
+
 /** Handles the complete frames between two positions and returns the position of the remainder. */
 export type FrameHandler = (bytes: Buffer, start: number, end: number) => number
 
@@ -24,17 +27,24 @@ export type FrameHandler = (bytes: Buffer, start: number, end: number) => number
 export class SlabPool {
   readonly #slabsMax: number
   readonly #free: Buffer[] = []
+  /** Held weakly, so that a node gets the memory back after a catch-up. Oldest first. */
+  #freeLarge: WeakRef<Buffer>[] = []
 
   constructor(options: { readonly slabsMax: number }) {
     this.#slabsMax = options.slabsMax
   }
 
-  take(): Buffer {
-    return this.#free.pop() ?? Buffer.allocUnsafeSlow(SLAB_BYTES)
+  /** Returns a slab of at least `sizeBytes`. */
+  take(sizeBytes = SLAB_BYTES): Buffer {
+    if (sizeBytes <= SLAB_BYTES) return this.#free.pop() ?? Buffer.allocUnsafeSlow(SLAB_BYTES)
+    const index = this.#freeLarge.findLastIndex((slab) => (slab.deref()?.length ?? 0) >= sizeBytes)
+    if (index >= 0) return this.#freeLarge.splice(index, 1)[0]!.deref()!
+    return Buffer.allocUnsafeSlow(Math.ceil(sizeBytes / SLAB_BYTES) * SLAB_BYTES)
   }
 
   give(slab: Buffer): void {
-    if (slab.length === SLAB_BYTES && this.#free.length < this.#slabsMax) this.#free.push(slab)
+    if (slab.length > SLAB_BYTES) this.#freeLarge = [...this.#freeLarge, new WeakRef(slab)].slice(-FREE_LARGE_SLABS_MAX)
+    else if (slab.length === SLAB_BYTES && this.#free.length < this.#slabsMax) this.#free.push(slab)
   }
 }
 
@@ -43,6 +53,8 @@ export class ReceiveMemory {
   readonly #pool: SlabPool
   readonly #scheduler: Scheduler
   #slab: Buffer
+  /** Where reads end. A large slab takes its frame and the next header, which tells the size of the next slab. */
+  #limit = SLAB_BYTES
   /** The range of received bytes that have not been handled. */
   #start = 0
   #end = 0
@@ -56,14 +68,14 @@ export class ReceiveMemory {
 
   /** Returns the buffer for the next read, which is never empty. It stays the same until `filled` is called. */
   room(): Buffer {
-    return this.#slab.subarray(this.#end)
+    return this.#slab.subarray(this.#end, this.#limit)
   }
 
   /** Call after `count` bytes were read into `room()`. */
   filled(count: number): void {
     this.#end += count
     this.#start = this.#handle(this.#slab, this.#start, this.#end)
-    assert(this.#start <= this.#end && this.#end <= this.#slab.length, 'frames end where bytes end', {
+    assert(this.#start <= this.#end && this.#end <= this.#limit, 'frames end where bytes end', {
       start: this.#start,
       end: this.#end,
     })
@@ -83,9 +95,11 @@ export class ReceiveMemory {
     const begun = this.#end - this.#start
     const needed =
       begun < FRAME_HEADER_BYTES ? FRAME_HEADER_BYTES : FRAME_HEADER_BYTES + frameLengthAt(this.#slab, this.#start)
-    const isTight =
-      this.#slab.length === SLAB_BYTES && this.#slab.length - this.#end < ROOM_BYTES_MIN && begun <= MOVED_BYTES_MAX
-    if (this.#slab.length - this.#start < needed || isTight) this.#move(needed)
+    const isSpent =
+      this.#slab.length === SLAB_BYTES
+        ? this.#limit - this.#end < ROOM_BYTES_MIN && begun <= MOVED_BYTES_MAX
+        : this.#start > 0
+    if (this.#limit - this.#start < needed || isSpent) this.#move(needed)
   }
 
   /**
@@ -94,7 +108,8 @@ export class ReceiveMemory {
    */
   #move(needed: number): void {
     const left = this.#slab
-    this.#slab = needed <= SLAB_BYTES ? this.#pool.take() : Buffer.allocUnsafeSlow(needed)
+    this.#limit = needed <= SLAB_BYTES ? SLAB_BYTES : needed + FRAME_HEADER_BYTES
+    this.#slab = this.#pool.take(this.#limit)
     left.copy(this.#slab, 0, this.#start, this.#end)
     this.#end -= this.#start
     this.#start = 0
