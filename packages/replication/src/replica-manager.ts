@@ -74,6 +74,8 @@ export interface ReplicaManagerOptions {
   readonly fetchBytesMax: number
   /** `replica.fetch.max.bytes` (1 MiB): the target size of a frame to a follower. */
   readonly replicaFrameBytesMax: number
+  /** The same for a stream that carries only a backlog. */
+  readonly replicaBacklogFrameBytesMax: number
   /** The credits, in data frames, that a follower grants to a new stream (2 to 4). */
   readonly replicaFramesInFlightMax: number
   /** The backoff after a stream fails or is rejected: 20 ms to 1 s, capped by `replica.fetch.backoff.ms`. */
@@ -308,7 +310,7 @@ export class ReplicaManagerShell implements ReplicaManager {
   #createStreams({ scheduler, logger, throttles = NOT_THROTTLED }: ReplicaManagerDependencies): LeaderStreams {
     const { clusterId, nodeId: localId, replicaFrameBytesMax: frameBytesMax } = this.#options
     return new LeaderStreams(
-      { clusterId, localId, frameBytesMax },
+      { clusterId, localId, frameBytesMax, backlogFrameBytesMax: this.#options.replicaBacklogFrameBytesMax },
       {
         scheduler,
         logger,

@@ -54,7 +54,7 @@ export const replicationKeys = {
   replicaFetchMaxBytes: int('replica.fetch.max.bytes', {
     default: 1048576,
     min: 0,
-    doc: 'Maximum bytes per partition in one replication frame.',
+    doc: 'Maximum bytes per partition in one replication frame. A catch-up may use twice as many.',
   }),
   replicaFetchResponseMaxBytes: int('replica.fetch.response.max.bytes', {
     default: 10485760,

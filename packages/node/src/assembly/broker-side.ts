@@ -32,6 +32,8 @@ import type { CoordinatorSide } from './coordinator-side.ts'
 const PARKED_MAX = 100_000
 /** Keeps a frame small enough to fit into one of the follower's receive buffers (slabs). */
 const REPLICA_FRAME_BYTES_MAX = 448 * 1024
+/** Larger frames save no more CPU time, and a follower can apply all frames in flight in one tick. */
+const REPLICA_BACKLOG_FRAME_BYTES_MAX = 2 * 1024 * 1024
 /** Kept low, so that a busy follower receives fewer and larger frames. */
 const REPLICA_FRAMES_IN_FLIGHT_MAX = 3
 const REPLICA_BACKOFF_MS_MIN = 20
@@ -242,6 +244,10 @@ function replicaManagerOptions({
     fetchBytesMax: config.fetchMaxBytes,
     // A batch is never split across frames. Kafka allows the value 0, which here means one batch per frame.
     replicaFrameBytesMax: Math.max(1, Math.min(config.replicaFetchMaxBytes, REPLICA_FRAME_BYTES_MAX)),
+    replicaBacklogFrameBytesMax: Math.max(
+      1,
+      Math.min(2 * config.replicaFetchMaxBytes, REPLICA_BACKLOG_FRAME_BYTES_MAX),
+    ),
     replicaFramesInFlightMax: REPLICA_FRAMES_IN_FLIGHT_MAX,
     replicaBackoff: replicaBackoff(config.replicaFetchBackoffMs),
     replicaSelector: config.replicaSelectorClass === RACK_AWARE_SELECTOR ? 'rack-aware' : 'leader',

@@ -4,7 +4,7 @@ import { nodeId } from '@kavka/protocol'
 import { withFullDiskPause } from './full-disk-pause.ts'
 
 const GIB = 2 ** 30
-const free = { waitMs: () => 0, take: () => {} }
+const free = { waitMs: () => 0, take: () => false }
 
 test.each([
   ['a new replica pauses before its disk is full', [2], GIB / 2, true],

@@ -53,8 +53,8 @@ export function withMoveThrottles(
           isMoved(partition.topicPartition, follower) ? own.waitMs(partition, follower) : 0,
         ),
       take: (partition, follower, sizeBytes) => {
-        configured.take(partition, follower, sizeBytes)
-        if (isMoved(partition.topicPartition, follower)) own.take(partition, follower, sizeBytes)
+        const isConfigured = configured.take(partition, follower, sizeBytes)
+        return (isMoved(partition.topicPartition, follower) && own.take(partition, follower, sizeBytes)) || isConfigured
       },
     }
   }

@@ -44,6 +44,7 @@ export class SendWindow {
   #periodRoundTripMs = Infinity
   #periodStartMs = -Infinity
   #lastRoundTripMs = 0
+  #lastFrameBytes = 0
   #sentWithCreditMs = 0
 
   constructor(frameBytesMax: number) {
@@ -62,6 +63,11 @@ export class SendWindow {
     this.#expireConfirmed(nowMs)
     const windowBytes = Math.min(IN_FLIGHT_BYTES_MAX, this.#windowBytesMin + this.#confirmedBytes)
     return this.#inFlightBytes < windowBytes && this.#inFlight.length < IN_FLIGHT_FRAMES_MAX
+  }
+
+  /** Whether the last confirmed frame would have been on time with this size. False before the first one. */
+  wouldBeOnTime(sizeBytes: number): boolean {
+    return this.#lastRoundTripMs * sizeBytes < LATE_MS * this.#lastFrameBytes
   }
 
   sent(sizeBytes: number, nowMs: number): void {
@@ -95,7 +101,8 @@ export class SendWindow {
    * A frame that was sent ahead may have queued behind a whole window. Such frames cannot raise the estimate, because
    * the window would then grow with its own queue.
    */
-  #measure({ sentMs, hadCredit }: SentFrame, nowMs: number): void {
+  #measure({ sizeBytes, sentMs, hadCredit }: SentFrame, nowMs: number): void {
+    this.#lastFrameBytes = sizeBytes
     this.#lastRoundTripMs = nowMs - sentMs
     if (this.#lastRoundTripMs < LATE_MS) this.onTimeMs = nowMs
     this.#roundTripMs = Math.min(this.#roundTripMs, this.#lastRoundTripMs)

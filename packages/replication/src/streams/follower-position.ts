@@ -4,6 +4,7 @@ import { ErrorCode } from '@kavka/protocol'
 import type { NodeId, Uuid } from '@kavka/protocol'
 import type { LogReadOutcome, PartitionLog } from '@kavka/storage'
 import { isUnverifiable, mayLackFirstRecords, validatePosition } from '../core/divergence.ts'
+import type { BacklogPosition } from './backlog-reads.ts'
 import type { FollowerPosition, LeaderPartitionFrame, PartitionKey } from '../ports.ts'
 import type { FollowerPositionListener } from '../partition/partition-waiters.ts'
 import type { Partition } from '../partition/partition.ts'
@@ -38,7 +39,7 @@ export interface PositionOwner {
   updateArrived(position: ServedPosition, kind: 'answer' | 'progress'): void
 }
 
-export class ServedPosition implements FollowerPositionListener, PartitionKey {
+export class ServedPosition implements FollowerPositionListener, PartitionKey, BacklogPosition {
   readonly topicId: Uuid
   readonly partition: number
   readonly hosted: Partition | null
@@ -59,6 +60,7 @@ export class ServedPosition implements FollowerPositionListener, PartitionKey {
   inDataQueue = false
   inUpdateQueue = false
   isReading = false
+  backlogBytes = 0
   /** Set while the position is throttled. */
   heldBack: TimerHandle | null = null
   /** The result of a file read that completed in the background. */
@@ -76,6 +78,10 @@ export class ServedPosition implements FollowerPositionListener, PartitionKey {
 
   get isClosed(): boolean {
     return this.#closed
+  }
+
+  get hasPendingRead(): boolean {
+    return this.isReading || (this.readAhead !== null && this.inDataQueue)
   }
 
   /** The leader epoch that the follower announced. */

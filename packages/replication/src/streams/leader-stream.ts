@@ -10,6 +10,8 @@ import type { LogReadOutcome } from '@kavka/storage'
 import { FifoQueue } from '../core/fifo-queue.ts'
 import { PartitionTable } from '../core/partition-table.ts'
 import { SendWindow } from '../core/send-window.ts'
+import { BacklogReads } from './backlog-reads.ts'
+import type { BacklogOptions } from './backlog-reads.ts'
 import { ServedPosition } from './follower-position.ts'
 import type { PositionOwner } from './follower-position.ts'
 import { OncePerTick } from '../once-per-tick.ts'
@@ -26,11 +28,9 @@ import type { ReplicationThrottles } from './replication-throttle.ts'
 import type { ReplicationCounters } from '../replication-counters.ts'
 import { UnsentMemory } from './unsent-memory.ts'
 
-export interface LeaderStreamServerOptions {
+export interface LeaderStreamServerOptions extends BacklogOptions {
   readonly followerId: NodeId
   readonly followerBrokerEpoch: number
-  /** The target size of the records in one frame. A single larger batch is still sent. */
-  readonly frameBytesMax: number
 }
 
 export interface LeaderStreamServerDependencies {
@@ -66,6 +66,8 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
   readonly #withUpdates = new FifoQueue<ServedPosition>()
   readonly #flush: OncePerTick
   readonly #window: SendWindow
+  /** A position with records to send waits either here, for its read, or in `#withData`. */
+  readonly #backlog: BacklogReads<ServedPosition>
   /** A closed stream releases nothing, because its socket may still be flushing. */
   readonly #unsent = new UnsentMemory()
   /** True if an update is urgent or has waited for `PROGRESS_DELAY_MS`. */
@@ -79,6 +81,7 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
     this.followerBrokerEpoch = options.followerBrokerEpoch
     this.#dependencies = dependencies
     this.#window = new SendWindow(options.frameBytesMax)
+    this.#backlog = new BacklogReads(options, this.#window)
     this.#flush = new OncePerTick(() => this.#send(), dependencies)
   }
 
@@ -103,7 +106,7 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
       // The acknowledgment may have made the follower a candidate for the ISR.
       if (served !== undefined) this.#reviewThrottle(served)
     }
-    if (this.#withData.length > 0) this.#flush.request()
+    if (this.#withData.length > 0 || this.#backlog.hasWaiting) this.#flush.request()
   }
 
   drained(): void {
@@ -145,7 +148,8 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
   dataArrived(position: ServedPosition): void {
     if (position.inDataQueue || position.isReading || position.heldBack !== null || position.isClosed) return
     position.inDataQueue = true
-    this.#withData.push(position)
+    if (position.backlogBytes > 0 && position.readAhead === null) this.#backlog.add(position)
+    else this.#withData.push(position)
     this.#flush.request()
   }
 
@@ -189,8 +193,10 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
 
   #send(): void {
     const { scheduler } = this.#dependencies
-    while (this.#state === 'open' && this.#withData.length > 0 && this.#window.isOpen(scheduler.monotonicMs())) {
-      const { entries, sizeBytes } = this.#readFrame()
+    while (this.#state === 'open' && this.#withData.length > 0) {
+      const nowMs = scheduler.monotonicMs()
+      if (!this.#window.isOpen(nowMs)) break
+      const { entries, sizeBytes } = this.#readFrame(nowMs)
       if (entries.length === 0) break
       this.#window.sent(sizeBytes, scheduler.monotonicMs())
       this.#addUpdates(entries)
@@ -201,6 +207,16 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
       this.#addUpdates(entries)
       if (entries.length > 0) this.#put(entries)
     }
+    this.#readBacklog()
+  }
+
+  #readBacklog(): void {
+    for (let position = this.#backlog.next(); position !== null; position = this.#backlog.next()) {
+      position.inDataQueue = false
+      const bytesMax = this.#backlog.bytesMax(position, this.#dependencies.scheduler.monotonicMs())
+      const outcome = this.#read(position, bytesMax, true)
+      if (outcome !== null) this.#arrived(position, outcome)
+    }
   }
 
   #put(entries: readonly LeaderPartitionFrame[]): void {
@@ -208,7 +224,7 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
   }
 
   /** Fills one frame from the positions with data, least recently served first. */
-  #readFrame(): { readonly entries: LeaderPartitionFrame[]; readonly sizeBytes: number } {
+  #readFrame(nowMs: number): { readonly entries: LeaderPartitionFrame[]; readonly sizeBytes: number } {
     const entries: LeaderPartitionFrame[] = []
     const share = Math.max(SHARE_BYTES_MIN, Math.floor(this.#options.frameBytesMax / this.#withData.length))
     let bytesLeft = this.#options.frameBytesMax
@@ -227,18 +243,25 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
         break
       }
       bytesLeft -= outcome.sizeBytes
-      if (outcome.sizeBytes > 0) entries.push(this.#take(position, outcome))
+      if (outcome.sizeBytes > 0) entries.push(this.#take(position, outcome, nowMs))
       if (position.hasMore) this.dataArrived(position)
     }
     return { entries, sizeBytes: this.#options.frameBytesMax - bytesLeft }
   }
 
-  #take(position: ServedPosition, outcome: LogReadOutcome & { readonly kind: 'read' }): LeaderPartitionFrame {
+  #take(
+    position: ServedPosition,
+    outcome: LogReadOutcome & { readonly kind: 'read' },
+    nowMs: number,
+  ): LeaderPartitionFrame {
     const entry = position.entry(position.nextOffset, outcome.records)
     position.nextOffset = outcome.nextOffset
     this.#unsent.add(outcome.sizeBytes, outcome.memory)
     this.#dependencies.counters.bytesOut += outcome.sizeBytes
-    this.#dependencies.throttle.take(position.hosted!, this.followerId, outcome.sizeBytes)
+    const isThrottled = this.#dependencies.throttle.take(position.hosted!, this.followerId, outcome.sizeBytes)
+    this.#backlog.sent(position, entry, outcome, nowMs)
+    // A throttled position must not read ahead, because it would hold that memory while it waits.
+    if (isThrottled) position.backlogBytes = 0
     position.noteLogEnd()
     return entry
   }
@@ -302,7 +325,8 @@ export class LeaderStreamServer implements LeaderStreamEvents, PositionOwner {
 
   #arrived(position: ServedPosition, outcome: LogReadOutcome): void {
     position.isReading = false
-    if (position.isClosed || !position.isServing) return
+    // Another position may be waiting for the turn of this one.
+    if (position.isClosed || !position.isServing) return this.#flush.request()
     if (outcome.kind === 'read' && outcome.sizeBytes === 0) {
       this.#putFirst(position)
       return this.#flush.request()

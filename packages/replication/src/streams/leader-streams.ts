@@ -1,16 +1,16 @@
 /** The incoming follower streams. There is one per follower, and the newest broker epoch wins. */
 import type { Logger, Scheduler } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
+import type { BacklogOptions } from './backlog-reads.ts'
 import { LeaderStreamServer } from './leader-stream.ts'
 import type { Partition } from '../partition/partition.ts'
 import type { FollowerHello, LeaderStream, LeaderStreamEvents, PartitionKey } from '../ports.ts'
 import type { ReplicationThrottles } from './replication-throttle.ts'
 import type { ReplicationCounters } from '../replication-counters.ts'
 
-export interface LeaderStreamsOptions {
+export interface LeaderStreamsOptions extends BacklogOptions {
   readonly clusterId: string
   readonly localId: NodeId
-  readonly frameBytesMax: number
 }
 
 export interface LeaderStreamsDependencies {
@@ -91,6 +91,7 @@ export class LeaderStreams {
         followerId: hello.followerId,
         followerBrokerEpoch: hello.followerBrokerEpoch,
         frameBytesMax: this.#options.frameBytesMax,
+        backlogFrameBytesMax: this.#options.backlogFrameBytesMax,
       },
       {
         ...this.#dependencies,

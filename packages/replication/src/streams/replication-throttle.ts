@@ -56,12 +56,14 @@ export class ReplicationThrottle {
     )
   }
 
-  take(partition: ThrottledPartition, follower: NodeId, sizeBytes: number): void {
+  /** Returns false if no limit applies. */
+  take(partition: ThrottledPartition, follower: NodeId, sizeBytes: number): boolean {
     const bytesPerSecond = this.#dependencies.bytesPerSecond()
-    if (bytesPerSecond === Infinity || !this.#isThrottled(partition, follower)) return
+    if (bytesPerSecond === Infinity || !this.#isThrottled(partition, follower)) return false
     const nowMs = this.#dependencies.clock.monotonicMs()
     this.#bytes.take(sizeBytes, this.#allowance(bytesPerSecond), nowMs)
     this.#taken.record(sizeBytes, nowMs)
+    return true
   }
 
   /** The measured rate of throttled replication, for metrics. */
@@ -89,5 +91,5 @@ export interface ReplicationThrottles {
   readonly follower: Pick<ReplicationThrottle, 'waitMs' | 'take'>
 }
 
-const free = { waitMs: () => 0, take: () => {} }
+const free = { waitMs: () => 0, take: () => false }
 export const NOT_THROTTLED: ReplicationThrottles = { leader: free, follower: free }

@@ -4,13 +4,15 @@ import { buildBatch, ErrorCode, leaderEpoch, nodeId, setBaseOffsetAndLeaderEpoch
 import type { LogManager } from '@kavka/storage'
 import { VirtualScheduler, topicDefaults } from '@kavka/testkit'
 import { RetryBackoff } from '../core/retry-backoff.ts'
+import { BACKLOG_READS_MAX, LIVE_MS } from './backlog-reads.ts'
 import { FollowerFetcher } from './follower-fetcher.ts'
 import { LeaderStreams } from './leader-streams.ts'
 import { NO_LINEAGE_RULES } from '../feature-ports.ts'
 import { Partition } from '../partition/partition.ts'
 import type { FollowerFrame, FollowerHello, FollowerPosition, FollowerStreamEvents, LeaderFrame } from '../ports.ts'
 import { createReplicationCounters } from '../replication-counters.ts'
-import { encodeBatch } from '../testing/simulation/model-batch.ts'
+import { decodeBatches, encodeBatch } from '../testing/simulation/model-batch.ts'
+import type { ModelBatch } from '../testing/simulation/model-batch.ts'
 import { changed, newPartition, TOPIC_ID } from '../testing/simulation/model-controller.ts'
 import { SimulatedDisk } from '../testing/simulation/simulated-disk.ts'
 import { NOT_THROTTLED } from './replication-throttle.ts'
@@ -62,17 +64,17 @@ function partitionAt(localId: typeof one, number: number, logs: LogManager, sche
   return { partition, log }
 }
 
-async function serving(partitionCount = 1) {
+async function serving(partitionCount = 1, throttle = NOT_THROTTLED.leader) {
   const scheduler = new VirtualScheduler()
   const logs = await openLogs(one, scheduler)
   const hosted = Array.from({ length: partitionCount }, (_, number) => partitionAt(one, number, logs, scheduler))
   const streams = new LeaderStreams(
-    { clusterId: 'c', localId: one, frameBytesMax: 1000 },
+    { clusterId: 'c', localId: one, frameBytesMax: 1000, backlogFrameBytesMax: 4000 },
     {
       scheduler,
       logger: silentLogger,
       counters: createReplicationCounters(),
-      throttle: NOT_THROTTLED.leader,
+      throttle,
       find: ({ partition }) => hosted[partition]?.partition ?? null,
       brokerEpochOf: () => 7,
     },
@@ -125,6 +127,81 @@ const bases = (frames: readonly LeaderFrame[]) =>
 function append(partition: Partition, count: number, paddingBytes = 0): void {
   for (let at = 0; at < count; at++) partition.appendAsLeader(encodeBatch(at, 1, paddingBytes), 'client')
 }
+
+describe('a backlog', () => {
+  /** A frame takes one batch, or four if it is large. The last partition is empty, and the follower is in its ISR. */
+  async function behind(partitionCount: number, throttle = NOT_THROTTLED.leader) {
+    const leader = await serving(partitionCount + 1, throttle)
+    const { hosted, scheduler } = leader
+    for (const { partition } of hosted.slice(0, -1)) {
+      partition.follow(changed(partition.registration, { isr: [one] }))
+      append(partition, 100, 900)
+    }
+    await scheduler.advance(5)
+    const follower = leader.connect()
+    follower.frame(frameOf(hosted.map((_, partition) => position({ partition }))))
+    const sent: ModelBatch[] = []
+    /** Grants one credit at a time, and returns the number of batches in each frame. */
+    const frames = (count: number, roundTripMs = 1): number[] =>
+      Array.from({ length: count }, () => {
+        follower.frame(frameOf([], 1))
+        const pieces = leader.take().flatMap(({ partitions }) => partitions.flatMap(({ records }) => records))
+        const batches = decodeBatches(Buffer.concat(pieces))
+        sent.push(...batches)
+        scheduler.advanceSync(roundTripMs - 1)
+        return batches.length
+      })
+    return { ...leader, follower, frames, sent }
+  }
+
+  test('gets large frames after a while, and every batch is sent once', async () => {
+    const { frames, sent } = await behind(1)
+    expect(frames(15)).toEqual([...Array.from({ length: 13 }, () => 1), 4, 4])
+    frames(30)
+    expect(sent.map(({ baseOffset }) => baseOffset)).toEqual(Array.from({ length: 100 }, (_, offset) => offset))
+  })
+
+  test('gets no large frames while the stream carries live records', async () => {
+    const { frames, hosted, scheduler } = await behind(1)
+    frames(15)
+    append(hosted[1]!.partition, 1)
+    expect(frames(6).slice(2)).toEqual([1, 1, 1, 1])
+    scheduler.advanceSync(LIVE_MS)
+    expect(frames(6).at(-1)).toBe(4)
+  })
+
+  test('gets no large frames if they would be late', async () => {
+    const { frames } = await behind(1)
+    frames(5)
+    expect(new Set(frames(20, 20))).toEqual(new Set([1]))
+  })
+
+  test('gets no large frames under a throttle', async () => {
+    const { frames } = await behind(1, { waitMs: () => 0, take: () => true })
+    expect(new Set(frames(30))).toEqual(new Set([1]))
+  })
+
+  test('of many partitions is read a few at a time, also if the readers leave the stream', async () => {
+    const { frames, hosted, follower, scheduler } = await behind(6)
+    frames(6)
+    const reads: { partition: number; complete: () => void }[] = []
+    for (const [partition, { log }] of hosted.entries()) {
+      const read = log.read.bind(log)
+      log.read = (request) =>
+        new Promise((resolve) => reads.push({ partition, complete: () => resolve(read(request)) }))
+    }
+    frames(6)
+    expect(reads.length).toBe(BACKLOG_READS_MAX)
+    const first = reads.splice(0)
+    follower.frame({ ...frameOf([]), removed: first.map(({ partition }) => ({ topicId: TOPIC_ID, partition })) })
+    await scheduler.advance(1)
+    for (const { complete } of first) complete()
+    await scheduler.advance(1)
+    await scheduler.advance(1)
+    expect(reads.length).toBe(BACKLOG_READS_MAX)
+    expect(new Set([...first, ...reads].map(({ partition }) => partition)).size).toBe(2 * BACKLOG_READS_MAX)
+  })
+})
 
 describe('the leader side', () => {
   test('responds to a new position once, even without data', async () => {

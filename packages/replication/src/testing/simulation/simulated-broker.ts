@@ -15,6 +15,7 @@ import type { LogsOptions, SimulatedDisk } from './simulated-disk.ts'
 
 export interface SimulatedBrokerOptions extends LogsOptions {
   readonly replicaLagTimeMsMax: number
+  readonly frameBytesMax?: number
   readonly replicaSelector?: 'leader' | 'rack-aware'
   readonly lineageRules?: LineageRules | undefined
   readonly throttles?: ReplicationThrottles
@@ -58,6 +59,7 @@ export class SimulatedBroker {
     this.logs = logs
     this.#life = life
     const brokerEpoch = register()
+    const { frameBytesMax = 2 ** 20 } = options
     this.manager = new ReplicaManagerShell(
       {
         nodeId: options.id,
@@ -66,7 +68,8 @@ export class SimulatedBroker {
         rack: `rack-${options.id}`,
         replicaLagTimeMsMax: options.replicaLagTimeMsMax,
         fetchBytesMax: 55 * 2 ** 20,
-        replicaFrameBytesMax: 2 ** 20,
+        replicaFrameBytesMax: frameBytesMax,
+        replicaBacklogFrameBytesMax: 2 * frameBytesMax,
         replicaFramesInFlightMax: 3,
         replicaBackoff: { delayMsMin: 20, delayMsMax: 1000 },
         replicaSelector: options.replicaSelector ?? 'leader',

@@ -15,6 +15,9 @@ import { SimulatedBroker } from './simulated-broker.ts'
 import { isIntact, SimulatedDisk, WITHOUT_CACHES } from './simulated-disk.ts'
 import { SimulatedStreams } from './simulated-transport.ts'
 
+/** A few batches, so that a follower has a backlog of many frames after a fault. */
+const SMALL_FRAME_BYTES = 300
+
 /** The fault types that a seed enables. */
 interface Mix {
   readonly crashes: boolean
@@ -45,6 +48,7 @@ export class SimulatedCluster {
   readonly #scheduler: Scheduler
   readonly #random: Random
   readonly #mix: Mix
+  readonly #frameBytesMax: number
   readonly #controller: ModelController
   readonly #streams: SimulatedStreams
   readonly #invariants: Invariants
@@ -63,6 +67,7 @@ export class SimulatedCluster {
   constructor(seed: number, { scheduler }: { readonly scheduler: Scheduler }) {
     this.#scheduler = scheduler
     this.#random = seededRandom(seed)
+    this.#frameBytesMax = seed % 3 === 0 ? SMALL_FRAME_BYTES : 2 ** 20
     this.#mix = this.#chooseMix()
     this.#controller = new ModelController(BROKERS, [BROKERS, [BROKERS[1]!, BROKERS[2]!, BROKERS[0]!]])
     this.#streams = new SimulatedStreams(
@@ -175,6 +180,7 @@ export class SimulatedCluster {
         logConfig: { ...topicDefaults, minInsyncReplicas: MIN_ISR },
         manager: { ...caches, highWatermarkCheckpointIntervalMs: 400 },
         replicaLagTimeMsMax: LAG_MS_MAX,
+        frameBytesMax: this.#frameBytesMax,
       },
       {
         scheduler: this.#scheduler,
