@@ -1,7 +1,7 @@
 /**
  * Decides which partitions of a stream read their backlog next, and how much. A backlog consists of records below the
  * high watermark, for which no producer waits. Each read and each frame wakes several threads on both brokers, so the
- * partitions take turns with a few large reads. These start without a credit, so that a frame is ready when one returns.
+ * partitions take turns with a few large reads. These need no credit, so a frame is ready when one returns.
  */
 import { FifoQueue } from '../core/fifo-queue.ts'
 import type { SendWindow } from '../core/send-window.ts'

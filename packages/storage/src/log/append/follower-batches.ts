@@ -24,7 +24,7 @@ export function selectForFollower(
   const batches: BatchView[] = []
   let refusal: Refusal | null = null
   let previousEnd = -1
-  /** The end of the batches whose checksums count. A mismatch explains any other fault of a header, so it comes first. */
+  /** The end of the batches to verify. A mismatch explains any other fault of a header, so it is reported first. */
   let end = 0
   while (end < records.length) {
     const sizeBytes = nextBatchBytes(records, end, records.length)
