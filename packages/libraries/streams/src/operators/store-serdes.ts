@@ -16,7 +16,16 @@ export function changelogTopicOf(applicationId: string, store: string): string {
 }
 
 function storeEncoderOf(serde: Serde<unknown>, topic: string): Encode<unknown> {
-  return encoderOf(serde) ?? ((value) => binaryOf(serde.serialize(value, topic)))
+  return encoderOf(serde) ?? ((value) => storedBytes(serde.serialize(value, topic), topic))
+}
+
+/** A plain Uint8Array is not converted, because existing state has such keys as text, and would silently be missed. */
+function storedBytes(bytes: unknown, topic: string): string {
+  if (Buffer.isBuffer(bytes)) return binaryOf(bytes)
+  throw new TypeError(
+    `A serde of the store with changelog ${topic} did not return a Buffer. Wrap its result in Buffer.from(). ` +
+      'If the store already has entries, also reset the application (kavka streams reset).',
+  )
 }
 
 /** Converts the keys and values of one store to binary strings and back. */
