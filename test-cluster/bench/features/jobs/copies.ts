@@ -13,6 +13,11 @@ import { repeated, timed } from '../stopwatch.ts'
 
 const EARLIEST_LOCAL = -4
 const alone = { phase: 'own', nodes: 1, sides: ['kavka'] } as const
+/** The start of the command dominates the copy of a short log, so a longer one shows the cost of each batch. */
+const copiedShapes = [
+  ...logShapes,
+  { name: 'many', title: 'ten times as many batches of 1 record', recordsPerBatch: 1, batches: 300_000 },
+]
 
 /** The buckets are directories in `scratch`. */
 export function copyFeatures(scratch: string): ClusterFeature[] {
@@ -29,7 +34,7 @@ export function copyFeatures(scratch: string): ClusterFeature[] {
     },
     async measure(bench) {
       const timings: Timing[] = []
-      for (const shape of logShapes) {
+      for (const shape of copiedShapes) {
         const { topic, records } = await sharedLog(bench, shape)
         const peer = copyLimit(bench.cluster.dataDirectory(1), topic, records)
         const command = (line: string) => timed(bench, () => kavka(bench, line).then(() => records))
@@ -81,7 +86,7 @@ export function copyFeatures(scratch: string): ClusterFeature[] {
     cluster: alone,
     async measure(bench) {
       const timings: Timing[] = []
-      for (const shape of logShapes) {
+      for (const shape of copiedShapes) {
         const source = await ProcessCluster.start({ nodes: 1 })
         const client = new ClusterClient(source.bootstrap)
         try {
