@@ -1,5 +1,6 @@
 /** State and offsets that do not match stop the application or are repaired, and each remedy gives the batch result. */
 import { commitOffsets, deleteGroup, deleteRecords, deleteTopics, fetchCommitted } from '@kavka/client'
+import { applyChange, resetApplicationChange } from '@kavka/operations'
 import { Serdes, TimeWindows } from '@kavka/streams'
 import type { Serde } from '@kavka/streams'
 import { HOUR, MINUTE, NUMBERS } from '../../streams/event-topics.ts'
@@ -253,7 +254,11 @@ test('a longer grace period with a reset counts the late records, and a reset al
     await steps.runUntil(3, windowed(HOUR, 0))
   }))
 
-test('the offsets of a stopped application outlast offsets.retention.minutes', () => {
+test.each([
+  ['stopped', null, ['1', '3']],
+  ['reset to the end', 'end', ['1', '3']],
+  ['reset to an offset', '1', ['1', '2', '3']],
+])('the offsets of an application that was %s outlast offsets.retention.minutes', (_, to, expected) => {
   const retention = { 'offsets.retention.minutes': '1', 'offsets.retention.check.interval.ms': '1000' }
   const copy: Define = (builder) => builder.stream('a', TEXT).to('out')
   return playScenario(new ScriptedApplication({ properties: { ...QUICK_START, ...retention } }), async (app) => {
@@ -263,10 +268,14 @@ test('the offsets of a stopped application outlast offsets.retention.minutes', (
     await app.put('a', 'k', '1')
     await app.valuesOf('out', 1)
     await first.close()
+    if (to !== null) {
+      await app.put('a', 'k', '2')
+      await applyChange(app.admin, resetApplicationChange, { application: 'app', to })
+    }
     await app.sleep(70_000)
     expect(await fetchCommitted(app.admin, 'consumers', null)).toEqual([])
     await app.launch(copy)
-    await app.put('a', 'k', '2')
-    expect(await app.valuesOf('out', 2)).toEqual(['1', '2'])
+    await app.put('a', 'k', '3')
+    expect(await app.valuesOf('out', expected.length)).toEqual(expected)
   })
 })

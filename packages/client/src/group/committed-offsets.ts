@@ -22,6 +22,8 @@ export const REBALANCE_CODES: readonly unknown[] = [
 /** The last versions that use topic names and a single group. */
 const FETCH_VERSION_MAX = 7
 const COMMIT_VERSION_MAX = 9
+/** The last version with a retention time. It has no leader epoch. */
+const RETENTION_VERSION_MAX = 4
 
 /**
  * Returns the committed offsets of the partitions, or of all partitions if null. Partitions without an offset are
@@ -120,6 +122,8 @@ export interface CommitOptions {
   readonly newest?: (offset: OffsetToCommit) => OffsetToCommit
   /** Ignores errors for deleted topics. */
   readonly ignoresGoneTopics?: boolean
+  /** Replaces the broker's `offsets.retention.minutes` until the next commit. */
+  readonly retentionMs?: number
 }
 
 /** Rejects with the first partition error. */
@@ -128,7 +132,7 @@ export async function commitOffsets(
   groupId: string,
   offsets: readonly OffsetToCommit[],
   committer = NON_MEMBER,
-  { newest = (offset) => offset, ignoresGoneTopics = false, ...options }: CommitOptions = {},
+  { newest = (offset) => offset, ignoresGoneTopics = false, retentionMs, ...options }: CommitOptions = {},
 ): Promise<void> {
   if (offsets.length === 0) return
   await client.toCoordinator(
@@ -140,10 +144,11 @@ export async function commitOffsets(
       memberId: committer.memberId,
       topics: offsetsByTopic(offsets.map(newest)),
       ...(version >= 7 ? { groupInstanceId: committer.groupInstanceId } : {}),
+      ...(retentionMs === undefined ? {} : { retentionTimeMs: retentionMs }),
     }),
     {
       ...options,
-      versionMax: COMMIT_VERSION_MAX,
+      versionMax: retentionMs === undefined ? COMMIT_VERSION_MAX : RETENTION_VERSION_MAX,
       errorOf: (response) =>
         errorCodesIn(response).find((code) => !ignoresGoneTopics || code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) ??
         ErrorCode.NONE,

@@ -22,6 +22,11 @@ import { groupTarget, stoppedApplication } from './group-state.ts'
 
 type PartitionOffset = TopicPartition & { readonly offset: number }
 
+/**
+ * The offsets form an ordinary group until the application starts. If they expired, it would process all input again.
+ */
+const UNTIL_NEXT_START = { retentionMs: 100 * 365 * 86_400_000 }
+
 export interface ApplicationReset {
   readonly application: string
   readonly to: string
@@ -100,7 +105,7 @@ export const resetApplicationChange: Change<ApplicationReset, ResetEvidence, Res
     } catch (error) {
       throw withAdvice(error, 'The reset is incomplete. Run it again before you start the application')
     }
-    await commitOffsets(client, id, steps.offsets).catch((error: unknown) => {
+    await commitOffsets(client, id, steps.offsets, undefined, UNTIL_NEXT_START).catch((error: unknown) => {
       throw withAdvice(error, 'The state is deleted, but the input offsets are not set. Set them with kavka group seek')
     })
     return steps
