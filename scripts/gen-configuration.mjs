@@ -39,6 +39,14 @@ const AREAS = [
 ]
 /** Kafka's sentinel values for "not set". */
 const UNSET_IN_KAFKA = new Map([['broker.id', '-1']])
+/** Only the defaults that differ from Kavka's. */
+const KAFKA_GROUP_DEFAULTS = new Map([
+  ['errors.deadletterqueue.copy.record.enable', 'false'],
+  ['share.auto.offset.reset', 'latest'],
+  ['share.isolation.level', 'read_uncommitted'],
+])
+/** Kafka's authorizer reads these, so the table of broker settings lacks them. */
+const AUTHORIZER_KEYS = new Set(['super.users', 'allow.everyone.if.no.acl.found'])
 const CHANGES = { 'read-only': 'restart', 'per-broker': 'broker', 'cluster-wide': 'broker, cluster', topic: 'topic' }
 
 const { keysWithoutEffect } = await declarations('keys-without-effect')
@@ -111,7 +119,9 @@ function topicRow(row) {
 function groupRow(row) {
   const broker = brokerKeysOfGroupKey(row)
   const initial = broker === null ? defaultOf(row) : `${code(broker.value)} (${defaultOf(row)})`
-  return [code(row.name), typeOf(row), initial, broker?.limits.map(code).join(', ') ?? '', row.doc]
+  const theirs = KAFKA_GROUP_DEFAULTS.get(row.name)
+  const doc = theirs === undefined ? row.doc : `${row.doc} **Kafka's default: ${code(theirs)}.**`
+  return [code(row.name), typeOf(row), initial, broker?.limits.map(code).join(', ') ?? '', doc]
 }
 
 function typeOf({ type, allowed }) {
@@ -129,7 +139,7 @@ function defaultOf(row) {
 /** Returns the description of a key and points out a default that differs from Kafka's. */
 function descriptionOf(row, kafkaDefaults) {
   const theirs = kafkaDefaults.get(row.name)
-  if (theirs === undefined) return `${row.doc} (Kavka only.)`
+  if (theirs === undefined) return AUTHORIZER_KEYS.has(row.name) ? row.doc : `${row.doc} (Kavka only.)`
   const ours = row.default === undefined || row.default === null ? '' : (row.format(row.default) ?? '')
   const isSame = row.default === undefined || plain(theirs) === plain(ours) || theirs === UNSET_IN_KAFKA.get(row.name)
   return isSame ? row.doc : `${row.doc} **Kafka's default: ${plain(theirs) === '' ? 'none' : code(plain(theirs))}.**`

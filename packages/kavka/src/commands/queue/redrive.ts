@@ -21,7 +21,7 @@ export function addRedriveCommand(parent: Command): void {
     'redrive <topic>',
     'send the records of a dead-letter queue (DLQ) topic back to their source topics',
   )
-    .option('--group <name>', 'send only the records of this share group')
+    .option('--group <name>', 'send only the records of this group or application')
     .addOption(new Option('--all-groups', 'send the records of every group').conflicts('group'))
     .option('--to <topic>', 'send the records to this topic instead')
     .option('-n, --num <count>', 'stop after this many records', wholeNumber('--num', 1))
