@@ -68,7 +68,10 @@ export class Host extends ManagedNode {
   useDefaultReplication(): void {
     const { propertiesFile } = this.process
     const lines = readFileSync(propertiesFile, 'utf8').split('\n')
-    writeFileSync(propertiesFile, lines.filter((line) => !(line.split('=')[0]! in REPLICATION_SETTINGS)).join('\n'))
+    writeFileSync(
+      propertiesFile,
+      lines.filter((line) => !Object.hasOwn(REPLICATION_SETTINGS, line.split('=')[0]!)).join('\n'),
+    )
   }
 
   usage(): Readonly<Record<string, number>> {

@@ -133,17 +133,21 @@ describe('uploads and retention', () => {
     withTieredCluster({ ...SMALL_SEGMENTS, properties: { 'log.cleaner.backoff.ms': '100' } }, async (cluster) => {
       await cluster.createTopic('orders', { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0' })
       for (const key of 'abbbbbcdddde') await cluster.produce('orders', 1, { key })
-      await cluster.until(async () => (await cluster.readAll('orders')).length === 6)
+      // The number of passes decides which empty batches remain, so only records count.
+      const firstRecords = async (): Promise<number[]> => {
+        const found: number[] = []
+        for (const offset of range(0, 12)) {
+          const records = (await cluster.fetch({ orders: offset }))[0]!.records!
+          const first = [...batchesIn(records)].find(({ at }) => batchRecordCount(records, at) > 0)
+          found.push(first === undefined ? -1 : batchBaseOffset(records, first.at))
+        }
+        return found
+      }
+      await cluster.until(async () => (await firstRecords())[7] === 9)
       await cluster.configure('orders', { 'cleanup.policy': 'delete', ...TIERED })
       await cluster.untilRemote('orders')
-      const firstRecords: number[] = []
-      for (const offset of range(0, 12)) {
-        const records = (await cluster.fetch({ orders: offset }))[0]!.records!
-        const first = [...batchesIn(records)].find(({ at }) => batchRecordCount(records, at) > 0)
-        firstRecords.push(first === undefined ? -1 : batchBaseOffset(records, first.at))
-      }
       // Offset 9 remains, because its successor is in the active segment.
-      expect(firstRecords).toEqual([0, 5, 5, 5, 5, 5, 6, 9, 9, 9, 10, 11])
+      expect(await firstRecords()).toEqual([0, 5, 5, 5, 5, 5, 6, 9, 9, 9, 10, 11])
     }))
 
   test('records with nanosecond timestamps are uploaded and found', () =>
