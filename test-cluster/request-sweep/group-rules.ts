@@ -157,6 +157,8 @@ export const groupRules: ApiRules = {
   },
   StreamsGroupTopologyDescriptionUpdate: {
     values: async ({ state, name }) => ({ ...(await state.join('streams', name, 0, [WIDE])), nodeType: 1 }),
+    // 10,000 global stores exceed the limit for one description.
+    errors: { 'topologyDescription.globalStores': 'STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED' },
   },
   DescribeShareGroupOffsets: {
     values: (setting) => ({ groupId: existing('share', setting) }),
