@@ -99,7 +99,7 @@ export class InSyncChecks {
   changed(truth: PartitionTruth, registration: PartitionRegistration, isrBefore: readonly NodeId[]): void {
     const leader = this.#leaderOf(truth, registration)
     if (leader === null) return
-    this.#joiners(truth, registration, isrBefore, leader.epochStart)
+    this.#joiners(truth, registration, isrBefore, leader)
     const missing = notWaitedFor(leader.isrState, { isr: registration.isr, minIsr: truth.minIsr })
     const details = {
       partition: `${truth.topic}-${truth.partition}`,
@@ -125,13 +125,18 @@ export class InSyncChecks {
     truth: PartitionTruth,
     { isr, leader }: PartitionRegistration,
     isrBefore: readonly NodeId[],
-    epochStart: number,
+    known: LeaderKnowledge,
   ): void {
+    const { epochStart } = known
     const topicPartition = { topic: truth.topic, partition: truth.partition }
     for (const id of isr) {
       const replica = isrBefore.includes(id) ? null : (this.#cluster.node(id)?.logs?.replica(topicPartition) ?? null)
       if (replica === null || replica.topicId !== truth.topicId) continue
-      const exemption = this.#disks.isCorrupt(id) ? 'replica corrupted' : null
+      // The joiner can restart between the controller's decision and its commit, and fail to read the records that it
+      // has acknowledged. Its log must then report the corruption, like that of any other ISR member.
+      const hasAcknowledged = (known.follower(id)?.durableEnd ?? -1) >= epochStart
+      const isUnreadable = hasAcknowledged && replica.log.corruption !== null
+      const exemption = isUnreadable || this.#disks.isCorrupt(id) ? 'replica corrupted' : null
       const details = { node: id, leader, partition: nameOf(replica), end: replica.log.logEndOffset, epochStart }
       this.#world.judgeUnless(exemption, 'P4 JoinerHasEpochStart', replica.log.logEndOffset >= epochStart, details)
     }
