@@ -37,6 +37,14 @@ export const clientMutants: readonly Mutant[] = [
     title: 'returns to the divergence point after a truncation',
   },
   {
+    name: 'a member that has lost its partitions joins while its transaction is running',
+    file: `${CLIENT}/group/group-membership.ts`,
+    find: 'await this.#lossHandled',
+    replace: 'void this.#lossHandled',
+    test: `${CLIENT}/group/group-membership.test.ts`,
+    title: 'the member joins only in the next poll',
+  },
+  {
     name: 'a retried commit moves the committed offset back',
     file: `${CLIENT}/consumer/offset-commits.ts`,
     find: 'this.#latest.get(keyOf(one))!',

@@ -146,3 +146,56 @@ test('reads its remaining partitions again after it was removed during a coopera
   membership.abandon()
   expect(read).toEqual([kept])
 })
+
+test.each([
+  ['SyncGroup', 'ILLEGAL_GENERATION'],
+  ['SyncGroup', 'UNKNOWN_MEMBER_ID'],
+  ['JoinGroup', 'UNKNOWN_MEMBER_ID'],
+  ['Heartbeat', 'ILLEGAL_GENERATION'],
+] as const)('after %s has failed with %s between polls, the member joins only in the next poll', async (api, code) => {
+  const scheduler = new VirtualScheduler()
+  const responses: Readonly<Record<string, unknown>> = {
+    JoinGroup: { ...joined, protocolName: 'cooperative-sticky', generationId: 2 },
+    SyncGroup: { errorCode: 0, assignment: encodeAssignment([{ topic: 't', partition: 0 }]) },
+  }
+  let failing: string | null = null
+  const toCoordinator = async (_what: unknown, name: string): Promise<unknown> => {
+    if (name !== failing) return responses[name]
+    failing = null
+    throw new BrokerError(ErrorCode[code])
+  }
+  const config = loadKeys(consumerKeys, { 'group.id': 'g', 'partition.assignment.strategy': 'cooperative-sticky' })
+  let nextPoll = Promise.withResolvers<void>()
+  let topics = Promise.withResolvers<readonly string[]>()
+  const lost: unknown[] = []
+  const membership = new GroupMembership('g', config, {
+    client: { scheduler, config: { requestTimeoutMs: 1_000 }, toCoordinator } as unknown as KafkaClient,
+    events: {
+      topics: () => topics.promise,
+      revoked: async () => {},
+      lost: (partitions) => lost.push(...partitions),
+      assigned: async () => {},
+      called: () => {},
+      duringPoll: (change) => nextPoll.promise.then(change),
+    },
+  })
+  nextPoll.resolve()
+  topics.resolve(['t'])
+  await membership.ensureJoined()
+
+  // A poll starts a join and returns records. The application is still processing them.
+  nextPoll = Promise.withResolvers()
+  topics = Promise.withResolvers()
+  failing = api
+  membership.rejoin()
+  const joining = membership.ensureJoined()
+  await scheduler.advance(config.heartbeatIntervalMs)
+  topics.resolve(['t'])
+  await scheduler.advance(config.heartbeatIntervalMs)
+  expect([lost, membership.committer.generation]).toEqual([[{ topic: 't', partition: 0 }], -1])
+
+  nextPoll.resolve()
+  await joining
+  expect(membership.committer.generation).toBe(2)
+  membership.abandon()
+})

@@ -43,6 +43,8 @@ export class GroupMembership implements Membership {
   #mustJoin = true
   /** Counts calls of `rejoin`, so that a join that has already read the old topics is repeated. */
   #rejoins = 0
+  /** Resolves in the first poll after a loss, when the application has finished with the lost partitions. */
+  #lossHandled: Promise<void> = Promise.resolve()
   #heartbeat: TimerHandle | null = null
   #left = false
 
@@ -140,6 +142,9 @@ export class GroupMembership implements Membership {
     // rebalance in its response.
     this.#heartbeat?.cancel()
     this.#heartbeat = null
+    // An earlier join would let a running transaction commit offsets of partitions that another member now owns.
+    // Its generation does not prevent that, because a new coordinator reuses one that was never stored.
+    await this.#lossHandled
     this.#mustJoin = this.#rejoins !== rejoins
     if (this.#left) return
     const joined = await this.#join(topics)
@@ -273,6 +278,7 @@ export class GroupMembership implements Membership {
     if (error.code === ErrorCode.UNKNOWN_MEMBER_ID) this.#memberId = ''
     this.#generation = -1
     this.#events.lost(this.#assigned)
+    if (this.#assigned.length > 0) this.#lossHandled = this.#events.duringPoll(async () => {})
     this.#assigned = []
     return true
   }

@@ -60,16 +60,16 @@ test('a cooperative rebalance does not wait for the handler of a partition that 
   expect(seen).toEqual(['0@0', '0@1', '0@2'])
 })
 
-test('the handler of a lost partition cannot commit, and ends before the next one starts', async () => {
+test('the handler of a lost partition cannot commit, and ends before the member joins again', async () => {
   await using broker = await GroupBroker.start(2)
   const consumer = await broker.consumer({ partitionAssigners: [PartitionAssigners.cooperativeSticky] })
   const { seen, release } = await blocking(consumer, '0@0', { partitionsConsumedConcurrently: 2 })
   broker.groupError = ErrorCode.UNKNOWN_MEMBER_ID
-  await until(() => broker.generation === 2)
-  await heartbeats(broker, 2)
+  await new Promise((resolve) => consumer.on(consumer.events.REBALANCING, resolve))
   const [identity, calls] = [consumer.groupMetadata(), seen.length]
   const commit = consumer.commitOffsets([{ topic: 't', partition: 0, offset: '1' }])
   await commit.catch(() => {})
+  expect(broker.generation).toBe(1)
   release()
   await expect(commit).rejects.toMatchObject({ type: 'UNKNOWN_MEMBER_ID' })
   expect([identity.generationId, identity.memberId, calls]).toEqual([1, 'member-1', 1])

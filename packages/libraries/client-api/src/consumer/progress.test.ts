@@ -36,12 +36,12 @@ test.each<[string, Partial<ConsumerConfig>, number]>([
   expect(broker.logs).toContainEqual(expect.objectContaining({ topic: 't', partition: 0, offset: '1' }))
 })
 
-test('a fenced member with a hung handler does not keep its new assignment', async () => {
+test('a fenced member with a hung handler stays out of its group', async () => {
   await using broker = await GroupBroker.start(1)
   const consumer = await broker.consumer({ handlerTimeout: 150 })
   await consumer.run({ eachMessage: () => ((broker.groupError = ErrorCode.UNKNOWN_MEMBER_ID), never()) })
-  await left(broker)
-  expect(broker.committed).toEqual([-1])
+  await logged(broker, 'has made no progress')
+  expect([broker.generation, broker.committed]).toEqual([1, [-1]])
 })
 
 test('a static member with a hung handler removes only itself from the group', async () => {
