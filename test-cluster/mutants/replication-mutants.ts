@@ -148,6 +148,14 @@ export const replicationMutants: readonly Mutant[] = [
     title: 'the LOST marker survives a restart the log is not truncated while it is in sync',
   },
   {
+    name: 'an election compares a log that recovery could not read',
+    file: 'packages/replication/src/partition/log-report.ts',
+    find: 'health.isRebuilding || opened?.awaitsRecovery === true ?',
+    replace: 'health.isRebuilding ?',
+    test: 'test-cluster/simulation/operator/scrub-scenarios.long.test.ts',
+    title: 'read errors on the last in-sync replica lose nothing if they pass',
+  },
+  {
     name: 'a log that older metadata does not know is erased',
     file: 'packages/replication/src/hosting/log-removals.ts',
     find: 'logs.markStray(log.topicPartition)',

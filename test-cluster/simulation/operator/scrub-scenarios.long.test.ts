@@ -215,6 +215,11 @@ test('after a crash of all nodes, a replica with an unreadable last batch does n
     orders.makeUnreadable(2, 3)
     for (const id of [1, 2]) cluster.hosts.start(id as NodeId)
     await cluster.sleep(20_000)
+    cluster.hosts.startAll()
+    await cluster.sleep(20_000)
+    // Broker 3 was fenced first, so the unreadable block could hold records that broker 2 committed alone.
+    expect(orders.partition).toMatchObject({ leader: null, lastKnownElr: [2] })
+    await orders.kavka('broker scrub --skip-unreadable orders-0')
     await cluster.heal()
     expect(await cluster.readAll('orders')).toEqual(range(0, RECORDS))
     await orders.untilIntact()
@@ -277,29 +282,91 @@ test('a node whose identity, checkpoint and leader epochs are unreadable rejoins
     expect(logDirs()).toEqual(before)
   }))
 
-describe('read errors on the only replica', () => {
-  const failReads = (orders: Orders): (() => void) =>
-    orders.machine(2).disk.inject({ operation: 'read', code: 'EIO', pathIncludes: '.log' })
+test('after a crash of all nodes, an intact in-sync replica is elected without an unreadable one', () =>
+  withOrders([2, 3], NO_SCHEDULE, async (orders, cluster) => {
+    await cluster.configure('orders', { 'min.insync.replicas': '2' })
+    cluster.hosts.crashAll('kill')
+    orders.makeUnreadable(2, 3)
+    await cluster.heal()
+    expect(await cluster.readAll('orders')).toEqual(range(0, RECORDS))
+    await orders.untilIntact()
+  }))
 
+const failReads = (orders: Orders): (() => void) =>
+  orders.machine(2).disk.inject({ operation: 'read', code: 'EIO', pathIncludes: '.log' })
+
+describe('read errors on the last in-sync replica', () => {
+  /** Broker 2 commits records alone, and then both brokers restart. Returns a function that ends the read errors. */
+  async function restartUnreadable(orders: Orders, how: 'kill' | 'power', count: number): Promise<() => void> {
+    const { cluster } = orders
+    await cluster.hosts.stop(3 as NodeId, 'kill')
+    await cluster.until(() => orders.partition.isr.length === 1)
+    await cluster.produce('orders', count, { valueBytes: 3_000 })
+    await cluster.hosts.stop(2 as NodeId, how)
+    const lift = failReads(orders)
+    cluster.hosts.startAll()
+    await cluster.sleep(20_000)
+    return lift
+  }
+
+  test.each([
+    ['a kill', 'kill', 1],
+    ['a power failure', 'power', 2],
+    ['a kill that follows a new segment', 'kill', 3],
+  ] as const)('lose nothing if they pass after %s', (_, how, count) =>
+    withOrders([2, 3], { ...NO_SCHEDULE, 'kavka.unclean.recovery.timeout.ms': '5000' }, async (orders, cluster) => {
+      const lift = await restartUnreadable(orders, how, count)
+      const { leader } = orders.partition
+      const verdicts = await verdictsOf(cluster, 'corrupt-logs')
+      lift()
+      await cluster.heal()
+      expect(await cluster.readAll('orders')).toEqual(range(0, RECORDS + count))
+      expect(leader).toBeNull()
+      expect(verdicts).toMatchObject([{ nodes: [2] }])
+    }),
+  )
+
+  test.each<[string, (orders: Orders, cluster: TieredCluster) => Promise<unknown>]>([
+    ['skips the unreadable records', (orders) => orders.kavka('broker scrub --skip-unreadable orders-0')],
+    [
+      'requests an unclean election',
+      (_, cluster) => {
+        const topicPartitions = [{ topic: 'orders', partitions: [0] }]
+        return cluster.ask(1, ApiKey.ElectLeaders, 2, { electionType: 1, topicPartitions, timeoutMs: 5_000 })
+      },
+    ],
+  ])('delay the election until the operator %s', (_, consent) =>
+    withOrders([2, 3], NO_SCHEDULE, async (orders, cluster) => {
+      await restartUnreadable(orders, 'kill', 1)
+      expect(orders.partition.leader).toBeNull()
+      await consent(orders, cluster)
+      await cluster.until(() => orders.partition.leader !== null)
+    }),
+  )
+})
+
+describe('read errors on the only replica', () => {
   const restart = (how: 'clean' | 'kill' | 'power') => async (_: Orders, cluster: TieredCluster) => {
     await cluster.hosts.stop(2 as NodeId, how)
     cluster.hosts.start(2 as NodeId)
   }
 
-  test.each<[string, (orders: Orders, cluster: TieredCluster) => Promise<unknown>]>([
-    ['a fetch', (_, cluster) => cluster.fetch({ orders: 5 })],
-    ['a scrub', (orders) => orders.kavka('broker scrub 2')],
-    ['compaction', (_, cluster) => cluster.configure('orders', { 'cleanup.policy': 'compact' })],
-    ['the start after a clean stop', restart('clean')],
-    ['the start after a kill', restart('kill')],
-    ['the start after a power failure', restart('power')],
-  ])('lose nothing if they pass after %s', (_, meet) =>
+  test.each<[string, (orders: Orders, cluster: TieredCluster) => Promise<unknown>, number | null]>([
+    ['a fetch', (_, cluster) => cluster.fetch({ orders: 5 }), 2],
+    ['a scrub', (orders) => orders.kavka('broker scrub 2'), 2],
+    ['compaction', (_, cluster) => cluster.configure('orders', { 'cleanup.policy': 'compact' }), 2],
+    ['the start after a clean stop', restart('clean'), null],
+    ['the start after a kill', restart('kill'), null],
+    ['the start after a power failure', restart('power'), null],
+  ])('lose nothing if they pass after %s', (_, meet, leader) =>
     withOrders([2], NO_SCHEDULE, async (orders, cluster) => {
       const lift = failReads(orders)
       await meet(orders, cluster)
       await cluster.sleep(40_000)
       await cluster.until(async () => (await verdictsOf(cluster, 'corrupt-logs')).length > 0)
-      expect((await cluster.fetch({ orders: 5 }))[0]).toMatchObject({ errorCode: ErrorCode.KAFKA_STORAGE_ERROR })
+      expect(orders.partition.leader).toBe(leader)
+      if (leader !== null)
+        expect((await cluster.fetch({ orders: 5 }))[0]).toMatchObject({ errorCode: ErrorCode.KAFKA_STORAGE_ERROR })
       await cluster.configure('orders', { 'cleanup.policy': 'delete' })
       const { incarnations } = orders.machine(2)
       lift()
@@ -312,6 +379,7 @@ describe('read errors on the only replica', () => {
   test.each([
     ['a fetch', 1, range(5, 7), (_: Orders, cluster: TieredCluster) => cluster.fetch({ orders: 5 })],
     ['the start', 3, [13], restart('clean')],
+    ['the start after a kill', 3, [13], restart('kill')],
   ])('that %s finds are skipped only by the command', (_, segment, lost, meet) =>
     withOrders([2], NO_SCHEDULE, async (orders, cluster) => {
       expect(await orders.kavka('broker scrub --skip-unreadable orders-0')).toBeNull()

@@ -111,9 +111,10 @@ export class ClusterObserver {
   get self(): BrokerSelfReport {
     const { scheduler, controller, replicas, placement } = this.#deps
     const corruptLogs = []
-    for (const { role, log, topicPartition } of replicas.partitions()) {
-      const isLeader = role === 'leader' || (role === 'offline' && log.awaitsRecovery === true)
-      if (isLeader && log.corruption !== null && log.corruption.found !== 'missing-tail')
+    for (const { role, leaderId, log, topicPartition } of replicas.partitions()) {
+      const blocksClients =
+        role === 'leader' || (log.awaitsRecovery === true && (role === 'offline' || leaderId === null))
+      if (blocksClients && log.corruption !== null && log.corruption.found !== 'missing-tail')
         corruptLogs.push({ ...topicPartition, offset: log.corruption.offset })
     }
     return {

@@ -3,6 +3,7 @@
  * an operator has given up the unreadable bytes. A follower may be re-replicated first.
  */
 import type { Logger, Scheduler } from '@kavka/kernel'
+import type { LogReports } from '../controller-requests/log-reports.ts'
 import type { LogStore } from '../log-store.ts'
 import type { Partition } from '../partition/partition.ts'
 
@@ -14,10 +15,11 @@ export interface RecoveryRetryDependencies {
   readonly logs: LogStore
   readonly isHosted: (partition: Partition) => boolean
   readonly hostAgain: (partition: Partition) => void
+  readonly reports: Pick<LogReports, 'review'>
 }
 
 export function retryRecovery(partition: Partition, dependencies: RecoveryRetryDependencies): void {
-  const { scheduler, logger, logs, isHosted, hostAgain } = dependencies
+  const { scheduler, logger, logs, isHosted, hostAgain, reports } = dependencies
   const { name, topicPartition, log } = partition
   logger.warn(
     { event: 'log-repair-waiting', partition: name },
@@ -31,6 +33,8 @@ export function retryRecovery(partition: Partition, dependencies: RecoveryRetryD
     if (logs.get(topicPartition) !== log) hostAgain(partition)
     else if (log.awaitsRecovery === true) scheduler.after(RETRY_MS, () => void retry())
     else if (partition.role === 'offline') hostAgain(partition)
+    // Unclean recovery may be waiting for this replica.
+    else reports.review(partition)
   }
   scheduler.after(RETRY_MS, () => void retry())
 }

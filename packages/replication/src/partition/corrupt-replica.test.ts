@@ -288,3 +288,12 @@ test('a log that has lost its synced tail is not reported as intact for an elect
   reportCorruption(log, 'missing-tail')
   expect([before.state, partition.integrity.logReport.state]).toEqual([ReplicaLogState.INTACT, ReplicaLogState.CORRUPT])
 })
+
+test('a log that recovery could not read is reported as offline for an election', async () => {
+  const { cluster } = await start(2)
+  const partition = cluster.broker(1).manager.partition(orders) as Partition
+  reportCorruption(partition.log, 'at-start')
+  expect(partition.integrity.logReport).toMatchObject({ state: ReplicaLogState.CORRUPT, endOffset: 5 })
+  Object.defineProperty(partition.log, 'awaitsRecovery', { value: true })
+  expect(partition.integrity.logReport).toMatchObject({ state: ReplicaLogState.OFFLINE, wasAlwaysEmpty: false })
+})

@@ -13,8 +13,9 @@ export function logReportOf(
   opened: PartitionLog | null,
   health: { readonly isIntact: boolean; readonly isRebuilding: boolean; readonly directory: Uuid | null },
 ): LogReport {
-  // An election must wait for the failed disk, as it would have without the rebuild.
-  const log = health.isRebuilding ? null : opened
+  // An election compares only logs whose end is known. The failed disk behind a rebuild, or the blocks that recovery
+  // could not read, may have later records.
+  const log = health.isRebuilding || opened?.awaitsRecovery === true ? null : opened
   const lastEpoch = log?.latestEpoch ?? -1
   const previous = lastEpoch > 0 ? log!.endOffsetForEpoch((lastEpoch - 1) as LeaderEpoch) : null
   const state = health.isIntact ? ReplicaLogState.INTACT : ReplicaLogState.CORRUPT
