@@ -134,6 +134,31 @@ test('a log found corrupt at startup gives up its leadership and is re-replicate
   expect(log.value.corruption).toBeNull()
 })
 
+test.each([3, 8, 30])('a follower empties %d corrupt logs in separate ticks, and rejoins the ISRs', async (count) => {
+  const scheduler = new VirtualScheduler()
+  const cluster = await TestCluster.open({ brokers: 3, partitions: count, syncDelayMs: 1 }, { scheduler })
+  cluster.controller.onChange = () => scheduler.soon(() => cluster.publish())
+  const partitions = Array.from({ length: count }, (_, partition) => partition)
+  const countsInTick: number[] = []
+  let inTick = 0
+  for (const partition of partitions) {
+    const opened = cluster.broker(3).logs.getOrCreate({ topic: TOPIC, partition }, TOPIC_ID, topicDefaults)
+    if (!opened.ok) throw new Error(opened.error.message)
+    const log = opened.value
+    reportCorruption(log, 'at-start')
+    const truncate = log.truncateFullyAndStartAt.bind(log)
+    log.truncateFullyAndStartAt = (startOffset, reason) => {
+      countsInTick.push(++inTick)
+      scheduler.soon(() => (inTick = 0))
+      truncate(startOffset, reason)
+    }
+  }
+  cluster.publish()
+  await scheduler.advance(500)
+  expect(countsInTick).toEqual(partitions.map(() => 1))
+  for (const partition of partitions) expect(cluster.controller.partition(partition).isr).toContain(3)
+})
+
 test('a follower that detects corruption re-replicates from the same leader in a new epoch', async () => {
   const { scheduler, cluster, read } = await start(3)
   rot(cluster, 3, 0)

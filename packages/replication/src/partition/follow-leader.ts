@@ -8,10 +8,11 @@ import type { RecordStore } from '../record-store.ts'
 import type { TombstoneGuard } from './tombstone-guard.ts'
 
 /**
- * `advanced`: the frame was applied. `restarted`: resend the position immediately. `back-off`: resend it after a
- * backoff. `ignored`: the frame does not match the announced position, or the log has failed.
+ * `advanced`: the frame was applied. `restarted`: resend the position immediately. `truncated`: the same, after a
+ * truncation. `back-off`: resend it after a backoff. `ignored`: the frame does not match the announced position, or the
+ * log has failed.
  */
-export type FollowOutcome = 'advanced' | 'restarted' | 'back-off' | 'ignored'
+export type FollowOutcome = 'advanced' | 'restarted' | 'truncated' | 'back-off' | 'ignored'
 
 interface FollowerParts {
   readonly logger: Logger
@@ -42,7 +43,7 @@ export function applyLeaderFrame(
       'Re-replicating a compacted log: the leader may have removed tombstones or transaction markers that this replica lacks',
     )
     log.truncateFullyAndStartAt(frame.logStartOffset as Offset, 'compacted-log-reset')
-    return 'restarted'
+    return 'truncated'
   }
   // These records were sent before the leader knew of the shortage. The follower still learns what it may delete.
   if (log.space === 'exhausted' && (action.kind === 'append' || action.kind === 'start-at-batch')) {
@@ -76,7 +77,7 @@ function startOver(startOffset: Offset, state: FollowerState, log: PartitionLog,
   if (restart === null) return 'back-off'
   noteTruncation(startOffset, 'out-of-range', state, log, parts.logger)
   log.truncateFullyAndStartAt(startOffset, restart.reason, restart.keptOffset)
-  return 'restarted'
+  return 'truncated'
 }
 
 function append(
@@ -109,7 +110,7 @@ function truncate(endOffset: Offset, state: FollowerState, log: PartitionLog, lo
   if (corruption !== null && corruption.found !== 'missing-tail') return 'back-off'
   if (endOffset < logEndOffset) noteTruncation(endOffset, 'diverged', state, log, logger)
   log.truncateTo(endOffset)
-  return log.logEndOffset === logEndOffset && log.latestEpoch === latestEpoch ? 'back-off' : 'restarted'
+  return log.logEndOffset === logEndOffset && log.latestEpoch === latestEpoch ? 'back-off' : 'truncated'
 }
 
 function observe(

@@ -130,7 +130,7 @@ export class ReplicaIntegrity<Replica extends HostedReplica> {
       return 'ignored'
     }
     this.#dependencies.events.emptied(replica)
-    return 'restarted'
+    return 'truncated'
   }
 
   reviewRepair(): void {

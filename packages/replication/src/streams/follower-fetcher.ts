@@ -48,6 +48,7 @@ export class FollowerFetcher {
    * thousands at once. If the stream closes, the leader repeats them on the next one.
    */
   readonly #truncations: SlicedQueue<Followed, LeaderPartitionFrame>
+  #truncatedCount = 0
   readonly #silence = new LeaderSilence()
   readonly #flush: OncePerTick
   readonly #announceBackoff: RetryBackoff
@@ -197,13 +198,17 @@ export class FollowerFetcher {
     }
   }
 
-  #receive(entry: LeaderPartitionFrame): void {
+  /** Returns true if it truncated a log. */
+  #receive(entry: LeaderPartitionFrame): boolean {
+    const truncatedBefore = this.#truncatedCount
     let followed = this.#partitions.get(entry)
     // A failed truncation removes the partition.
     if (followed !== undefined && this.#truncations.settle(followed)) followed = this.#partitions.get(entry)
-    if (followed === undefined) return
-    if (mayTruncate(entry, followed.hosted)) this.#truncations.add(followed, entry)
-    else this.#apply(entry, followed)
+    if (followed !== undefined) {
+      if (mayTruncate(entry, followed.hosted)) this.#truncations.add(followed, entry)
+      else this.#apply(entry, followed)
+    }
+    return this.#truncatedCount > truncatedBefore
   }
 
   #returnCredit(entries: readonly LeaderPartitionFrame[]): void {
@@ -236,6 +241,8 @@ export class FollowerFetcher {
     this.#dependencies.counters.bytesIn += sizeBytes
     switch (followed.hosted.applyLeaderFrame(entry)) {
       case 'advanced':
+        // An empty log restarts at its first batch, which can begin below the log start offset.
+        if (followed.hosted.log.logStartOffset < logStartBefore) this.#truncatedCount++
         if (followed.announce === 'after-back-off') {
           // The leader rejected this position earlier and now serves it again. Acknowledge the records that became
           // durable in the meantime.
@@ -248,6 +255,10 @@ export class FollowerFetcher {
           this.acknowledge(followed.hosted)
         }
         this.#throttle(followed, entry, sizeBytes)
+        return
+      case 'truncated':
+        this.#truncatedCount++
+        this.#announce(followed)
         return
       case 'restarted':
         this.#announce(followed)

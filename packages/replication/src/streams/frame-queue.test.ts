@@ -3,14 +3,17 @@ import { VirtualScheduler } from '@kavka/testkit'
 import type { LeaderFrame, LeaderPartitionFrame } from '../ports.ts'
 import { FrameQueue } from './frame-queue.ts'
 
-/** Each entry takes `entryMs`. */
-function setUp(entryMs: number) {
+/** Each entry takes `entryMs`. The entries named in `truncating` truncate a log. */
+function setUp(entryMs: number, truncating: readonly string[] = []) {
   const scheduler = new VirtualScheduler()
   const events: string[] = []
   jest.spyOn(scheduler, 'monotonicMs').mockImplementation(() => events.length * entryMs)
   const frames = new FrameQueue({
     scheduler,
-    apply: ({ records }) => events.push(String(records[0])),
+    apply: ({ records }) => {
+      events.push(String(records[0]))
+      return truncating.includes(String(records[0]))
+    },
     returnCredit: () => events.push('credit'),
   })
   return { scheduler, events, frames }
@@ -80,4 +83,24 @@ test('the rest of a frame is dropped with its stream, and returns no credit', ()
   frames.add(frameOf(['new']))
   scheduler.advanceSync(0)
   expect(events).toEqual(['0', '1', 'new', 'credit'])
+})
+
+test.each([
+  ['a small frame', 1, 6],
+  ['a large frame', 1, 30],
+  ['consecutive frames', 6, 1],
+])('each truncation in %s ends the slice, and no entry is lost', (_, frameCount, frameSize) => {
+  const { scheduler, events, frames } = setUp(0, ['1', '3'])
+  const applied = (): string[] => events.filter((event) => event !== 'credit')
+  const names = namesOf(frameCount * frameSize)
+  for (let at = 0; at < names.length; at += frameSize) {
+    const frame = frameOf(names.slice(at, at + frameSize))
+    frames.add(frame)
+    for (const { records } of frame.partitions) records[0]!.fill('?')
+  }
+  const counts = new Set([applied().length])
+  while (scheduler.runNextSync()) counts.add(applied().length)
+  expect([...counts]).toEqual([2, 4, names.length])
+  expect(applied()).toEqual(names)
+  expect(events).toHaveLength(names.length + frameCount)
 })

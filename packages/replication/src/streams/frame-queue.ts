@@ -1,6 +1,7 @@
 /**
  * Applies the frames of one stream in time slices. A frame can have thousands of partitions, and each can roll a
  * segment. The entries of a topic keep their order, and topics take turns, so the backlog of one does not stop another.
+ * A truncation waits for dozens of syncs, so it ends the slice, also in a small frame.
  */
 import { LATE_MS } from '@kavka/controller'
 import { inNextSlice, runInline } from '@kavka/kernel'
@@ -17,7 +18,8 @@ const ENTRY_OVERHEAD_BYTES = 256
 
 export interface FrameQueueDependencies {
   readonly scheduler: Scheduler
-  readonly apply: (entry: LeaderPartitionFrame) => void
+  /** Returns true if it truncated a log. */
+  readonly apply: (entry: LeaderPartitionFrame) => boolean
   /** Called once for each frame, in the order of arrival. */
   readonly returnCredit: (entries: readonly LeaderPartitionFrame[]) => void
 }
@@ -40,6 +42,8 @@ export class FrameQueue {
   readonly #uncredited = new FifoQueue<WaitingFrame>()
   #waitingBytes = 0
   #isResuming = false
+  /** True from a truncation until the next slice. No entry is applied meanwhile. */
+  #hasTruncated = false
   /** Counts the calls of `clear`, because applying an entry can close the stream. */
   #generation = 0
 
@@ -49,13 +53,14 @@ export class FrameQueue {
 
   add({ partitions: entries }: LeaderFrame): void {
     const { scheduler, apply, returnCredit } = this.#dependencies
-    if (entries.length <= SMALL_FRAME_ENTRIES && this.#topics.size === 0) {
-      for (const entry of entries) apply(entry)
-      return returnCredit(entries)
-    }
     const generation = this.#generation
-    const rest = this.#topics.size === 0 ? entries.slice(this.#applyInline(entries)) : entries
+    let count = 0
+    if (this.#topics.size === 0 && entries.length <= SMALL_FRAME_ENTRIES) {
+      while (count < entries.length && !this.#hasTruncated) this.#hasTruncated = apply(entries[count++]!)
+      if (count === entries.length) return returnCredit(entries)
+    } else if (this.#topics.size === 0) count = this.#applyInline(entries)
     if (generation !== this.#generation) return
+    const rest = entries.slice(count)
     const frame = { entries, receivedMs: scheduler.monotonicMs(), unapplied: rest.length }
     this.#uncredited.push(frame)
     for (const entry of rest) {
@@ -84,8 +89,10 @@ export class FrameQueue {
     const generation = this.#generation
     let count = 0
     runInline(scheduler, (endMs) => {
-      do apply(entries[count++]!)
-      while (count < entries.length && generation === this.#generation && scheduler.monotonicMs() < endMs)
+      while (count < entries.length && generation === this.#generation && !this.#hasTruncated) {
+        this.#hasTruncated = apply(entries[count++]!)
+        if (scheduler.monotonicMs() >= endMs) return
+      }
     })
     return count
   }
@@ -98,6 +105,7 @@ export class FrameQueue {
 
   readonly #resume = (endMs: number): void => {
     this.#isResuming = false
+    this.#hasTruncated = false
     // Writes wait for the queue, so it also takes what is left of the inline time.
     this.#applyUntil(endMs)
     runInline(this.#dependencies.scheduler, this.#applyUntil)
@@ -109,12 +117,13 @@ export class FrameQueue {
     const { scheduler, apply } = this.#dependencies
     // The iterator also visits a topic that is added again at the end.
     for (const [topicId, queue] of this.#topics) {
+      if (this.#hasTruncated) return
       const { entry, frame } = queue.shift()!
       this.#topics.delete(topicId)
       if (queue.length > 0) this.#topics.set(topicId, queue)
       this.#waitingBytes -= sizeOf(entry)
       frame.unapplied--
-      apply(entry)
+      this.#hasTruncated = apply(entry)
       if (scheduler.monotonicMs() >= endMs) return
     }
   }
