@@ -27,6 +27,14 @@ export const featureMutants: readonly Mutant[] = [
     title: 'a restored log gets its markers once, its log start offset, and no producer state',
   },
   {
+    name: 'a leader appends before it has the producer state from the bucket',
+    file: 'packages/replication/src/requests/produce-path.ts',
+    find: 'partition.store.awaitsProducers()',
+    replace: 'false',
+    test: 'test-cluster/simulation/tiering/producer-state.test.ts',
+    title: 'stores no retry twice',
+  },
+  {
     name: 'local retention does not wait for the upload',
     file: 'packages/features/tiering/src/upload/tier-leader.ts',
     find: 'if (!found.ok) return found\n    const isWaiting',

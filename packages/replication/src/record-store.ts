@@ -87,7 +87,10 @@ export class RecordStore {
   /** Starts to load the producer state of the records before an empty local log. */
   loadProducers(): void {}
 
-  /** True if a follower must not announce its position yet, because it loads that state. */
+  /**
+   * True while the replica loads that state. A follower must not announce its position yet, and a leader must not
+   * append. It could not detect a retried batch, and only an empty log shows that it lacks the state.
+   */
   awaitsProducers(): boolean {
     return false
   }

@@ -144,6 +144,19 @@ export class ReplicaTier {
     void this.#loadProducers().finally(() => (this.#isLoadingProducers = false))
   }
 
+  /** See `RecordStore.awaitsProducers`. Each call retries a failed load. */
+  awaitsProducers(): boolean {
+    const { log, lineage, role } = this.view
+    if (log.tiering?.lacksProducers !== true) return false
+    // A restore keeps no producers of its source, and its leader uploads nothing until the followers have the records.
+    if (log.logEndOffset <= (lineage.loaded?.endOffset ?? -1)) return false
+    // A leader's metadata has every upload from before its election, so it waits only for listed records.
+    const { startOffset = 0, endOffset = 0 } = this.state ?? {}
+    if (role === 'leader' && (log.logEndOffset <= startOffset || log.logEndOffset > endOffset)) return false
+    this.loadProducers()
+    return true
+  }
+
   /** Runs one step of the leader's work, and returns whether another one is due. */
   async lead(): Promise<boolean> {
     const isLeading = this.#leadership()
@@ -152,6 +165,8 @@ export class ReplicaTier {
       this.audit = 'done'
       return false
     }
+    // The load starts here, so that the first write does not have to be rejected.
+    this.awaitsProducers()
     if (this.#leader?.epoch !== this.view.leaderEpoch) {
       const context = this.#context
       const work = new TierLeader({

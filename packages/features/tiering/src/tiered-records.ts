@@ -98,11 +98,7 @@ export class TieredRecords extends RecordStore {
   }
 
   override awaitsProducers(): boolean {
-    if (this.log.tiering?.lacksProducers !== true) return false
-    // A restore keeps no producers of its source, and its leader uploads nothing until the followers have the records.
-    if (this.log.logEndOffset <= (this.tier.view.lineage.loaded?.endOffset ?? -1)) return false
-    this.loadProducers()
-    return true
+    return this.tier.awaitsProducers()
   }
 
   #readBucket(request: LogReadRequest): Reading {

@@ -20,6 +20,7 @@ function partition(onAppend: () => void = () => {}) {
     role: 'leader',
     lineage: NO_LINEAGE,
     integrity: { isHandingOver: false },
+    store: { awaitsProducers: () => false },
     current: { kind: 'leader' },
     log: { space: 'available' },
     records: { startOffset: 0 },

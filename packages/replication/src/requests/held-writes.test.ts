@@ -17,6 +17,7 @@ function write(acks: 1 | -1, durableEndOffset = 1) {
     registration: {},
     lineage: NO_LINEAGE,
     integrity: { isHandingOver: false },
+    store: { awaitsProducers: () => false },
     current: { kind: 'leader' },
     log: { space: 'available', durableEndOffset },
     records: { startOffset: 0 },

@@ -130,6 +130,13 @@ export class ProducePath {
         null,
       )
     }
+    if (partition.store.awaitsProducers()) {
+      return refusal(
+        ErrorCode.NOT_LEADER_OR_FOLLOWER,
+        'This leader is loading the producer state from the bucket; retry. If this persists, see the broker log.',
+        null,
+      )
+    }
     const shortage = spaceRefusal(partition, state, request.origin === 'client' ? 'client' : 'broker')
     if (shortage !== null) return shortage
     if (request.acks === -1 && state.isUnderMinIsr) {
