@@ -1,4 +1,4 @@
-/** Rebalances of the consumer protocol (KIP-848). The members send heartbeats without a pause until they have settled. */
+/** Rebalances of the consumer protocol (KIP-848). The members send heartbeats without a pause until they settle. */
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
 import { throwUnlessNone } from '@kavka/client'

@@ -93,7 +93,7 @@ class OffsetLookup {
     this.#slicer = new TimeSlicer(services.scheduler)
   }
 
-  /** Looks up the partitions sequentially, because a request may list thousands and a lookup by time reads from disk. */
+  /** Looks up the partitions sequentially, because a request may list thousands and a lookup by time reads a file. */
   async topics(asked: readonly Topic[], duplicates: Duplicates): Promise<TopicResponse[]> {
     const responses: TopicResponse[] = []
     let steps = 0
