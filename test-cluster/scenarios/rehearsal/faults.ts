@@ -53,7 +53,7 @@ export const faults: readonly Fault[] = [
   {
     name: 'full-disk',
     target: 'any-node',
-    raises: { alert: 'KafkaLogDirectoryFull', afterMs: afterMinutes(1), besides: [] },
+    raises: { alert: 'KafkaLogDirectoryFull', afterMs: afterMinutes(1), besides: ['KafkaDiskFillsUp'] },
     strike: (_site, victim) => Promise.resolve(keepDiskFull(victim)),
   },
   {

@@ -4,7 +4,7 @@ import { alarmsIn } from '@kavka/chaos'
 import { eventually } from '../../support/process/eventually.ts'
 import type { Applications } from './applications/applications.ts'
 import { ORDERS, PRICES, RETENTION_MS } from './applications/workload.ts'
-import { compareAlerts } from './checks/alerts.ts'
+import { compareAlerts, overdueAlerts } from './checks/alerts.ts'
 import type { Incident } from './checks/alerts.ts'
 import { applyFile, compareWithFile } from './checks/declared-state.ts'
 import { LATENCY_RULE, levelOf, RESOURCE_RULE } from './checks/levels.ts'
@@ -130,7 +130,8 @@ export class Rehearsal {
     if (isWarm) for (const { sentMs, ms } of orders) this.#latencies.push({ atMs: sentMs, value: ms })
     const p99 = orders.map(({ ms }) => ms).toSorted((a, b) => a - b)[Math.floor(orders.length * 0.99)]
     this.#options.log(`  p99 of ${orders.length} orders: ${p99?.toFixed(0)} ms`)
-    this.#report(monitor.firing.map((name) => `${name} still fires two minutes after the cluster became healthy`))
+    const overdue = overdueAlerts(this.#incidents, monitor.firing, Date.now())
+    this.#report(overdue.map((name) => `${name} still fires two minutes after the cluster became healthy`))
   }
 
   async #wait(ms: number, onPoll: () => unknown = () => {}): Promise<void> {

@@ -19,8 +19,20 @@ export interface FiredAlert {
 /** Prometheus sees a recovery one scrape and one evaluation later, and one rule looks back for a minute. */
 const DETECTION_DELAY_MS = 90_000
 
-function alertsOf({ fromMs, toMs }: Incident, alerts: readonly FiredAlert[]): FiredAlert[] {
-  return alerts.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs + DETECTION_DELAY_MS)
+/** The rule holds a prediction for an hour, and the prediction looks back for a quarter of an hour. */
+const HOLD_MS: Readonly<Record<string, number>> = { KafkaDiskFillsUp: 75 * 60_000 }
+
+function alertsOf<Alert extends Omit<FiredAlert, 'summary'>>(incident: Incident, alerts: readonly Alert[]): Alert[] {
+  const { fromMs, toMs } = incident
+  return alerts.filter(({ name, atMs }) => atMs >= fromMs && atMs <= toMs + DETECTION_DELAY_MS + (HOLD_MS[name] ?? 0))
+}
+
+/** Returns the firing alerts that should have ended. Call it after the rest that follows an incident. */
+export function overdueAlerts(incidents: readonly Incident[], firing: readonly string[], atMs: number): string[] {
+  const isHeld = (name: string): boolean =>
+    name in HOLD_MS &&
+    incidents.some((one) => one.mayRaise.includes(name) && alertsOf(one, [{ name, atMs }]).length > 0)
+  return firing.filter((name) => !isHeld(name))
 }
 
 export function compareAlerts(incidents: readonly Incident[], alerts: readonly FiredAlert[]): string[] {

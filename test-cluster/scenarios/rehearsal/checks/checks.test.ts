@@ -1,5 +1,5 @@
 import { ORDERS, PAYMENTS, PRICES, recordOf, RETENTION_MS } from '../applications/workload.ts'
-import { compareAlerts } from './alerts.ts'
+import { compareAlerts, overdueAlerts } from './alerts.ts'
 import type { Incident } from './alerts.ts'
 import { Deliveries } from './deliveries.ts'
 import { Ledger } from './ledger.ts'
@@ -105,4 +105,19 @@ test.each([
 ])('the level of %s', (_name, values, isLevel) => {
   const samples = values.map((value, atMs) => ({ atMs, value }))
   expect(levelOf('memory', samples, RESOURCE_RULE).isLevel).toBe(isLevel)
+})
+
+describe('a prediction of a full disk', () => {
+  const name = 'KafkaDiskFillsUp'
+  const full: Incident = { description: 'full-disk', fromMs: 0, toMs: 0, mustRaise: null, mayRaise: [name, 'Full'] }
+
+  test.each([
+    ['holds for an hour after its fault', full, 60, []],
+    ['does not hold for an hour and a half', full, 90, [name]],
+    ['does not hold after another fault', { ...full, mayRaise: [] }, 2, [name]],
+  ])('%s', (_title, incident, minutes, overdue) => {
+    const atMs = minutes * 60_000
+    expect(overdueAlerts([incident], [name, 'Full'], atMs)).toEqual([...overdue, 'Full'])
+    expect(compareAlerts([incident], [{ name, atMs, summary: '' }])).toHaveLength(overdue.length)
+  })
 })
