@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -29,9 +29,11 @@ test('the unit in deploy/ matches the installed one', () => {
     .stdout.replace(process.execPath, '/usr/bin/node')
     .replace(kavkaCommand, '/usr/lib/node_modules/kavka/packages/kavka/bin/kavka.cjs')
     .replace(file, '/etc/kavka/server.properties')
-  expect(packaged).toBe(
-    readFileSync(fileURLToPath(new URL('../../deploy/systemd/kavka.service', import.meta.url)), 'utf8'),
-  )
+  const shipped = readFileSync(fileURLToPath(new URL('../../deploy/systemd/kavka.service', import.meta.url)), 'utf8')
+  // A service must be able to read a Node.js or a checkout that is in a home directory.
+  const paths = [process.execPath, kavkaCommand, file].flatMap((path) => [path, realpathSync(path)])
+  const isAtHome = paths.some((path) => /^\/(home|root|run\/user)\//.test(path))
+  expect(packaged).toBe(isAtHome ? shipped.replace('ProtectHome=yes', 'ProtectHome=read-only') : shipped)
 })
 
 test.each([
