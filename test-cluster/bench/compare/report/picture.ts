@@ -11,6 +11,7 @@ const RIGHT = 270
 const TOP = 96
 const STEP = 34
 const BAR = 16
+const LABEL_WIDTH = 44
 const MARKS = [0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500] as const
 
 const STYLE = `
@@ -65,7 +66,9 @@ class Axis {
     const values = rows.flatMap((row) => [timesBetter(row)!, goalBetter(row) ?? 1, ...spreadBetter(row)])
     this.#from = MARKS.findLast((mark) => mark <= Math.min(0.5, ...values)) ?? MARKS[0]
     this.#to = MARKS.find((mark) => mark >= Math.max(2, ...values)) ?? MARKS.at(-1)!
-    this.marks = MARKS.filter((mark) => mark >= this.#from && mark <= this.#to)
+    const marks = MARKS.filter((mark) => mark >= this.#from && mark <= this.#to)
+    const labelsOverlap = this.x(2) - this.x(1) < LABEL_WIDTH
+    this.marks = labelsOverlap ? marks.filter((mark) => Number.isInteger(Math.log10(mark))) : marks
   }
 
   x(times: number): number {
