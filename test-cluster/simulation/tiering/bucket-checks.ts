@@ -69,13 +69,8 @@ export class BucketChecks {
       if (!tier.isDeleting) for (const state of tier.partitions.values()) this.#observe(tier, state)
   }
 
-  /** B8: describes what a healthy cluster has yet to upload or to delete, or returns null. */
-  unfinished(hasStaleListings: boolean): string | null {
-    const { bucket } = this.#world
-    const active = [...this.image.tiers.byId.values()].filter(({ isDeleting }) => !isDeleting)
-    const prefixes = [BACKUPS, ...active.map(({ id }) => tierPrefixOf(this.#cluster.clusterId, id))]
-    const ofEnded = bucket.keys().find((key) => prefixes.every((prefix) => !key.startsWith(prefix)))
-    if (ofEnded !== undefined) return `${ofEnded} belongs to a tier that has ended`
+  /** B8: describes what a healthy cluster has yet to upload, or returns null. */
+  pendingUpload(): string | null {
     for (const topic of this.image.topics.byId.values()) {
       const tier = tierOf(this.image, topic.id)
       for (const { partition, leader } of tier === null ? [] : topic.partitions) {
@@ -87,6 +82,21 @@ export class BucketChecks {
         const isCopied = this.image.configs.get(`2:${topic.name}`)?.get('remote.log.copy.disable') !== 'true'
         if (isCopied && stableEnd > (committed?.state.endOffset ?? 0))
           return `${topic.name}-${partition} is uploaded to ${committed?.state.endOffset} of ${stableEnd}`
+      }
+    }
+    return null
+  }
+
+  /** B8: describes what a healthy cluster has yet to delete, or returns null. */
+  pendingDeletion(hasStaleListings: boolean): string | null {
+    const active = [...this.image.tiers.byId.values()].filter(({ isDeleting }) => !isDeleting)
+    const prefixes = [BACKUPS, ...active.map(({ id }) => tierPrefixOf(this.#cluster.clusterId, id))]
+    const ofEnded = this.#world.bucket.keys().find((key) => prefixes.every((prefix) => !key.startsWith(prefix)))
+    if (ofEnded !== undefined) return `${ofEnded} belongs to a tier that has ended`
+    for (const topic of this.image.topics.byId.values()) {
+      const tier = tierOf(this.image, topic.id)
+      for (const { partition } of tier === null ? [] : topic.partitions) {
+        const committed = this.#committed.get(this.#prefixOf({ tierId: tier!.id, partition }))
         const garbage = committed && this.#garbageOf(committed, hasStaleListings)
         if (garbage !== undefined) return `${garbage} of ${topic.name}-${partition} is obsolete`
       }

@@ -40,12 +40,20 @@ export class TierRun {
     void this.#reader?.sample()
   }
 
-  /** B8: in a healthy cluster, the uploads catch up, obsolete objects are deleted, and the history can be read. */
+  /**
+   * B8: in a healthy cluster, the uploads catch up, and the history can be read. The time for the deletions starts only
+   * then, because the last upload makes a manifest obsolete, which stays until its restore points have expired.
+   */
   async judgeAtTheEnd(): Promise<void> {
-    const { world, bucket } = this.#cluster
+    const { bucket } = this.#cluster
     const hasStaleListings = this.#load.storeFaults.some(({ staleListingMs }) => staleListingMs !== undefined)
-    const problem = (): string | null => this.#reader?.unread ?? bucket.unfinished(hasStaleListings)
     void this.#reader?.readAll()
+    await this.#judgeEnds(() => this.#reader?.unread ?? bucket.pendingUpload())
+    await this.#judgeEnds(() => bucket.pendingUpload() ?? bucket.pendingDeletion(hasStaleListings))
+  }
+
+  async #judgeEnds(problem: () => string | null): Promise<void> {
+    const { world } = this.#cluster
     const untilMs = world.nowMs + FINISH_MS_MAX
     while (problem() !== null && world.nowMs < untilMs) await this.#admin.process.sleep(POLL_MS)
     world.judge('B8 TieringCatchesUp', problem() === null, () => ({ problem: problem() }))
