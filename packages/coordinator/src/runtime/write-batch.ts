@@ -48,7 +48,7 @@ export class GroupWriteQueue {
 
   #store(groupId: string, batch: WriteBatch, storing: Storing): void {
     this.#storing.set(groupId, storing)
-    const cancelDeletion = (now: Now): void => {
+    const runWaitingSteps = (now: Now): void => {
       this.#storing.delete(groupId)
       if (storing.waiting.length > 0) this.#work(groupId, storing.waiting, now)
     }
@@ -56,12 +56,12 @@ export class GroupWriteQueue {
       payload: { kind: 'records', records: batch.records },
       committed: (now, firstOffset) => {
         batch.finish(this.#outbox, now, firstOffset)
-        cancelDeletion(now)
+        runWaitingSteps(now)
       },
       failed: (errorCode, now) => {
         batch.rollback(now)
         for (const step of storing.taken) step.refuse(coordinatorErrorOf(errorCode), now)
-        cancelDeletion(now)
+        runWaitingSteps(now)
       },
       timedOut: (now) => {
         storing.isLate = true

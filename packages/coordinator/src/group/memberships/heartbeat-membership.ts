@@ -118,7 +118,7 @@ export class HeartbeatMembership implements Membership {
   ): void {
     switch (answer.errorCode) {
       case ErrorCode.NONE:
-        return this.#cancelDeletion(answer as HeartbeatAnswer, askedAtMs)
+        return this.#accept(answer as HeartbeatAnswer, askedAtMs)
       case ErrorCode.FENCED_MEMBER_EPOCH:
       case ErrorCode.UNKNOWN_MEMBER_ID:
         this.#abandonAll()
@@ -137,7 +137,7 @@ export class HeartbeatMembership implements Membership {
     return this.#heartbeats.request({ memberId: this.memberId, memberEpoch, what, owned: this.owned })
   }
 
-  #cancelDeletion(answer: HeartbeatAnswer, askedAtMs: number): void {
+  #accept(answer: HeartbeatAnswer, askedAtMs: number): void {
     const { memberId, memberEpoch, heartbeatIntervalMs } = answer
     const heardBeforeMs = this.#heardAtMs
     this.memberId = memberId ?? this.memberId
