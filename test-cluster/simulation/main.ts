@@ -5,8 +5,8 @@ import { describeFailure, Tally } from './report.ts'
 import type { Trouble } from './swarm.ts'
 import { playSeeds } from './workers/seed-pool.ts'
 
-const USAGE = `npm run sim -- [--seconds N | --hours N | --seeds N] [--from S] [--workers N] [--nightly] [--takes TROUBLE] [--quiet]
-    Runs new seeds on all cores. --nightly: also fail if a rare path is never reached;
+const USAGE = `npm run sim -- [--seconds N | --hours N | --seeds N] [--from S] [--workers N] [--require-coverage] [--takes TROUBLE] [--quiet]
+    Runs new seeds on all cores. --require-coverage: also fail if an invariant or a rare path is never reached;
     --takes: run only seeds with this fault or workload, such as transactions or link. Ctrl-C stops early and prints the summary.
 npm run sim -- --seed S [--no-shrink]
     Replays one seed and shrinks its fault plan if it fails.`
@@ -25,7 +25,7 @@ const { values } = parseArgs({
     from: { type: 'string' },
     workers: { type: 'string' },
     takes: { type: 'string' },
-    nightly: { type: 'boolean' },
+    'require-coverage': { type: 'boolean' },
     'no-shrink': { type: 'boolean' },
     quiet: { type: 'boolean' },
     help: { type: 'boolean' },
@@ -90,7 +90,8 @@ async function runFresh(): Promise<number> {
       '\n',
     ),
   )
-  return failed.length > 0 || (values.nightly === true && tally.unreached.length + tally.unjudged.length > 0) ? 1 : 0
+  const lacksCoverage = values['require-coverage'] === true && tally.unreached.length + tally.unjudged.length > 0
+  return failed.length > 0 || lacksCoverage ? 1 : 0
 }
 
 async function seedsThatTake(trouble: Trouble): Promise<(seed: number) => boolean> {

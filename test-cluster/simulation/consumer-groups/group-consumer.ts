@@ -143,7 +143,6 @@ export class GroupConsumer implements PartitionOwner {
 
   #told(membership: Membership, answer: { readonly errorCode: number }, askedAtMs: number): void {
     const { probes } = this.client.cluster.world
-    if (answer.errorCode === ErrorCode.FENCED_MEMBER_EPOCH) probes.hit('member epoch fenced')
     if (answer.errorCode === ErrorCode.UNKNOWN_MEMBER_ID && membership.isMember)
       probes.hit('reader removed from its group')
     membership.told(answer, { askedAtMs, nowMs: this.#nowMs })

@@ -143,7 +143,6 @@ export const probeNames = [
   'reader restarted',
   'reader paused',
   'reader removed from its group',
-  'member epoch fenced',
   'commit of an older member epoch refused',
   'group coordinator moved at a step',
   'coordinator cut off with members',
