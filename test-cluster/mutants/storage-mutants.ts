@@ -35,6 +35,22 @@ export const storageMutants: readonly Mutant[] = [
     title: 'at any step of a split loses no record',
   },
   {
+    name: 'a truncation that cannot read its segment again overwrites the remaining records',
+    file: 'packages/storage/src/log/recovery/resume-at-cut.ts',
+    find: '  segment.noteCorrupt(position, endOffset, false)\n',
+    replace: '',
+    test: 'packages/storage/src/log/recovery/interrupted-reads.test.ts',
+    title: 'a truncation of the active segment',
+  },
+  {
+    name: 'a recovery forgets the records that its second read has missed',
+    file: 'packages/storage/src/log/recovery/segment-scan.ts',
+    find: "end.kind === 'end' || !file.isUnreadable(end.position)",
+    replace: "end.kind === 'end' || file.sizeBytes() > 0",
+    test: 'packages/storage/src/log/recovery/interrupted-reads.test.ts',
+    title: 'a recovery of a torn write',
+  },
+  {
     name: 'the deletion of a split segment forgets its producers',
     file: 'packages/storage/src/log/retention/log-retention.ts',
     find: 'if (log.mayBeTiered || lacksSnapshot)',

@@ -5,7 +5,8 @@ import type { ProducerEntry } from '../producers/producer-entry.ts'
 import { locateCut } from './locate-cut.ts'
 import type { LogCut } from './locate-cut.ts'
 import { replayProducers } from './replay-producers.ts'
-import { resumeSegment } from './segment-recovery.ts'
+import type { ReplayCorruption } from './replay-producers.ts'
+import { resumeAtCut } from './resume-at-cut.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { Truncation } from '../deletion/deletion-gate.ts'
 import type { TruncationReason } from '../deletion/deletion-reasons.ts'
@@ -100,21 +101,16 @@ export class LogTruncation {
   /**
    * Rebuilds the producer state at the new log end from a snapshot and the batches after the snapshot. Batches below
    * the log start offset are included, because their producers can still retry them and the log start offset can move
-   * back.
+   * back. `atCut` is corruption that the truncation has found.
    */
-  rebuildProducers(): void {
+  rebuildProducers(atCut: ReplayCorruption | null = null): void {
     const log = this.#log
     log.snapshots.load(log.producers, log.segments.first.baseOffset, log.logEndOffset)
-    const foundCorruption = replayProducers(log.segments, log.ports.files, log.producers, log.logEndOffset, {
+    const inReplay = replayProducers(log.segments, log.ports.files, log.producers, log.logEndOffset, {
       highWatermark: log.highWatermark,
     })
-    if (foundCorruption !== null)
-      log.integrity.markCorrupt(
-        foundCorruption.segment,
-        foundCorruption.position,
-        foundCorruption.offset,
-        foundCorruption.message,
-      )
+    const found = atCut ?? inReplay
+    if (found !== null) log.integrity.markCorrupt(found.segment, found.position, found.offset, found.message)
     log.producers.onHighWatermark(log.highWatermark as Offset)
   }
 
@@ -148,7 +144,7 @@ export class LogTruncation {
     log.tail.clear()
     // Delete durably and newest first, so that a crash cannot leave a gap.
     while (log.segments.active !== cut.segment) this.#dropActiveSegment(files)
-    this.#cutSegment(cut, files)
+    const corruption = this.#cutSegment(cut, files)
     log.integrity.clearRemovedCorruption()
     log.truncated(cut.endOffset)
     log.compaction.lowerCleanedByAll(cut.endOffset)
@@ -157,7 +153,7 @@ export class LogTruncation {
     log.snapshots.removeAbove(cut.endOffset)
     // A deleted snapshot must not reappear after a crash once the recovery point has passed its offset again.
     log.writer.coverDirectory(log.directory)
-    this.rebuildProducers()
+    this.rebuildProducers(corruption)
   }
 
   /** Committed records at and above `startOffset` are set aside, except in a repair. */
@@ -182,18 +178,15 @@ export class LogTruncation {
     files.deleteSegment(segment)
   }
 
-  #cutSegment({ segment, position, endOffset }: LogCut, files: Truncation): void {
+  #cutSegment(cut: LogCut, files: Truncation): ReplayCorruption | null {
     const log = this.#log
+    const { segment, position } = cut
     log.writer.revokeJournaled(segment)
     files.truncateSegment(segment, position)
-    const file = log.ports.files.file(segment.logPath)
-    const { indexIntervalBytes } = log.config
-    const trustBelowOffset = Number.MAX_SAFE_INTEGER
-    const options = { endPosition: position, indexIntervalBytes, trustBelowOffset, indexes: 'whole' as const }
-    resumeSegment(segment, file, { ...options, check: () => null, onBatch: () => {} })
-    segment.dropAbortedFrom(endOffset)
+    const corruption = resumeAtCut(log, cut)
     segment.writeIndexes()
     for (const path of segment.indexPaths()) log.writer.coverPath(path)
+    return corruption
   }
 
   /**

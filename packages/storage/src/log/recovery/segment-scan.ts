@@ -62,7 +62,7 @@ export function scanSegment(segment: Segment, file: BadBlockFile, options: ScanO
     // The next recovery would start at an index entry below the recovery point, and miss the range.
     indexesNext: range.endOffset >= recoveryPoint,
   }))
-  const { nextOffset } = resumeSegment(segment, file, {
+  const { end, nextOffset } = resumeSegment(segment, file, {
     ...shared,
     corrupt,
     endPosition: found.tail?.start ?? sizeBytes,
@@ -70,7 +70,10 @@ export function scanSegment(segment: Segment, file: BadBlockFile, options: ScanO
     check: () => null,
     onBatch: options.onBatch,
   })
-  return { corrupt, tail: found.tail, nextOffset }
+  if (end.kind === 'end' || !file.isUnreadable(end.position)) return { corrupt, tail: found.tail, nextOffset }
+  // The disk has failed since the survey. The batches that it no longer returns must stay.
+  const tail = { start: end.position, end: sizeBytes, problem: end.message, hasIntactBatches: true, isUnreadable: true }
+  return { corrupt, tail, nextOffset }
 }
 
 /**

@@ -16,7 +16,7 @@ import { ProducerState } from '../producers/producer-state.ts'
 import { abortedIn } from '../recovery/aborted-rebuild.ts'
 import { locateCut } from '../recovery/locate-cut.ts'
 import type { LogCut } from '../recovery/locate-cut.ts'
-import { resumeSegment } from '../recovery/segment-recovery.ts'
+import { resumeAtCut } from '../recovery/resume-at-cut.ts'
 import { producerInputOf } from '../recovery/verified-tail.ts'
 import type { Segment } from '../segment/segment.ts'
 import { syncFileNow } from '../sync/background-sync.ts'
@@ -186,7 +186,8 @@ export class SegmentSplit {
   }
 
   /** The indexes are cut before the log file. Entries beyond its end would show that the disk has lost records. */
-  #install({ position, endOffset: baseOffset }: LogCut): void {
+  #install(cut: LogCut): void {
+    const { position, endOffset: baseOffset } = cut
     const log = this.#log
     const segment = this.#segment
     const { directory, ports } = log
@@ -197,15 +198,13 @@ export class SegmentSplit {
     piece.moveTo('.swap')
     ports.fs.syncDirectory(directory)
     log.access.invalidateReads()
-    const range = { endPosition: position, indexIntervalBytes, trustBelowOffset: Number.MAX_SAFE_INTEGER }
-    const file = ports.files.file(segment.logPath)
-    resumeSegment(segment, file, { ...range, indexes: 'whole', check: () => null, onBatch: () => {} })
-    segment.dropAbortedFrom(baseOffset)
+    const found = resumeAtCut(log, cut)
     segment.seal()
     for (const path of segment.indexPaths()) syncFileNow(ports.fs, path)
     ports.gate.truncateSegment(segment, position, 'split')
     log.segments.insertSecond(piece)
     piece.moveTo('')
     ports.fs.syncDirectory(directory)
+    if (found !== null) log.integrity.markCorrupt(segment, found.position, found.offset, found.message)
   }
 }
