@@ -163,4 +163,28 @@ export const replicationMutants: readonly Mutant[] = [
     test: 'packages/replication/src/replica-changes.test.ts',
     title: 'metadata unassigned logs are marked as stray',
   },
+  {
+    name: 'a follower erases records of a later epoch below the log start offset',
+    file: 'packages/replication/src/core/divergence.ts',
+    find: "  if (known.epoch < lastFetchedEpoch) return { kind: 'diverging', ...known }\n",
+    replace: '',
+    test: 'test-cluster/simulation/operator/unclean-election.test.ts',
+    title: 'the other log runs from 8 to 10',
+  },
+  {
+    name: 'a leader that was elected with an empty log lets a follower erase newer records',
+    file: 'packages/replication/src/core/divergence.ts',
+    find: 'lastFetchedEpoch < uncleanEpoch',
+    replace: 'uncleanEpoch < 0',
+    test: 'test-cluster/simulation/operator/unclean-election.test.ts',
+    title: 'the other log runs from 10 to 10',
+  },
+  {
+    name: 'a tiered follower erases diverged records above its high watermark',
+    file: 'packages/features/tiering/src/tiered-records.ts',
+    find: 'keptOffset: committedEnd }',
+    replace: 'keptOffset: offset }',
+    test: 'test-cluster/simulation/operator/unclean-election.test.ts',
+    title: 'records whose offsets the bucket has reused',
+  },
 ]

@@ -1,7 +1,7 @@
 /** Scripted scenarios of the records that a former leader drops when it returns. */
 import { ApiKey } from '@kavka/protocol'
-import type { NodeId } from '@kavka/protocol'
-import { withTieredCluster } from '../tiering/tiered-cluster.ts'
+import type { DeleteRecordsResponse, NodeId } from '@kavka/protocol'
+import { TIERED, withTieredCluster } from '../tiering/tiered-cluster.ts'
 import type { TieredCluster } from '../tiering/tiered-cluster.ts'
 
 const [FIRST, SECOND] = [2, 3] as [NodeId, NodeId]
@@ -18,20 +18,35 @@ function countSetAside({ cluster }: TieredCluster, id: NodeId): number {
   return files.reduce((sum, path) => sum + fs.readFile(path).toString('latin1').split(LOST).length - 1, 0)
 }
 
+/** Kills the leader, and starts and elects the other replica. */
+async function electUncleanly(cluster: TieredCluster, id: NodeId): Promise<void> {
+  await cluster.hosts.stop(id === FIRST ? SECOND : FIRST, 'kill')
+  cluster.hosts.start(id)
+  const election = { electionType: 1, topicPartitions: [{ topic: 'orders', partitions: [0] }], timeoutMs: 5_000 }
+  await cluster.until(async () => {
+    await cluster.ask(1, ApiKey.ElectLeaders, 2, election)
+    return cluster.leaderOf('orders') === id && cluster.hosts.isCurrent(id)
+  })
+}
+
+/** Both replicas get two records. Then only the first one runs. */
+async function leaveFirstAlone(cluster: TieredCluster, settings = {}): Promise<void> {
+  await cluster.createTopic('orders', settings, [FIRST, SECOND])
+  await cluster.produce('orders', 2)
+  await cluster.hosts.stop(SECOND, 'clean')
+}
+
+async function deleteBefore(cluster: TieredCluster, offset: number): Promise<void> {
+  const body = { topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, offset }] }], timeoutMs: 5_000 }
+  const { topics } = await cluster.ask<DeleteRecordsResponse>(cluster.leaderOf('orders'), ApiKey.DeleteRecords, 2, body)
+  expect(topics[0]!.partitions[0]).toMatchObject({ errorCode: 0, lowWatermark: offset })
+}
+
 test('records above the checkpointed high watermark are set aside after an unclean election, but not after a clean one', () =>
   withTieredCluster(OPTIONS, async (cluster) => {
-    const { hosts } = cluster
-    await cluster.createTopic('orders', {}, [FIRST, SECOND])
-    await cluster.produce('orders', 2)
-    await hosts.stop(SECOND, 'clean')
+    await leaveFirstAlone(cluster)
     await cluster.produce('orders', 3, { value: Buffer.from(LOST) })
-    await hosts.stop(FIRST, 'kill')
-    hosts.start(SECOND)
-    const election = { electionType: 1, topicPartitions: [{ topic: 'orders', partitions: [0] }], timeoutMs: 5_000 }
-    await cluster.until(async () => {
-      await cluster.ask(1, ApiKey.ElectLeaders, 2, election)
-      return cluster.leaderOf('orders') === SECOND && hosts.isCurrent(SECOND)
-    })
+    await electUncleanly(cluster, SECOND)
     await cluster.heal()
     expect(countSetAside(cluster, FIRST)).toBe(3)
 
@@ -46,3 +61,54 @@ test('records above the checkpointed high watermark are set aside after an uncle
     expect(await cluster.readAll('orders')).toEqual([0, 1])
     expect(countSetAside(cluster, leader)).toBe(before)
   }))
+
+describe.each([false, true])('records that reuse deleted offsets (the last leader restarts: %s)', (restarts) => {
+  test.each([
+    { end: 10, start: 8 },
+    { end: 10, start: 5 },
+    { end: 10, start: 4 },
+    { end: 10, start: 10 },
+    { end: 5, start: 5 },
+    { end: 4, start: 4 },
+  ])('are set aside at offsets 2 to 4 if the other log runs from $start to $end', ({ end, start }) =>
+    withTieredCluster(OPTIONS, async (cluster) => {
+      await leaveFirstAlone(cluster)
+      await cluster.produce('orders', end - 2)
+      await deleteBefore(cluster, start)
+      await electUncleanly(cluster, SECOND)
+      await cluster.produce('orders', 3, { value: Buffer.from(LOST) })
+      await electUncleanly(cluster, FIRST)
+      if (restarts) {
+        await cluster.produce('orders', 1)
+        await cluster.hosts.stop(FIRST, 'clean')
+      }
+      await cluster.heal()
+      expect(countSetAside(cluster, SECOND)).toBe(3)
+    }),
+  )
+})
+
+test('records that were deleted after the unclean election are erased', () =>
+  withTieredCluster(OPTIONS, async (cluster) => {
+    await leaveFirstAlone(cluster)
+    await cluster.produce('orders', 3, { value: Buffer.from(LOST) })
+    await electUncleanly(cluster, SECOND)
+    await cluster.produce('orders', 8)
+    await deleteBefore(cluster, 8)
+    await cluster.heal()
+    expect(countSetAside(cluster, FIRST)).toBe(0)
+  }))
+
+test.each([0, 6_000])('records whose offsets the bucket has reused are set aside (checkpoint after %d ms)', (waitMs) =>
+  withTieredCluster({ nodeCount: 3, segmentBytes: 2_500 }, async (cluster) => {
+    await leaveFirstAlone(cluster, { ...TIERED, 'local.retention.ms': '-2' })
+    await cluster.sleep(waitMs)
+    await cluster.produce('orders', 3, { value: Buffer.from(LOST) })
+    await electUncleanly(cluster, SECOND)
+    await cluster.configure('orders', TIERED)
+    await cluster.produce('orders', 8)
+    await cluster.untilRemote('orders')
+    await cluster.heal()
+    expect(countSetAside(cluster, FIRST)).toBe(3)
+  }),
+)

@@ -87,10 +87,13 @@ export class TieredRecords extends RecordStore {
   override planRestart(offset: Offset): LogRestart | null {
     const { log, tier } = this
     const committedEnd = Math.min(offset, log.highWatermark)
-    if (log.logStartOffset >= committedEnd) return super.planRestart(offset)
+    // The high watermark lags, so an unclean election may have lost acknowledged records above it.
+    const restart: LogRestart | null =
+      committedEnd < offset ? { reason: 'tier-divergence', keptOffset: committedEnd } : super.planRestart(offset)
+    if (log.logStartOffset >= committedEnd) return restart
     const verdict = tier.comparison.compare(committedEnd - 1, epochBefore(log, committedEnd) ?? -1)
     if (verdict === 'diverged') return { reason: 'tier-divergence', keptOffset: this.uploaded?.startOffset }
-    return verdict === 'consistent' && tier.followerDeletion.mayDeleteBefore(offset) ? super.planRestart(offset) : null
+    return verdict === 'consistent' && tier.followerDeletion.mayDeleteBefore(offset) ? restart : null
   }
 
   override loadProducers(): void {

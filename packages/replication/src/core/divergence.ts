@@ -33,6 +33,28 @@ export function validatePosition(log: EpochHistory, fetchOffset: number, lastFet
 }
 
 /**
+ * Checks a follower whose records all lie below the leader's log start offset. They may be newer than the deletion, if
+ * an unclean election has made a replica reuse the deleted offsets. Such a follower must truncate, which sets the
+ * records aside, and not start over, which erases them. Returns null if the deletion covers the records.
+ *
+ * `uncleanEpoch` is the epoch of the last unclean election if the leader may have deleted nothing since, or else 0.
+ */
+export function divergenceBelowStart(
+  log: EpochHistory,
+  follower: { readonly logStartOffset: number; readonly fetchOffset: number; readonly lastFetchedEpoch: number },
+  uncleanEpoch: number,
+): PositionVerdict | null {
+  const { logStartOffset, fetchOffset, lastFetchedEpoch } = follower
+  if (fetchOffset > log.logStartOffset || logStartOffset >= fetchOffset || lastFetchedEpoch < 0) return null
+  const known = log.endOffsetForEpoch(lastFetchedEpoch)
+  if (known === null) return null
+  if (known.epoch < lastFetchedEpoch) return { kind: 'diverging', ...known }
+  // A log that was empty at its election knows no earlier epoch.
+  const isUnknown = known.endOffset === log.logStartOffset && lastFetchedEpoch < uncleanEpoch
+  return isUnknown ? { kind: 'diverging', epoch: lastFetchedEpoch, endOffset: 0 } : null
+}
+
+/**
  * Returns true if the follower's log ends exactly at the leader's log start offset, in an epoch that the leader has
  * already discarded. The follower's records then cannot be verified as committed. They must be dropped, or they would
  * become visible again if a crash moved the follower's log start offset back.

@@ -3,7 +3,7 @@ import type { TimerHandle } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { NodeId, Uuid } from '@kavka/protocol'
 import type { LogReadOutcome, PartitionLog } from '@kavka/storage'
-import { isUnverifiable, mayLackFirstRecords, validatePosition } from '../core/divergence.ts'
+import { divergenceBelowStart, isUnverifiable, mayLackFirstRecords, validatePosition } from '../core/divergence.ts'
 import type { BacklogPosition } from './backlog-reads.ts'
 import type { FollowerPosition, LeaderPartitionFrame, PartitionKey } from '../ports.ts'
 import type { FollowerPositionListener } from '../partition/partition-waiters.ts'
@@ -242,12 +242,14 @@ export class ServedPosition implements FollowerPositionListener, PartitionKey, B
 
   #compare(hosted: Partition): PositionStatus {
     const { fetchOffset, lastFetchedEpoch } = this.announced
-    const verdict = validatePosition(hosted.log, fetchOffset, lastFetchedEpoch)
+    // An electable replica has all committed records that were not deleted, and must keep its log end offset.
+    const isElectable = hosted.isElectable(this.#owner.followerId)
+    const verdict =
+      (isElectable ? null : divergenceBelowStart(hosted.log, this.announced, hosted.uncleanEpochAfterDeletion)) ??
+      validatePosition(hosted.log, fetchOffset, lastFetchedEpoch)
     switch (verdict.kind) {
       case 'consistent':
-        // An electable replica has all committed records that were not deleted, and must keep its log end offset.
-        if (mayLackFirstRecords(hosted.log, this.announced) && !hosted.isElectable(this.#owner.followerId))
-          return START_OVER
+        if (mayLackFirstRecords(hosted.log, this.announced) && !isElectable) return START_OVER
         return isUnverifiable(hosted.log, this.announced) ? refused(ErrorCode.OFFSET_OUT_OF_RANGE) : SERVING
       case 'out-of-range':
         return refused(ErrorCode.OFFSET_OUT_OF_RANGE)
