@@ -34,6 +34,8 @@ export class BucketChecks {
   onUploaded: ((topic: string, state: TierPartition, chunk: StoredChunk) => void) | null = null
   /** Set when an older metadata log replaces the current one. Its manifests may have been deleted since. */
   isRewound = false
+  /** When a commit last advanced the end offset of a tier. */
+  lastUploadMs = 0
 
   constructor(world: World, cluster: Pick<Cluster, 'node' | 'clusterId'>) {
     this.#world = world
@@ -136,6 +138,7 @@ export class BucketChecks {
     const isSameManifest = before?.state.manifestAttempt === state.manifestAttempt
     const now = { ...(isSameManifest ? before : readManifest(world.bucket, state, (name) => prefix + name)), state }
     this.#committed.set(prefix, now)
+    if (state.endOffset > (before?.state.endOffset ?? 0)) this.lastUploadMs = world.nowMs
     world.note(`tier ${state.tierId}/${state.partition}: ${state.startOffset} to ${state.endOffset}`)
     if (!isSameManifest) this.#judgeManifest(now, origin?.partitions[state.partition]?.tier?.startOffset ?? 0)
     if (origin === null) this.listener?.changed(this.image, tier, now, before)

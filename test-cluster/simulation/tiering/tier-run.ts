@@ -41,21 +41,18 @@ export class TierRun {
   }
 
   /**
-   * B8: in a healthy cluster, the uploads catch up, and the history can be read. The time for the deletions starts only
-   * then, because the last upload makes a manifest obsolete, which stays until its restore points have expired.
+   * B8: in a healthy cluster, the uploads catch up, obsolete objects are deleted, and the history can be read. The time
+   * counts from the last upload, because a slow bucket takes any time for a backlog, and each upload obsoletes a manifest.
    */
   async judgeAtTheEnd(): Promise<void> {
-    const { bucket } = this.#cluster
+    const { world, bucket } = this.#cluster
     const hasStaleListings = this.#load.storeFaults.some(({ staleListingMs }) => staleListingMs !== undefined)
+    const problem = (): string | null =>
+      this.#reader?.unread ?? bucket.pendingUpload() ?? bucket.pendingDeletion(hasStaleListings)
     void this.#reader?.readAll()
-    await this.#judgeEnds(() => this.#reader?.unread ?? bucket.pendingUpload())
-    await this.#judgeEnds(() => bucket.pendingUpload() ?? bucket.pendingDeletion(hasStaleListings))
-  }
-
-  async #judgeEnds(problem: () => string | null): Promise<void> {
-    const { world } = this.#cluster
-    const untilMs = world.nowMs + FINISH_MS_MAX
-    while (problem() !== null && world.nowMs < untilMs) await this.#admin.process.sleep(POLL_MS)
+    const healedMs = world.nowMs
+    while (problem() !== null && world.nowMs < Math.max(healedMs, bucket.lastUploadMs) + FINISH_MS_MAX)
+      await this.#admin.process.sleep(POLL_MS)
     world.judge('B8 TieringCatchesUp', problem() === null, () => ({ problem: problem() }))
   }
 }
