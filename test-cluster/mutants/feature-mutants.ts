@@ -133,4 +133,12 @@ export const featureMutants: readonly Mutant[] = [
     test: 'test-cluster/simulation/link/scenarios/users.test.ts',
     title: 'follows new, changed and deleted users',
   },
+  {
+    name: 'a replaced leader adopts the manifest of its successor',
+    file: 'packages/features/tiering/src/upload/tier-leader.ts',
+    find: '    if (!(await this.#dependencies.confirmLeadership())) return IDLE\n',
+    replace: '',
+    test: 'test-cluster/simulation/tiering/replaced-leader.test.ts',
+    title: 'has missed 1 uploads',
+  },
 ]

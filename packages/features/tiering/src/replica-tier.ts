@@ -18,7 +18,7 @@ import { PartitionBlocks } from './read/partition-blocks.ts'
 import { errorCodeOf, TierReader } from './read/tier-reader.ts'
 import type { TieringContext } from './tiering-context.ts'
 import type { StepError } from './upload/leader-ports.ts'
-import { commitChange } from './upload/tier-commits.ts'
+import { commitChange, confirmLeadership } from './upload/tier-commits.ts'
 import { TierLeader } from './upload/tier-leader.ts'
 
 /** How long a follower waits for the metadata to show what its leader has done. */
@@ -182,6 +182,7 @@ export class ReplicaTier {
         isInheriting: () => isInheriting(context.image(), topicId, topicPartition.partition),
         hasBackup: () => context.image().backup.current?.state === 'active',
         isLeading,
+        confirmLeadership: async () => isLeading() && (await confirmLeadership(context, this)),
         commit: (change) => commitChange(context, this, change, { isLeading, deadlineMs: Infinity }),
       })
       this.#leader = { epoch: this.view.leaderEpoch, work }

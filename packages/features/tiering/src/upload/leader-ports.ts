@@ -30,6 +30,7 @@ export interface LeaderPorts {
   readonly hasBackup: () => boolean
   /** False for ever once this leader epoch or the tier has ended. */
   readonly isLeading: () => boolean
+  readonly confirmLeadership: () => Promise<boolean>
   /** Repeats the request until the metadata shows its result. Returns false if the leadership ends first. */
   readonly commit: (change: TierChange) => Promise<boolean>
 }

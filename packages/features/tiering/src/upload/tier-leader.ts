@@ -154,6 +154,8 @@ export class TierLeader {
       this.#searchedVersion = tier.manifestVersion
       return null
     }
+    // A replaced leader finds its successor's manifests. Its own would stay in the bucket, and stop the tier's erasure.
+    if (!(await this.#dependencies.confirmLeadership())) return IDLE
     const attempt = newAttempt(listed.value[0]!.attempt.manifestVersion + ADOPTION_VERSION_STEP, random)
     const ancestors = tier.manifestVersion === 0 ? [] : [...found.value.earlier, ancestorOf(tier)]
     const draft = new ManifestDraft(found.value.nodes, attempt)
