@@ -18,6 +18,8 @@ export class LinkAccess {
   /** The committed entries, each as its user and its kind. */
   #entries = new Set<string>()
   readonly #deleted = new Set<string>()
+  /** How often each entry has appeared. */
+  readonly #creations = new Map<string, number>()
   readonly #deletedByLink = new Set<string>()
   /** The users that this cluster's administrator has changed. A request can take effect late, or twice. */
   readonly #requested = { created: new Set<string>(), deleted: new Set<string>() }
@@ -56,6 +58,7 @@ export class LinkAccess {
       const hasCause = other.#deleted.has(entry) || (wasReversed && !other.#entries.has(entry))
       cluster.world.judge('X9 AccessDoesNotGoBack', hasCause, { name, deleted: entry })
     }
+    for (const entry of entries.difference(before)) this.#creations.set(entry, (this.#creations.get(entry) ?? 0) + 1)
     for (const entry of [...entries].filter((one) => !before.has(one) && this.#deletedByLink.has(one))) {
       const hasCause = other.#entries.has(entry) || this.#requested.created.has(userOf(entry))
       cluster.world.judge('X9 AccessDoesNotGoBack', hasCause, { name, restored: entry })
@@ -76,9 +79,14 @@ export class LinkAccess {
   expectChangesOf(source: LinkAccess, withDeletions = true): () => string | undefined {
     const present = [...source.#entries]
     const deleted = [...source.#deleted].filter((entry) => withDeletions && !source.#entries.has(entry))
+    // A late request can create an entry again, which is a later change.
+    const creations = new Map(source.#creations)
+    const isOwed = (entry: string): boolean => source.#creations.get(entry) === creations.get(entry)
     return () =>
-      present.find((entry) => source.#entries.has(entry) && !this.#entries.has(entry))?.concat(' is missing') ??
-      deleted.find((entry) => !source.#entries.has(entry) && this.#entries.has(entry))?.concat(' is not deleted')
+      present
+        .find((entry) => isOwed(entry) && source.#entries.has(entry) && !this.#entries.has(entry))
+        ?.concat(' is missing') ??
+      deleted.find((entry) => isOwed(entry) && this.#entries.has(entry))?.concat(' is not deleted')
   }
 
   async #change(user: string, kind: Kind, outcome: 'created' | 'deleted'): Promise<boolean> {

@@ -71,8 +71,8 @@ export class LinkRun {
     new PointChecks(second).onPublished = ({ logs }) => {
       for (const log of logs) if (LINKED_TOPICS.includes(log.topic)) judgeBatches(standby, log, log.batches)
     }
-    // The time limit assumes that the fault injector knows of every disturbance.
-    world.applies = (predicate) => predicate !== 'L4 SilentHostIsFenced'
+    // These time limits assume that the fault injector knows of every disturbance.
+    world.applies = (predicate) => predicate !== 'L4 SilentHostIsFenced' && predicate !== 'L5 WritesPassSickNode'
     this.#world = world
     this.#random = world.random('link run')
     this.#sites = [original, standby]

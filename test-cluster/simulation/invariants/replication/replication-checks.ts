@@ -156,7 +156,9 @@ export class ReplicationChecks implements Omit<ReplicaObserver, 'shortened' | 'g
   ): boolean {
     const followed = this.#cluster.node(nodeId)?.replicas?.partition(topicPartition)?.leaderEpoch
     const committedEnd = followed === undefined ? truth.committedEnd : truth.committedUntil(followed)
-    return lost.some((batch) => batch.base < committedEnd && isSameBatch(batch, truth.byBase.get(batch.base)))
+    // A leader that cannot verify deleted records has the follower truncate them.
+    const kept = lost.filter(({ last }) => last >= Math.max(truth.logStart, truth.retainedFrom))
+    return kept.some((batch) => batch.base < committedEnd && isSameBatch(batch, truth.byBase.get(batch.base)))
   }
 
   truncated(replica: ObservedReplica): void {
