@@ -325,13 +325,27 @@ class Run {
       this.#world.judge('L1 ClusterHeals', isRead, { problem: this.#unhealed() ?? 'offsets cannot be read' })
   }
 
-  /** G7: despite crashes and pauses, every partition eventually has exactly one owner. */
+  /**
+   * G7: despite crashes and pauses, every partition eventually has exactly one owner. A new coordinator restarts the
+   * sessions, also those of dead members, so a preferred election restarts the time limit.
+   */
   async #awaitRebalance(): Promise<void> {
     const readers = this.#readers
     if (readers === null || this.#world.violation !== null) return
-    const isShared = await this.#world.run(() => readers.unshared() === null, this.#world.nowMs + REBALANCE_MS_MAX)
-    if (this.#world.violation === null)
-      this.#world.judge('G7 EverythingIsRead', isShared, { problem: readers.unshared() })
+    const world = this.#world
+    const leaderEpochs = (): string | undefined =>
+      this.#cluster.image.topics.byName
+        .get(GROUP_METADATA_TOPIC)
+        ?.partitions.map(({ leaderEpoch }) => leaderEpoch)
+        .join()
+    const untilMs = world.nowMs + HEAL_MS_MAX
+    for (let isInTime = true; isInTime && world.violation === null && readers.unshared() !== null;) {
+      const before = leaderEpochs()
+      const isOver = (): boolean => readers.unshared() === null || leaderEpochs() !== before
+      isInTime = await world.run(isOver, Math.min(untilMs, world.nowMs + REBALANCE_MS_MAX))
+    }
+    if (world.violation === null)
+      world.judge('G7 EverythingIsRead', readers.unshared() === null, { problem: readers.unshared() })
   }
 
   /** G11: every record of a share group is eventually accepted or rejected. */
