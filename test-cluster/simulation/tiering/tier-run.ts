@@ -42,7 +42,7 @@ export class TierRun {
 
   /**
    * B8: in a healthy cluster, the uploads catch up, obsolete objects are deleted, and the history can be read. The time
-   * counts from the last upload, because a slow bucket takes any time for a backlog, and each upload obsoletes a manifest.
+   * counts from the last upload, because a backlog can have any size, and each upload makes a manifest obsolete.
    */
   async judgeAtTheEnd(): Promise<void> {
     const { world, bucket } = this.#cluster
