@@ -15,7 +15,15 @@ export interface ProcessTime {
  * process `ownId` and its descendants do not count.
  */
 export function watchOtherLoad(ownId = process.pid): () => number {
-  const ticks = (): number => otherTicks(processTimes(), ownId) + stolenTicks()
+  return watchCores(() => otherTicks(processTimes(), ownId) + stolenTicks())
+}
+
+/** Returns a function that gives the cores that the hypervisor has given to other virtual machines since now. */
+export function watchStolenCores(): () => number {
+  return watchCores(stolenTicks)
+}
+
+function watchCores(ticks: () => number): () => number {
   const [startedMs, before] = [performance.now(), ticks()]
   return () => Math.max(0, ticks() - before) / CLOCK_TICKS_PER_SECOND / ((performance.now() - startedMs) / 1000)
 }

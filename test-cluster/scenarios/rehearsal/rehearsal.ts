@@ -1,6 +1,7 @@
 /** The course of the rehearsal: the upgrade, the faults, and the final checks. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { alarmsIn } from '@kavka/chaos'
+import { watchStolenCores } from '../../bench/compare/other-load.ts'
 import { eventually } from '../../support/process/eventually.ts'
 import type { Applications } from './applications/applications.ts'
 import { ORDERS, PRICES, RETENTION_MS } from './applications/workload.ts'
@@ -125,11 +126,13 @@ export class Rehearsal {
     await this.#wait(30_000)
     const from = applications.ledger.acks.length
     const isWarm = Date.now() > this.#startMs + WARM_UP_MS
+    const stolenCores = watchStolenCores()
     await this.#wait(90_000, () => isWarm && monitor.sampleUsage(site))
     const orders = applications.ledger.acks.slice(from).filter(({ topic }) => topic === ORDERS)
     if (isWarm) for (const { sentMs, ms } of orders) this.#latencies.push({ atMs: sentMs, value: ms })
     const p99 = orders.map(({ ms }) => ms).toSorted((a, b) => a - b)[Math.floor(orders.length * 0.99)]
-    this.#options.log(`  p99 of ${orders.length} orders: ${p99?.toFixed(0)} ms`)
+    const steal = `steal time: ${stolenCores().toFixed(2)} cores`
+    this.#options.log(`  p99 of ${orders.length} orders: ${p99?.toFixed(0)} ms; ${steal}`)
     const overdue = overdueAlerts(this.#incidents, monitor.firing, Date.now())
     this.#report(overdue.map((name) => `${name} still fires two minutes after the cluster became healthy`))
   }
