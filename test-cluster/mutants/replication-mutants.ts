@@ -180,6 +180,14 @@ export const replicationMutants: readonly Mutant[] = [
     title: 'the other log runs from 10 to 10',
   },
   {
+    name: 'a follower erases its log after an unclean election if the leader has deleted the same offsets',
+    file: 'packages/replication/src/streams/follower-position.ts',
+    find: 'fetchOffset > hosted.store.startOffset ? 0',
+    replace: 'fetchOffset < hosted.store.startOffset ? 0',
+    test: 'test-cluster/simulation/operator/unclean-election.test.ts',
+    title: 'whose offsets are deleted after an unclean election',
+  },
+  {
     name: 'a tiered follower erases diverged records above its high watermark',
     file: 'packages/features/tiering/src/tiered-records.ts',
     find: 'keptOffset: committedEnd }',

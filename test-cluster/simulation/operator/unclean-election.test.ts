@@ -88,16 +88,48 @@ describe.each([false, true])('records that reuse deleted offsets (the last leade
   )
 })
 
-test('records that were deleted after the unclean election are erased', () =>
-  withTieredCluster(OPTIONS, async (cluster) => {
-    await leaveFirstAlone(cluster)
-    await cluster.produce('orders', 3, { value: Buffer.from(LOST) })
-    await electUncleanly(cluster, SECOND)
-    await cluster.produce('orders', 8)
-    await deleteBefore(cluster, 8)
-    await cluster.heal()
-    expect(countSetAside(cluster, FIRST)).toBe(0)
-  }))
+describe('records whose offsets are deleted after an unclean election', () => {
+  test.each([5, 8, 10])('are set aside if the new leader deletes its own records before offset %d', (start) =>
+    withTieredCluster(OPTIONS, async (cluster) => {
+      await leaveFirstAlone(cluster)
+      await cluster.produce('orders', 3, { value: Buffer.from(LOST) })
+      await electUncleanly(cluster, SECOND)
+      await cluster.produce('orders', 8)
+      await deleteBefore(cluster, start)
+      await cluster.heal()
+      expect(countSetAside(cluster, FIRST)).toBe(3)
+    }),
+  )
+
+  test('are set aside if a leader deletes older records after a second unclean election', () =>
+    withTieredCluster(OPTIONS, async (cluster) => {
+      await leaveFirstAlone(cluster)
+      await cluster.produce('orders', 8)
+      await electUncleanly(cluster, SECOND)
+      await cluster.produce('orders', 3, { value: Buffer.from(LOST) })
+      await electUncleanly(cluster, FIRST)
+      await deleteBefore(cluster, 10)
+      await cluster.heal()
+      expect(countSetAside(cluster, SECOND)).toBe(3)
+    }))
+})
+
+test.each([false, true])(
+  'a follower erases deleted records if it has missed no unclean election (earlier one: %s)',
+  (hadOne) =>
+    withTieredCluster(OPTIONS, async (cluster) => {
+      await leaveFirstAlone(cluster)
+      await cluster.produce('orders', 1)
+      if (hadOne) await electUncleanly(cluster, SECOND)
+      await cluster.heal()
+      await cluster.produce('orders', 3, { value: Buffer.from(LOST) })
+      await cluster.hosts.stop(SECOND, 'clean')
+      await cluster.produce('orders', 8)
+      await deleteBefore(cluster, 10)
+      await cluster.heal()
+      expect(countSetAside(cluster, SECOND)).toBe(0)
+    }),
+)
 
 test.each([0, 6_000])('records whose offsets the bucket has reused are set aside (checkpoint after %d ms)', (waitMs) =>
   withTieredCluster({ nodeCount: 3, segmentBytes: 2_500 }, async (cluster) => {

@@ -33,11 +33,11 @@ export function validatePosition(log: EpochHistory, fetchOffset: number, lastFet
 }
 
 /**
- * Checks a follower whose records all lie below the leader's log start offset. They may be newer than the deletion, if
- * an unclean election has made a replica reuse the deleted offsets. Such a follower must truncate, which sets the
- * records aside, and not start over, which erases them. Returns null if the deletion covers the records.
+ * Checks a follower whose records all lie below the leader's log start offset. After an unclean election, they may not
+ * be the records that the leader has deleted. Such a follower must truncate, which sets the records aside, and not
+ * start over, which erases them. Returns null if the deletion covers the records.
  *
- * `uncleanEpoch` is the epoch of the last unclean election if the leader may have deleted nothing since, or else 0.
+ * `uncleanEpoch` is the epoch of the last unclean election, or 0.
  */
 export function divergenceBelowStart(
   log: EpochHistory,
@@ -49,7 +49,7 @@ export function divergenceBelowStart(
   const known = log.endOffsetForEpoch(lastFetchedEpoch)
   if (known === null) return null
   if (known.epoch < lastFetchedEpoch) return { kind: 'diverging', ...known }
-  // A log that was empty at its election knows no earlier epoch.
+  // The leader has discarded the epochs of its deleted records, so it cannot tell where the logs diverge.
   const isUnknown = known.endOffset === log.logStartOffset && lastFetchedEpoch < uncleanEpoch
   return isUnknown ? { kind: 'diverging', epoch: lastFetchedEpoch, endOffset: 0 } : null
 }

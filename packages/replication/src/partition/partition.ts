@@ -40,8 +40,6 @@ export class Partition extends PartitionStatus implements PartitionView {
   #log: PartitionLog | null = null
   #localStore: RecordStore | null = null
   #isStandingBy = false
-  /** The log start offset when this process opened the log, or later learned of an unclean election. */
-  #startAtUncleanElection = 0
 
   constructor(
     options: PartitionOptions,
@@ -83,11 +81,6 @@ export class Partition extends PartitionStatus implements PartitionView {
     return this.leaderState === null ? [] : this.#tombstones.blockers(this.log, this.replicas)
   }
 
-  /** The epoch of the last unclean election, or 0 if records are known to have been deleted after that election. */
-  get uncleanEpochAfterDeletion(): number {
-    return this.log.logStartOffset > this.#startAtUncleanElection ? 0 : (this.registration.uncleanEpoch ?? 0)
-  }
-
   /** On a leader: true if the follower is in the ELR or the last known ELR, or is in the ISR or proposed for it. */
   isElectable(follower: NodeId): boolean {
     const state = this.leaderState
@@ -115,7 +108,6 @@ export class Partition extends PartitionStatus implements PartitionView {
   openLog(log: PartitionLog, checkpointedHighWatermark: number, directory: Uuid | null): void {
     assert(this.#log === null, 'opened twice', { partition: this.name })
     this.#log = log
-    this.#startAtUncleanElection = log.logStartOffset
     this.#dependencies.lineageRules.prepareLog(this, { kind: 'opened' })
     this.integrity.opened(log, directory)
     const known = Math.min(checkpointedHighWatermark, log.logEndOffset)
@@ -142,8 +134,6 @@ export class Partition extends PartitionStatus implements PartitionView {
   follow(registration: PartitionRegistration): RoleChange {
     const wasHandingOver = this.registration.handover !== undefined
     this.#isStandingBy = false
-    if (this.#log !== null && registration.uncleanEpoch !== this.registration.uncleanEpoch)
-      this.#startAtUncleanElection = this.#log.logStartOffset
     this.setRegistration(registration)
     if (wasHandingOver && registration.handover === undefined) this.#dependencies.events.handoverChanged(this)
     this.integrity.follow(registration)
