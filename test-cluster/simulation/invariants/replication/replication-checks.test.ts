@@ -223,20 +223,15 @@ describe('P10 TruncationSafety', () => {
    * A leader in epoch 5 commits a batch that a follower also has. The follower then truncates that batch while it
    * follows the leader of epoch `followed`.
    */
-  function cutInEpoch(followed: number): string | undefined {
+  function cutInEpoch(followed: number, { logStart = 0, uncleanEpoch = 0 } = {}): string | undefined {
     const world = new World({ seed: 1 })
     const views = new Map([
       [1, { role: 'leader', leaderEpoch: 5, topicId: TOPIC_ID }],
       [2, { role: 'follower', leaderEpoch: followed, topicId: TOPIC_ID }],
     ])
     const node = (id: NodeId): object => ({ id, logs: null, replicas: { partition: () => views.get(id) } })
-    const cluster = {
-      nodes: () => [],
-      node,
-      image: emptyImage,
-      answers: new LeaderAnswerChecks(world),
-    } as unknown as ClusterView
-    const checks = new ReplicationChecks(world, cluster)
+    const cluster = { nodes: () => [], node, image: emptyImage, answers: new LeaderAnswerChecks(world) }
+    const checks = new ReplicationChecks(world, cluster as unknown as ClusterView)
     const truth = checks.truth.of(TOPIC_ID, 't', 0)
     truth.minIsr = 0
     const shadow = new ShadowLog()
@@ -244,6 +239,9 @@ describe('P10 TruncationSafety', () => {
     const log = { logStartOffset: 0, logEndOffset: 1, corruption: null, durableEndOffset: 1 }
     const replica = { topicPartition, topicId: TOPIC_ID, log, shadow } as unknown as ObservedReplica
     checks.highWatermark({ ...replica, nodeId: NODE }, 1)
+    truth.logStart = logStart
+    const byId = new Map([[TOPIC_ID, { partitions: [{ isr: [NODE], elr: [], uncleanEpoch }] }]])
+    Object.assign(cluster, { image: { topics: { byId } } })
     checks.truncating({ ...replica, nodeId: 2 as NodeId }, 0, 'cut')
     return world.violation?.name
   }
@@ -254,6 +252,12 @@ describe('P10 TruncationSafety', () => {
 
   test('allows truncation for a leader that was replaced before the commit', () => {
     expect(cutInEpoch(4)).toBeUndefined()
+  })
+
+  test('allows truncation of a deleted batch only after a missed unclean election', () => {
+    expect(cutInEpoch(5, { logStart: 1, uncleanEpoch: 5 })).toBeUndefined()
+    expect(cutInEpoch(5, { logStart: 1 })).toBe('P10 TruncationSafety')
+    expect(cutInEpoch(5, { uncleanEpoch: 5 })).toBe('P10 TruncationSafety')
   })
 })
 

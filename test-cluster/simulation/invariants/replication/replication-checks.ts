@@ -4,10 +4,10 @@
  */
 import type { PartitionRegistration } from '@kavka/controller'
 import type { AlterPartitionRequest, LeaderEpoch, NodeId, TopicPartition, Uuid } from '@kavka/protocol'
-import { GROUP_METADATA_TOPIC, sequenceAfter, ZERO_UUID } from '@kavka/protocol'
+import { ZERO_UUID } from '@kavka/protocol'
 import type { MemoryFileSystem } from '@kavka/testkit'
 import type { ObservedReplica, ReplicaObserver } from '../../node/observed-logs.ts'
-import { batchesOnDisk, checksumsOf, isSameBatch, lastSequenceAfter, shadowBatchesOf } from '../../node/shadow-log.ts'
+import { batchesOnDisk, checksumsOf, isSameBatch, shadowBatchesOf } from '../../node/shadow-log.ts'
 import type { ShadowBatch } from '../../node/shadow-log.ts'
 import type { SimulatedProcess } from '@kavka/testkit'
 import type { World } from '../../world/world.ts'
@@ -25,12 +25,11 @@ import {
   offsetDensity,
   producerState,
   recoveryKeepsSynced,
-  startsInsideSegment,
 } from './replica-checks.ts'
+import { judgeSequence } from './sequence-checks.ts'
+import { TruncationChecks } from './truncation-checks.ts'
 import { Truth } from './truth.ts'
 import type { PartitionTruth } from './truth.ts'
-
-const SEVERAL = 3
 
 export class ReplicationChecks implements Omit<ReplicaObserver, 'shortened' | 'given'> {
   readonly truth = new Truth()
@@ -46,6 +45,7 @@ export class ReplicationChecks implements Omit<ReplicaObserver, 'shortened' | 'g
   deletedBelow: (truth: PartitionTruth) => number = () => Infinity
   readonly #inSync: InSyncChecks
   readonly #holders: HolderChecks
+  readonly #truncations: TruncationChecks
   readonly #withFailedSync = new WeakSet<SimulatedProcess>()
 
   /** `isCleaned` selects topics whose replicas compact independently and are checked elsewhere. */
@@ -58,6 +58,7 @@ export class ReplicationChecks implements Omit<ReplicaObserver, 'shortened' | 'g
     this.handovers = new HandoverChecks(world, cluster, this.disks)
     this.#inSync = new InSyncChecks(world, cluster, this.disks)
     this.#holders = new HolderChecks(world, cluster, this.disks)
+    this.#truncations = new TruncationChecks(world, cluster, this.disks, this.content)
   }
 
   syncFailed(process: SimulatedProcess): void {
@@ -85,7 +86,7 @@ export class ReplicationChecks implements Omit<ReplicaObserver, 'shortened' | 'g
     }
     producerState(this.#world, replica)
     const truth = this.#truthOf(replica)
-    const registration = this.#registrationOf(truth)
+    const registration = truth.registrationIn(this.#cluster.image)
     if (registration !== null) this.#candidate(truth, registration, replica)
   }
 
@@ -108,7 +109,7 @@ export class ReplicationChecks implements Omit<ReplicaObserver, 'shortened' | 'g
     offsetDensity(this.#world, replica, from)
     if (by === 'follower') {
       filesReachLogStart(this.#world, replica)
-      this.#divergenceReported(replica, from)
+      this.#truncations.appendedAsFollower(replica, from)
     }
     if (replica.log.segmentCount > 1) this.#world.probes.hit('segment rolled')
   }
@@ -118,47 +119,7 @@ export class ReplicationChecks implements Omit<ReplicaObserver, 'shortened' | 'g
   }
 
   truncating(replica: ObservedReplica, endOffset: number, kind: 'cut' | 'start-over'): void {
-    const truth = this.#truthOf(replica)
-    const { nodeId, shadow, log } = replica
-    this.#world.probes.hit(kind === 'cut' ? 'follower truncated' : 'follower started over')
-    if (kind === 'start-over' && this.disks.emptied(replica)) this.#world.probes.hit('corrupt replica cleared')
-    if (log.corruption !== null && kind === 'start-over') {
-      // A log can restart beyond all committed data, for example when retention has deleted everything. Such a log is
-      // not missing any data when its replica becomes leader.
-      const isMissed = endOffset < truth.committedEnd
-      return this.content.emptying(nodeId, nameOf(replica), isMissed && this.#isCandidate(truth, nodeId))
-    }
-    // If a replica restarts its log at an offset after deleted data, it does not know the producers of that data.
-    if (kind === 'start-over') truth.retainedFrom = Math.max(truth.retainedFrom, endOffset)
-    const exemption = this.disks.isCorrupt(nodeId) ? 'replica corrupted' : null
-    const lost = shadow.batches.filter(({ last }) => last >= endOffset)
-    if (kind === 'cut' && lost.length >= SEVERAL) this.#world.probes.hit('several batches truncated')
-    if (kind === 'cut' && lost.length > 0 && startsInsideSegment(replica))
-      this.#world.probes.hit('truncation at an advanced log start offset')
-    const details = { node: nodeId, partition: nameOf(replica), endOffset, committedEnd: truth.committedEnd, kind }
-    const isSafe =
-      (!this.#isCandidate(truth, nodeId) || endOffset >= truth.committedEnd || lost.length === 0) &&
-      (kind !== 'cut' || !this.#takesCommitted(replica, truth, lost))
-    this.#world.judgeUnless(exemption, 'P10 TruncationSafety', isSafe, details)
-  }
-
-  /**
-   * Epoch-based truncation never removes a committed batch, whether or not the replica is in sync. There is one
-   * exception: a replica may truncate for a leader that does not have records that a later leader commits. For example,
-   * node 1 crashes, and its last records are on node 2 but not on node 3. Node 3 is elected and tells the restarted
-   * node 1 to truncate. Before node 1 receives that response, node 2 replaces node 3 as leader and commits those
-   * records. Node 1 is out of sync. It truncates the records and fetches them again from node 2.
-   */
-  #takesCommitted(
-    { nodeId, topicPartition }: ObservedReplica,
-    truth: PartitionTruth,
-    lost: readonly ShadowBatch[],
-  ): boolean {
-    const followed = this.#cluster.node(nodeId)?.replicas?.partition(topicPartition)?.leaderEpoch
-    const committedEnd = followed === undefined ? truth.committedEnd : truth.committedUntil(followed)
-    // A leader that cannot verify deleted records has the follower truncate them.
-    const kept = lost.filter(({ last }) => last >= Math.max(truth.logStart, truth.retainedFrom))
-    return kept.some((batch) => batch.base < committedEnd && isSameBatch(batch, truth.byBase.get(batch.base)))
+    this.#truncations.truncating(replica, this.#truthOf(replica), endOffset, kind)
   }
 
   truncated(replica: ObservedReplica): void {
@@ -286,7 +247,7 @@ export class ReplicationChecks implements Omit<ReplicaObserver, 'shortened' | 'g
   /** P8: checks an end offset that the current leader returned to a client. */
   endExposed(nodeId: NodeId, topicPartition: TopicPartition, topicId: Uuid, end: number): void {
     const truth = this.truth.of(topicId, topicPartition.topic, topicPartition.partition)
-    const registration = this.#registrationOf(truth)
+    const registration = truth.registrationIn(this.#cluster.image)
     const view = this.#cluster.node(nodeId)?.replicas?.partition(topicPartition) ?? null
     if (registration?.leader !== nodeId || view?.leaderEpoch !== registration.leaderEpoch) return
     this.#cluster.answers.endTold(
@@ -300,7 +261,7 @@ export class ReplicationChecks implements Omit<ReplicaObserver, 'shortened' | 'g
   /** After healing: no acknowledged record is lost, replicas are identical, and derived state matches the logs. */
   atQuiescence(): void {
     for (const truth of this.truth.all()) {
-      const registration = this.#registrationOf(truth)
+      const registration = truth.registrationIn(this.#cluster.image)
       if (truth.isDeleted || registration === null || this.#isCleaned(truth.topic)) continue
       for (const acked of truth.acked) {
         this.#world.judge('P6 NoCommittedLoss', truth.byBase.get(acked.base)?.crc === acked.crc, {
@@ -341,44 +302,15 @@ export class ReplicationChecks implements Omit<ReplicaObserver, 'shortened' | 'g
     for (const batch of shadow.batches.slice(firstAtOrAbove(shadow.batches, truth.committedEnd))) {
       if (batch.last >= highWatermark) break
       this.#world.judge('P1 StrongIsr', batch.base === truth.committedEnd, detailsWith({ base: batch.base }))
-      this.#sequence(truth, batch)
+      judgeSequence(this.#world, truth, batch, Math.min(truth.retainedFrom, this.deletedBelow(truth)))
       truth.commit(batch, leaderEpoch)
       this.onCommitted(truth, batch)
       if (!truth.isDeleted)
-        this.#holders.committed(truth, batch, nodeId, this.#registrationOf(truth)?.replicas.length ?? 1)
+        this.#holders.committed(truth, batch, nodeId, truth.registrationIn(this.#cluster.image)?.replicas.length ?? 1)
     }
     this.#world.judge('P1 StrongIsr', truth.committedEnd === highWatermark, detailsWith({ highWatermark }))
-    const registration = this.#registrationOf(truth)
+    const registration = truth.registrationIn(this.#cluster.image)
     if (registration !== null) this.#candidates(truth, registration)
-  }
-
-  /** T1: sequences have no duplicates and no gaps. */
-  #sequence(truth: PartitionTruth, batch: ShadowBatch): void {
-    if (batch.producerId < 0) return
-    const known = truth.producers.get(batch.producerId)
-    const next = known === undefined || known.epoch < batch.producerEpoch ? 0 : sequenceAfter(known.lastSequence, 1)
-    const details = () => ({
-      partition: `${truth.topic}-${truth.partition}`,
-      base: batch.base,
-      producer: batch.producerId,
-      sequence: batch.baseSequence,
-      last: known?.lastSequence ?? null,
-      epoch: batch.producerEpoch,
-      before: known?.epoch ?? null,
-    })
-    // As in Kafka, a new replica does not know a producer if the leader has deleted all of that producer's batches.
-    const isForgotten = known !== undefined && known.lastOffset < Math.min(truth.retainedFrom, this.deletedBelow(truth))
-    const exemption = isForgotten ? 'producer state deleted' : null
-    const isNewest = (known?.epoch ?? 0) <= batch.producerEpoch
-    this.#world.judgeUnless(exemption, 'T3 ProducerEpochMonotone', isNewest, details)
-    // Markers have no sequence, and every coordinator batch starts at sequence 0.
-    if (batch.marker === undefined && truth.topic !== GROUP_METADATA_TOPIC)
-      this.#world.judgeUnless(exemption, 'T1 SequenceContiguous', batch.baseSequence === next, details)
-    truth.producers.set(batch.producerId, {
-      epoch: batch.producerEpoch,
-      lastSequence: lastSequenceAfter(known, batch),
-      lastOffset: batch.last,
-    })
   }
 
   #verify(name: PredicateName, replica: ObservedReplica, truth: PartitionTruth, end: number): void {
@@ -428,44 +360,8 @@ export class ReplicationChecks implements Omit<ReplicaObserver, 'shortened' | 'g
     if (!isCorrupt) this.#verify(name, replica, truth, truth.committedEnd)
   }
 
-  #isCandidate(truth: PartitionTruth, id: NodeId): boolean {
-    const registration = this.#registrationOf(truth)
-    return registration !== null && (registration.isr.includes(id) || registration.elr.includes(id))
-  }
-
-  /** P15: a follower appends only to a log that is a prefix of its leader's log. */
-  #divergenceReported(replica: ObservedReplica, from: number): void {
-    const { nodeId, shadow, topicPartition } = replica
-    const view = this.#cluster.node(nodeId)?.replicas?.partition(topicPartition) ?? null
-    if (view === null || view.leaderId === null || shadow.batches.length === from) return
-    const leader = this.#cluster.node(view.leaderId)
-    const leaderView = leader?.replicas?.partition(topicPartition) ?? null
-    if (
-      leaderView?.role !== 'leader' ||
-      leaderView.leaderEpoch !== view.leaderEpoch ||
-      leaderView.topicId !== replica.topicId
-    )
-      return
-    const theirs = leader!.logs!.replica(topicPartition)!.shadow
-    for (const at of [from - 1, from]) {
-      const batch = shadow.batches[at]
-      if (batch === undefined || batch.base < (theirs.batches[0]?.base ?? 0)) continue
-      const same = theirs.batches[theirs.indexOf(batch.base)]
-      this.#world.judge('P15 DivergenceReported', isSameBatch(batch, same), () => ({
-        node: nodeId,
-        leader: view.leaderId,
-        partition: nameOf(replica),
-        base: batch.base,
-      }))
-    }
-  }
-
   #truthOf({ topicId, topicPartition }: ObservedReplica): PartitionTruth {
     return this.truth.of(topicId, topicPartition.topic, topicPartition.partition)
-  }
-
-  #registrationOf(truth: PartitionTruth): PartitionRegistration | null {
-    return this.#cluster.image.topics.byId.get(truth.topicId)?.partitions[truth.partition] ?? null
   }
 }
 

@@ -2,6 +2,7 @@
  * The reference model: the batches that leaders committed through their high watermarks, and the results that clients
  * received.
  */
+import type { MetadataImage, PartitionRegistration } from '@kavka/controller'
 import type { LeaderEpoch, Uuid } from '@kavka/protocol'
 import type { ShadowBatch } from '../../node/shadow-log.ts'
 
@@ -42,6 +43,10 @@ export class PartitionTruth {
     this.topicId = topicId
     this.topic = topic
     this.partition = partition
+  }
+
+  registrationIn(image: MetadataImage): PartitionRegistration | null {
+    return image.topics.byId.get(this.topicId)?.partitions[this.partition] ?? null
   }
 
   commit(batch: ShadowBatch, leaderEpoch: LeaderEpoch): void {
