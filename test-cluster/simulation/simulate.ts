@@ -2,19 +2,8 @@
 import type { Logger } from '@kavka/kernel'
 import { GROUP_METADATA_TOPIC } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
-import { applicationTopics } from './applications/application-load.ts'
-import { ApplicationRun } from './applications/application-run.ts'
-import { BackupRun } from './backup/backup-run.ts'
-import { byCommittedLogs } from './backup/point-history.ts'
 import { Admin } from './clients/admin.ts'
-import { Consumer } from './clients/consumer.ts'
-import { GROUP_TOPIC, GroupMember } from './clients/group-member.ts'
-import { startPassingClient } from './clients/passing-client.ts'
-import { GroupConsumers } from './consumer-groups/group-consumers.ts'
-import { Producer } from './clients/producer.ts'
-import { startOffsetAsker } from './clients/offset-asker.ts'
-import { startOffsetKeeper, startOffsetReader } from './clients/offset-keeper.ts'
-import { PASSING_TOPICS, startTopicAdmin, startTopicWatcher } from './clients/topic-admin.ts'
+import { GROUP_TOPIC } from './clients/group-member.ts'
 import { Cluster } from './cluster.ts'
 import { FaultInjector } from './faults/fault-injector.ts'
 import { addReadErrors, planFaults } from './faults/fault-plan.ts'
@@ -28,22 +17,14 @@ import { LinkRun } from './link/link-run.ts'
 import { planSteps } from './operator/operator-load.ts'
 import type { OperatorStep } from './operator/operator-load.ts'
 import { OperatorRun } from './operator/operator-run.ts'
-import { ShareConsumers } from './share-groups/share-consumers.ts'
-import { SHARED_TOPIC } from './share-groups/shared-topic.ts'
-import { STREAMS_TOPICS } from './streams/streams-load.ts'
-import { StreamsRun } from './streams/streams-run.ts'
 import { swarmOf } from './swarm-of-seed.ts'
 import type { SwarmOptions } from './swarm.ts'
 import type { ProbeName } from './world/probes.ts'
 import type { ExemptionName } from './invariants/exemptions.ts'
 import type { PredicateName } from './invariants/predicates.ts'
-import { tierSettingsOf } from './tiering/tier-load.ts'
-import { TierRun } from './tiering/tier-run.ts'
-import { POSTINGS_TOPIC, transactionalTopics } from './transactions/transactional-load.ts'
-import { TransactionalClients } from './transactions/transactional-clients.ts'
 import { World } from './world/world.ts'
 import type { Violation } from './world/world.ts'
-import { startVoterAdmin } from './clients/voter-admin.ts'
+import { Workload } from './workload.ts'
 
 export interface RunOptions {
   readonly seed: number
@@ -78,7 +59,6 @@ const REBALANCE_MS_MAX = 15_000
 const SETTLE_MS_MAX = 40_000
 /** Clients and faults start at this time, regardless of when the cluster came up. */
 const FAULTS_FROM_MS = 3_000
-const TIERED_TOPICS: readonly string[] = [GROUP_TOPIC, ...PASSING_TOPICS, POSTINGS_TOPIC, SHARED_TOPIC]
 
 export async function simulate(options: RunOptions): Promise<RunResult> {
   const run = new Run(options)
@@ -100,17 +80,8 @@ class Run {
   readonly #plan: Plan
   readonly #admin: Admin
   readonly #injector: FaultInjector
+  readonly #workload: Workload
   readonly #operator: OperatorRun | LinkRun | null
-  #producers: Producer[] = []
-  #consumers: Consumer[] = []
-  #members: GroupMember[] = []
-  #doubles: GroupMember[] = []
-  #transactional: TransactionalClients | null = null
-  #readers: GroupConsumers | null = null
-  #sharers: ShareConsumers | null = null
-  #applications: ApplicationRun | StreamsRun | null = null
-  #tiers: TierRun | null = null
-  #backup: BackupRun | null = null
 
   constructor(options: RunOptions) {
     this.#options = options
@@ -127,6 +98,7 @@ class Run {
       outside: new Admin('outside', 99, this.#cluster, 'one-node'),
     }
     this.#injector = new FaultInjector(this.#cluster, this.#admin, bothSides)
+    this.#workload = new Workload(this.#cluster, this.#admin)
     this.#operator =
       swarm.operator === null
         ? swarm.link && new LinkRun(this.#cluster, options.logger)
@@ -144,13 +116,11 @@ class Run {
   }
 
   async #play(): Promise<void> {
-    const { swarm } = this.#cluster
     for (const id of this.#cluster.nodeIds) this.#cluster.processes.start(id)
-    this.#createClients(swarm)
-    this.#createTopics()
+    this.#workload.start()
     watchJournals(this.#cluster)
     await this.#phase('L1 ClusterComesUp', () => this.#world.nowMs >= FAULTS_FROM_MS && this.#isUp(), START_MS_MAX)
-    this.#applications?.start()
+    this.#workload.applications?.start()
     this.#injector.schedule(this.#plan as readonly PlannedFault[])
     const lastMs = Math.max(
       FAULTS_FROM_MS,
@@ -163,12 +133,12 @@ class Run {
     await this.#endTransactions()
     await this.#awaitRebalance()
     await this.#settle()
-    await this.#finish(this.#applications)
-    await this.#finish(this.#backup)
-    await this.#finish(this.#tiers)
+    await this.#finish(this.#workload.applications)
+    await this.#finish(this.#workload.backup)
+    await this.#finish(this.#workload.tiers)
     await this.#untilQuiescent()
     if (this.#world.violation === null) this.#judgeAtQuiescence()
-    await this.#backup?.restoreCluster()
+    await this.#workload.backup?.restoreCluster()
   }
 
   #judgeAtQuiescence(): void {
@@ -179,85 +149,7 @@ class Run {
     judgeIndexes(this.#cluster)
     judgeDirectories(this.#cluster)
     judgeCleanedLogs(this.#cluster)
-    this.#transactional?.atQuiescence()
-  }
-
-  #createClients(swarm: SwarmOptions): void {
-    let address = 101
-    this.#producers = Array.from(
-      { length: swarm.producerCount },
-      (_, index) => new Producer(`producer-${index}`, address++, this.#cluster),
-    )
-    this.#consumers = Array.from(
-      { length: swarm.consumerCount },
-      (_, index) => new Consumer(`consumer-${index}`, address++, this.#cluster),
-    )
-    this.#members = Array.from({ length: swarm.memberCount }, (_, index) => {
-      const name = `member-${index}`
-      const instanceId = swarm.staticDoubles && index === 0 ? [name] : []
-      return new GroupMember(name, address++, 'group', this.#cluster, ...instanceId)
-    })
-    startOffsetAsker('offset-asker', address++, this.#cluster)
-    startOffsetKeeper('offset-keeper', address++, this.#cluster)
-    startOffsetReader('offset-reader', address++, this.#cluster)
-    for (let index = 0; index < swarm.adminCount; index++)
-      startTopicAdmin(`topic-admin-${index}`, address++, this.#cluster)
-    if (swarm.adminCount > 0) startTopicWatcher('topic-watcher', address++, this.#cluster)
-    if (swarm.staticDoubles) this.#doubles = this.#doubleOf(this.#members[0], address++)
-    for (let index = 0; index < (swarm.passing?.clientCount ?? 0); index++)
-      startPassingClient(`passing-${index}`, address++, this.#cluster)
-    if (swarm.transactions !== null) {
-      this.#transactional = new TransactionalClients(swarm.transactions, address, this.#cluster)
-      address = this.#transactional.nextAddress
-    }
-    if (swarm.consumerGroup !== null) {
-      this.#readers = new GroupConsumers(swarm.consumerGroup, address, this.#cluster)
-      address = this.#readers.nextAddress
-    }
-    if (swarm.shareGroup !== null) {
-      this.#sharers = new ShareConsumers(swarm.shareGroup, address, this.#cluster)
-      address = this.#sharers.nextAddress
-    }
-    if (swarm.applications !== null) this.#applications = new ApplicationRun(swarm.applications, address, this.#cluster)
-    if (swarm.streams !== null) this.#applications = new StreamsRun(swarm.streams, address, this.#cluster)
-    address = this.#applications?.nextAddress ?? address
-    if (swarm.changesVoters) startVoterAdmin('voter-admin', address++, this.#cluster)
-    this.#tiers = swarm.tiering && new TierRun(swarm.tiering, TIERED_TOPICS, this.#cluster)
-    this.#backup = swarm.backup && new BackupRun(swarm.backup, this.#cluster, byCommittedLogs(this.#cluster))
-    this.#cluster.clientAddresses = Array.from({ length: address - 100 }, (_, index) => 100 + index)
-  }
-
-  /** Starts a duplicate of a static member, as when a supervisor restarts a process that only appeared dead. */
-  #doubleOf(member: GroupMember | undefined, address: number): GroupMember[] {
-    return member === undefined ? [] : [new GroupMember('double', address, 'group', this.#cluster, member.client.name)]
-  }
-
-  #createTopics(): void {
-    const { tiering, applications, streams } = this.#cluster.swarm
-    const create = async (
-      name: string,
-      partitions: number,
-      configs: Readonly<Record<string, string>>,
-    ): Promise<void> => {
-      const all = { ...configs, ...(TIERED_TOPICS.includes(name) && tierSettingsOf(tiering)) }
-      while (!this.#cluster.isHealing && !(await this.#admin.createTopic(name, partitions, all)))
-        await this.#admin.client.process.sleep(200)
-    }
-    void (async () => {
-      await create(GROUP_TOPIC, 2, tiering === null ? {} : { 'retention.bytes': String(tiering.retentionBytes) })
-      await create('t1', 1, {})
-      if (this.#cluster.swarm.transactions !== null)
-        for (const [name, partitions, configs] of transactionalTopics) await create(name, partitions, configs)
-      if (applications !== null)
-        for (const [name, partitions, configs] of applicationTopics(applications))
-          await create(name, partitions, configs)
-      if (streams !== null)
-        for (const [name, partitions, configs] of STREAMS_TOPICS) await create(name, partitions, configs)
-      // A limit small enough that a group's writes need several batches.
-      const { consumerGroup, shareGroup } = this.#cluster.swarm
-      const batches = consumerGroup === null && shareGroup === null ? {} : { 'max.message.bytes': '2000' }
-      await create(GROUP_METADATA_TOPIC, 2, { 'cleanup.policy': 'compact', ...batches })
-    })()
+    this.#workload.transactional?.atQuiescence()
   }
 
   #isUp(): boolean {
@@ -297,20 +189,13 @@ class Run {
 
   async #healAll(): Promise<void> {
     this.#injector.heal([])
-    this.#tiers?.heal()
-    for (const producer of this.#producers) producer.isStopping = true
-    for (const member of this.#members) member.mayLeave = false
-    this.#transactional?.stop()
-    this.#readers?.stop()
-    this.#sharers?.stop()
-    this.#applications?.heal()
-    for (const double of this.#doubles) double.isRetired = true
+    this.#workload.stop()
     await this.#phase('L1 ClusterHeals', () => this.#unhealed() === null, this.#world.nowMs + HEAL_MS_MAX)
   }
 
   /** T8: every open transaction eventually times out, after which all committed data is readable. */
   async #endTransactions(): Promise<void> {
-    const transactional = this.#transactional
+    const transactional = this.#workload.transactional
     if (transactional === null || this.#world.violation !== null) return
     const untilMs = this.#world.nowMs + HEAL_MS_MAX
     const isOver = await this.#world.run(() => transactional.hanging() === null, untilMs)
@@ -330,7 +215,7 @@ class Run {
    * sessions, also those of dead members, so a preferred election restarts the time limit.
    */
   async #awaitRebalance(): Promise<void> {
-    const readers = this.#readers
+    const readers = this.#workload.readers
     if (readers === null || this.#world.violation !== null) return
     const world = this.#world
     const leaderEpochs = (): string | undefined =>
@@ -350,14 +235,14 @@ class Run {
 
   /** G11: every record of a share group is eventually accepted or rejected. */
   async #settle(): Promise<void> {
-    const sharers = this.#sharers
+    const sharers = this.#workload.sharers
     if (sharers === null || this.#world.violation !== null) return
     const isSettled = await this.#world.run(() => sharers.unsettled() === null, this.#world.nowMs + SETTLE_MS_MAX)
     if (this.#world.violation === null)
       this.#world.judge('G11 EverythingIsSettled', isSettled, { problem: sharers.unsettled() })
   }
 
-  async #finish(part: ApplicationRun | StreamsRun | TierRun | BackupRun | null): Promise<void> {
+  async #finish(part: { judgeAtTheEnd(): Promise<void> } | null): Promise<void> {
     if (part === null || this.#world.violation !== null) return
     let isOver = false
     void part.judgeAtTheEnd().then(() => (isOver = true))
@@ -366,31 +251,15 @@ class Run {
 
   /** Waits for replicas to catch up with any recent coordinator writes. */
   async #untilQuiescent(): Promise<void> {
-    if (
-      (this.#readers ?? this.#sharers ?? this.#applications ?? this.#tiers) === null ||
-      this.#world.violation !== null
-    )
-      return
+    const { readers, sharers, applications, tiers } = this.#workload
+    if ((readers ?? sharers ?? applications ?? tiers) === null || this.#world.violation !== null) return
     const isStill = await this.#world.run(() => this.#unhealed() === null, this.#world.nowMs + HEAL_MS_MAX)
     if (this.#world.violation === null) this.#world.judge('L1 ClusterHeals', isStill, { problem: this.#unhealed() })
   }
 
   /** Describes what has not recovered yet, or returns null if the cluster is healthy. */
   #unhealed(): string | null {
-    const problem = unhealthy(this.#cluster)
-    if (problem !== null) return problem
-    for (const producer of this.#producers) if (!producer.isIdle) return producer.describe()
-    for (const consumer of this.#consumers)
-      if (!consumer.client.process.isAlive) return `${consumer.client.name} has ended`
-    return this.#unsettledGroup()
-  }
-
-  #unsettledGroup(): string | null {
-    const generations = new Set(this.#members.map(({ generation }) => generation))
-    for (const member of this.#members) if (!member.isSettled) return `${member.client.name} is ${member.phase}`
-    if (generations.size > 1) return `generations ${[...generations].join()}`
-    const owned = this.#members.flatMap((member) => member.owned)
-    return this.#members.length === 0 || new Set(owned).size === 4 ? null : `owned: ${owned.join()}`
+    return unhealthy(this.#cluster) ?? this.#workload.unsettled()
   }
 
   async #phase(name: PredicateName, isDone: () => boolean, untilMs: number): Promise<void> {
