@@ -213,9 +213,10 @@ export class GroupMeasurer {
   }
 }
 
-function committedOffsets({ offsets }: GroupView): readonly Committed[] {
+function committedOffsets(view: GroupView): readonly Committed[] {
   const committed: Committed[] = []
-  for (const { topic, partition, committedOffset: offset, commitTimestampMs: commitMs } of offsets)
-    committed.push({ topic, partition, offset, isCommitted: true, commitMs, completed: 0 })
+  for (const [topic, partitions] of view.offsets())
+    for (const [partition, { offset, commitTimestampMs: commitMs }] of partitions)
+      committed.push({ topic, partition, offset, isCommitted: true, commitMs, completed: 0 })
   return committed
 }

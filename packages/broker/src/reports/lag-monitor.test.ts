@@ -21,19 +21,15 @@ function setUp(groupCount: number, lagHistoryBytesMax = Infinity) {
     resumed: Promise.resolve(),
     requests: [] as (readonly PositionQuery[])[],
   }
-  function* offsets() {
-    for (const topic of byName.keys())
-      for (const partition of indexes)
-        yield { topic, partition, committedOffset: cluster.offsetOf(partition), commitTimestampMs: 0 }
-  }
+  const committed = () =>
+    new Map(indexes.map((partition) => [partition, { offset: cluster.offsetOf(partition), commitTimestampMs: 0 }]))
   const viewOf = (groupId: string) => ({
     groupId,
     type: 'classic',
     state: 'Empty',
     memberCount: Number(groupId === 'active'),
-    offsets: offsets(),
+    offsets: () => Array.from(byName.keys(), (topic) => [topic, committed()]),
     offsetCount: () => 100,
-    offsetTopics: () => [...byName.keys()],
     subscribedTopics: () => [],
     clients: () => [],
   })

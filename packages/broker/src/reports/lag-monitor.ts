@@ -268,7 +268,12 @@ function visibility({ topics, diagnosis }: GroupReport, viewer: GroupViewer): 'a
 }
 
 function reportFor(view: GroupView, known: Known | undefined, viewer: GroupViewer): GroupReport {
-  if (known === undefined) return reportWithoutLag(view, view.offsetTopics(), viewer)
+  if (known === undefined)
+    return reportWithoutLag(
+      view,
+      view.offsets().map(([topic]) => topic),
+      viewer,
+    )
   const { report, evidence } = known
   const visible = visibility(report, viewer) === 'all' ? report : evidence && groupReport(evidence, viewer)
   if (visible !== null) return { ...visible, type: view.type, state: view.state, memberCount: view.memberCount }

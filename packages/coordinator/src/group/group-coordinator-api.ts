@@ -300,22 +300,16 @@ export interface GroupView {
   readonly protocolType: string
   readonly generationId: number
   readonly memberCount: number
-  readonly offsets: Iterable<OffsetView>
+  /** By topic and partition. The maps are the coordinator's own, so a reader must not pause within one. */
+  offsets(): readonly (readonly [topic: string, partitions: ReadonlyMap<number, OffsetView>])[]
   offsetCount(): number
-  /** The topics of `offsets`, without a scan of their partitions. */
-  offsetTopics(): readonly string[]
   /** Empty for share and streams groups. */
   subscribedTopics(): Iterable<string>
   clients(): Iterable<{ readonly clientId: string; readonly clientHost: string }>
 }
 
 export interface OffsetView {
-  readonly topic: string
-  readonly topicId: Uuid
-  readonly partition: number
-  readonly committedOffset: number
-  readonly committedLeaderEpoch: number
-  readonly metadata: string
+  readonly offset: number
   readonly commitTimestampMs: number
 }
 

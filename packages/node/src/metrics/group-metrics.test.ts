@@ -1,20 +1,7 @@
 import { createMetrics, inSlices, systemScheduler } from '@kavka/kernel'
-import { ZERO_UUID } from '@kavka/protocol'
 import type { GroupView } from '@kavka/coordinator'
 import { registerGroupMetrics } from './group-metrics.ts'
 import { snapshotOffsets } from './offset-snapshot.ts'
-
-function offsetOf(topic: string, partition: number, committedOffset: number) {
-  return {
-    topic,
-    topicId: ZERO_UUID,
-    partition,
-    committedOffset,
-    committedLeaderEpoch: 0,
-    metadata: '',
-    commitTimestampMs: 0,
-  }
-}
 
 const group: GroupView = {
   groupId: 'billing',
@@ -26,8 +13,9 @@ const group: GroupView = {
   subscribedTopics: () => [],
   clients: () => [],
   offsetCount: () => 3,
-  offsetTopics: () => ['orders'],
-  offsets: [offsetOf('orders', 0, 7), offsetOf('orders', 1, 30), offsetOf('orders', 2, 5)],
+  offsets: () => [
+    ['orders', new Map([7, 30, 5].map((offset, partition) => [partition, { offset, commitTimestampMs: 0 }]))],
+  ],
 }
 
 test('lag is never negative, and partitions without a known end offset are omitted from series and sums', async () => {

@@ -59,14 +59,10 @@ export function* snapshotOffsets(source: GroupSource): Generator<void, OffsetSna
   return { groups, committed: () => copy ?? current(), offsetCount, partitions }
 }
 
-/** The coordinator lists the offsets of a topic together. */
-function offsetsByTopic({ groupId, offsets }: GroupView): readonly TopicOffsets[] {
-  const topics: TopicOffsets[] = []
-  let current: TopicOffsets | undefined
-  for (const { topic, partition, committedOffset } of offsets) {
-    if (current?.topic !== topic) topics.push((current = { groupId, topic, partitions: [], offsets: [] }))
-    current.partitions.push(partition)
-    current.offsets.push(committedOffset)
-  }
-  return topics
+function offsetsByTopic(view: GroupView): readonly TopicOffsets[] {
+  return view.offsets().map(([topic, committed]) => {
+    const offsets: number[] = []
+    for (const { offset } of committed.values()) offsets.push(offset)
+    return { groupId: view.groupId, topic, partitions: [...committed.keys()], offsets }
+  })
 }

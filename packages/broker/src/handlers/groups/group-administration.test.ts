@@ -5,7 +5,7 @@ import { describeGroupsHandler } from './describe-groups.ts'
 import { leaveGroupHandler } from './leave-group.ts'
 import { listGroupsHandler } from './list-groups.ts'
 import { offsetCommitHandler } from './offset-commit.ts'
-import { ORDERS, setUp, member, commitOf, orders } from './testing/group-world.ts'
+import { setUp, member, commitOf, orders } from './testing/group-world.ts'
 
 describe('administration', () => {
   test('groups are listed by state and type', async () => {
@@ -85,7 +85,7 @@ describe('administration', () => {
       9,
       commitOf([orders([0, 42, 'note'])], { memberId, generationIdOrMemberEpoch: generationId }),
     )
-    const views = [...world.groups.groups()].map((view) => ({ ...view, offsets: [...view.offsets] }))
+    const views = [...world.groups.groups()].map((view) => ({ ...view, offsets: view.offsets() }))
     expect(views).toMatchObject([
       {
         groupId: 'g',
@@ -93,7 +93,7 @@ describe('administration', () => {
         protocolType: 'consumer',
         generationId: 1,
         memberCount: 1,
-        offsets: [{ topic: 'orders', topicId: ORDERS, partition: 0, committedOffset: 42, metadata: 'note' }],
+        offsets: [['orders', new Map([[0, expect.objectContaining({ offset: 42 })]])]],
       },
     ])
   })

@@ -1,5 +1,5 @@
 import { ErrorCode } from '@kavka/protocol'
-import type { DescribedGroup, GroupView, OffsetView } from '../group-coordinator-api.ts'
+import type { DescribedGroup, GroupView } from '../group-coordinator-api.ts'
 import type { Group } from './group.ts'
 import type { GroupTable } from './group-table.ts'
 import { isTrashedName } from './offsets/trashed-names.ts'
@@ -18,8 +18,7 @@ export function groupView(table: GroupTable, group: Group): GroupView {
     generationId: group.epoch,
     memberCount: group.memberCount,
     offsetCount: () => offsetCountOf(table, group.groupId),
-    offsetTopics: () => offsetTopicsOf(table, group.groupId),
-    offsets: offsetViews(table, group.groupId),
+    offsets: () => offsetsOf(table, group.groupId),
     subscribedTopics: () => subscribedTopicsOf(group),
     clients: () => group.members.values(),
   }
@@ -44,23 +43,8 @@ export function groupNotFound(groupId: string): DescribedGroup {
   }
 }
 
-function* offsetViews(table: GroupTable, groupId: string): Iterable<OffsetView> {
-  for (const [topic, partition, committed] of table.offsets(groupId)?.entries() ?? []) {
-    if (isTrashedName(topic)) continue
-    yield {
-      topic,
-      topicId: committed.topicId,
-      partition,
-      committedOffset: committed.offset,
-      committedLeaderEpoch: committed.leaderEpoch,
-      metadata: committed.metadata,
-      commitTimestampMs: committed.commitTimestampMs,
-    }
-  }
-}
-
-function offsetTopicsOf(table: GroupTable, groupId: string): string[] {
-  return [...(table.offsets(groupId)?.topics().keys() ?? [])].filter((topic) => !isTrashedName(topic))
+function offsetsOf(table: GroupTable, groupId: string): ReturnType<GroupView['offsets']> {
+  return [...(table.offsets(groupId)?.topics() ?? [])].filter(([topic]) => !isTrashedName(topic))
 }
 
 function offsetCountOf(table: GroupTable, groupId: string): number {
