@@ -67,6 +67,7 @@ export class MetadataChecks {
     this.#remember(image)
     this.#brokers(image, previous)
     this.#topics(image, previous)
+    this.#reassignments.growthStarted(image, previous)
   }
 
   /** C5: a node's metadata image equals the image built by applying the log entry by entry. */

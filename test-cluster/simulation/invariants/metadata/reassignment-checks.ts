@@ -78,6 +78,20 @@ export class ReassignmentChecks {
     this.#world.probes.hit(pending.target === null ? 'reassignment canceled' : 'reassignment begun')
   }
 
+  /**
+   * A topic that was created before all brokers had joined gains its replicas without a client. Such a move counts as a
+   * request without a response.
+   */
+  growthStarted({ placement }: MetadataImage, previous: MetadataImage): void {
+    if (placement.moves === previous.placement.moves) return
+    for (const { topicId, partition, replicas } of placement.moves.values()) {
+      const topic = previous.topics.byId.get(topicId)
+      const before = topic?.partitions[partition]?.replicas
+      if (before !== undefined && replicas.length > before.length && before.every((id) => replicas.includes(id)))
+        this.invoked(topic!.name, partition, replicas as readonly NodeId[])
+    }
+  }
+
   /** Checks one metadata change. */
   changed(topicId: Uuid, topic: string, now: PartitionRegistration, before: PartitionRegistration | undefined): void {
     this.#note(topicId, topic, now)
