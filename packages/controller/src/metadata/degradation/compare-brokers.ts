@@ -3,7 +3,7 @@ import type { DegradationCause, NodeId } from '@kavka/protocol'
 import { findStraggler } from './find-straggler.ts'
 import type { LateShare } from './late-shares.ts'
 import type { Finding, ObservedBroker, Vitals } from './observed-broker.ts'
-import { causeOfLateness, hasSymptom, hungDisk, isOverloaded, LATE_LOOP, SLOW_DISK } from './symptoms.ts'
+import { causeOfLateness, hasSymptom, hungDisk, isOverloaded, isWarmingUp, LATE_LOOP, SLOW_DISK } from './symptoms.ts'
 import { OUTLIER_RATIO } from './thresholds.ts'
 
 /** A delay of this length that work does not explain is reported even if the peers have it too. */
@@ -37,11 +37,11 @@ export function isLateFromLoad(broker: ObservedBroker, all: readonly ObservedBro
   const own = broker.vitals
   if (own === null) return false
   const delayMs = (vitals: Vitals): number => causeOfLateness(vitals, stallMsMin)?.value ?? 0
+  const { wasSaturated } = broker
+  // The lateness is then a queue of work. The CPU shares of a burst differ by chance, or are not measured yet.
+  if (wasSaturated && (delayMs(own) === 0 || isWarmingUp(own))) return true
   // A saturated event loop would do more if it could, so only a peer that does clearly more is stronger.
-  const isSaturated = broker.wasSaturated && LATE_LOOP.isBusy(own)
-  // Its lateness is then a queue of work, and the CPU shares of a burst differ by chance.
-  if (isSaturated && delayMs(own) === 0) return true
-  const cpuShare = isSaturated ? 1 / SAME_WORK.cpu : isOverloaded(own, LATE_LOOP) ? SAME_WORK.cpu : 0
+  const cpuShare = wasSaturated ? 1 / SAME_WORK.cpu : isOverloaded(own, LATE_LOOP) ? SAME_WORK.cpu : 0
   const diskShare = isOverloaded(own, SLOW_DISK) ? SAME_WORK.disk : 0
   const carriesLoad = (peer: Vitals): boolean =>
     peer.cpuMsPerSecond >= cpuShare * own.cpuMsPerSecond &&

@@ -40,6 +40,8 @@ const busy = (diskDelayMs: number, syncsPerSecond: number): Partial<Vitals> => (
   diskPauseMs: 3 * diskDelayMs,
   ...work({ syncsPerSecond }),
 })
+/** A new process does not measure its event loop's delay and work yet. */
+const WARMING_UP = { loopDelayMs: -1, cpuMsPerSecond: 0, ...work({ isSaturated: true }) }
 const AT_QUOTA = { loopDelayMs: 80, loopPauseMs: 90, cpuMsPerSecond: 200 }
 
 function work(changes: Partial<typeof WORK>): Partial<Vitals> {
@@ -116,6 +118,22 @@ test.each<[string, Reports, string]>([
   ['one leader on saturated disks', { 1: { ...BULK, ...late(30, 30, 30) }, 2: BULK, 3: BULK }, ''],
   ['short disk delays behind a saturated event loop', agreed([0, 22, 0], { 2: QUEUED }), ''],
   ['the busiest of three busy event loops', agreed([0, 22, 0], { 1: { cpuMsPerSecond: 960 }, 2: QUEUED }), ''],
+  ['a saturated broker that has just started', agreed([0, 36, 0], { 2: WARMING_UP }), ''],
+  [
+    'short disk delays of a saturated broker that has just started',
+    agreed([0, 36, 0], { 2: { ...QUEUED, ...WARMING_UP } }),
+    '',
+  ],
+  [
+    'a slow disk of a broker that has just started',
+    agreed([0, 90, 0], { 2: { ...WARMING_UP, ...SLOW } }),
+    '2 disk-slow demoted',
+  ],
+  [
+    'a hung disk of a saturated broker that has just started',
+    { 2: { ...HUNG, ...WARMING_UP, diskBytesPerSecond: 0 } },
+    '2 disk-hung demoted',
+  ],
   ['short disk delays without saturation', agreed([0, 22, 0], { 2: { ...QUEUED, work: WORK } }), '2 disk-slow demoted'],
   [
     'a saturated broker that does clearly less work than its peers',
@@ -208,6 +226,21 @@ test('a burst of work explains the late share for as long as the share shows it'
   const afterwards = agreed([0, 40, 0], { 1: worked, 2: worked, 3: worked })
   expect(after(7_000, afterwards)).toBe('')
   expect(after(5_000, afterwards)).toBe('2 replication demoted')
+})
+
+test('a burst of work after the start explains the late share when the meters begin to report', () => {
+  const { after } = watched()
+  expect(after(4_000, agreed([0, 60, 0], { 2: WARMING_UP }))).toBe('')
+  const afterwards = agreed([0, 40, 0], { 2: { cpuMsPerSecond: 10 } })
+  expect(after(7_000, afterwards)).toBe('')
+  expect(after(5_000, afterwards)).toBe('2 replication demoted')
+})
+
+test('a starved broker is demoted when its meters begin to report', () => {
+  const { after } = watched()
+  expect(after(4_000, agreed([0, 90, 0], { 2: WARMING_UP }))).toBe('')
+  const starved = { ...STARVED, loopPauseMs: 450, ...work({ isSaturated: true }) }
+  expect(after(4_000, agreed([0, 90, 0], { 2: starved }))).toBe('2 event-loop demoted')
 })
 
 test('neither of two brokers is a minority', () => {

@@ -13,7 +13,7 @@ import { compareBrokers, isLateFromLoad, minorityOf } from './compare-brokers.ts
 import { lateShares } from './late-shares.ts'
 import type { LateShare } from './late-shares.ts'
 import type { Finding, ObservedBroker, Vitals } from './observed-broker.ts'
-import { causeOfLateness } from './symptoms.ts'
+import { causeOfLateness, isSaturatedByWork } from './symptoms.ts'
 import { LATE_PERCENT, scaledStallMs, STALL_MS, SUSPECT_STALL_MS, VITALS_INTERVAL_MS, WINDOW_MS } from './thresholds.ts'
 
 /** The allowance for the delivery of a heartbeat. */
@@ -48,7 +48,7 @@ export class DegradedBrokers {
 
   report(image: MetadataImage, id: NodeId, vitals: Vitals | null, nowMs: number): void {
     const watched = Object.assign(this.#watchedOf(image, id, nowMs), { vitals, reportedMs: nowMs })
-    if (vitals?.work.isSaturated === true) watched.saturatedMs = nowMs
+    if (vitals !== null && isSaturatedByWork(vitals)) watched.saturatedMs = nowMs
   }
 
   /** A silent host is fenced before its streams count as stalled, and would be waited for again after each return. */

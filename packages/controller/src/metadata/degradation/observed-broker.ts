@@ -12,7 +12,7 @@ export interface ObservedBroker {
   readonly vitals: Vitals | null
   /** The time since its last heartbeat. */
   readonly silentMs: number
-  /** Its event loop was saturated within the time that a late share covers. */
+  /** Work has saturated its event loop within the time that a late share covers. */
   readonly wasSaturated: boolean
   readonly isDemoted: boolean
   readonly isController: boolean

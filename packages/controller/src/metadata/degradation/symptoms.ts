@@ -44,6 +44,16 @@ export function isOverloaded(vitals: Vitals, meter: Meter): boolean {
   return hasSymptom(meter, vitals) && meter.isBusy(vitals)
 }
 
+/** A new process does not report the delay and the work of its event loop yet. */
+export function isWarmingUp(vitals: Vitals): boolean {
+  return LATE_LOOP.of(vitals) < 0
+}
+
+/** A starved event loop is saturated too, but without work. */
+export function isSaturatedByWork(vitals: Vitals): boolean {
+  return vitals.work.isSaturated && (isWarmingUp(vitals) || LATE_LOOP.isBusy(vitals))
+}
+
 /** Names the resource that makes a broker late. Null if its meters show nothing. */
 export function causeOfLateness(vitals: Vitals | null, stallMsMin: number): Symptom | null {
   if (vitals === null) return null
