@@ -39,7 +39,7 @@ export class HistoryChecks {
       now: describeAck(ack),
       earlier: describeAck(earlier!),
     }))
-    lineage.acks.push(ack)
+    lineage.add(ack)
     batch.lastAck = ack
   }
 

@@ -33,9 +33,24 @@ export class Lineage {
   readonly trims = new Map<number, Trim>()
   /** The last committed transaction that has sent an offset for the topic. */
   offsetTransaction = -1
+  readonly #trimRequests: TrimRequest[] = []
 
   constructor(number: number) {
     this.number = number
+  }
+
+  /** The acknowledgment of a retry can arrive after a trim has removed the batch. */
+  add(ack: Ack): void {
+    this.acks.push(ack)
+    for (const request of this.#trimRequests) if (ack.batch.createdMs <= request.endedMs) markTrimmed(ack, request)
+  }
+
+  /** The caller sets `endedMs` when its command returns. */
+  requestTrim(partition: number, offset: number): TrimRequest {
+    const request = { partition, offset, endedMs: Infinity }
+    this.#trimRequests.push(request)
+    for (const ack of this.acks) markTrimmed(ack, request)
+    return request
   }
 
   hasLostSince(partition: number, sinceMs: number): boolean {
@@ -50,6 +65,19 @@ export class Lineage {
   isTailLostSince(partition: number, sinceMs: number): boolean {
     return sinceMs <= (this.tailLostMs.get(partition) ?? -1)
   }
+}
+
+/** A DeleteRecords request, which may take effect even if it fails. */
+interface TrimRequest {
+  readonly partition: number
+  readonly offset: number
+  endedMs: number
+}
+
+function markTrimmed(ack: Ack, { partition, offset }: TrimRequest): void {
+  if (ack.batch.partition !== partition || ack.base >= offset) return
+  if (ack.base + ack.batch.count <= offset) ack.isTrimmed = true
+  else ack.firstUntrimmed = Math.max(ack.firstUntrimmed ?? 0, offset)
 }
 
 export interface LiveTopic extends TopicImage {

@@ -213,16 +213,9 @@ export async function trimTopic(scene: Scene, { name, lineage }: LiveTopic, rand
   const last = pickIfAny(random, acks.slice(-4))
   if (last === undefined) return
   const offset = last.base + random.below(last.batch.count + 1)
-  const markTrimmed = (): void => {
-    for (const ack of lineage.acks) {
-      if (ack.batch.partition !== partition || ack.base >= offset) continue
-      if (ack.base + ack.batch.count <= offset) ack.isTrimmed = true
-      else ack.firstUntrimmed = Math.max(ack.firstUntrimmed ?? 0, offset)
-    }
-  }
-  markTrimmed()
+  const request = lineage.requestTrim(partition, offset)
   const output = await commands.kavka(`topic trim ${name} -p ${partition} --before ${offset} --yes`)
-  markTrimmed()
+  request.endedMs = world.nowMs
   const state = scene.image.topics.byName.get(name)?.partitions[partition]
   if (output === null || state?.leader == null) return
   const isKnownToAll = state.replicas.every((id) => state.isr.includes(id) && hosts.isCurrent(id))
