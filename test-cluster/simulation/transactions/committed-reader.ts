@@ -78,7 +78,8 @@ class CommittedReader {
     const { highWatermark, lastStableOffset, abortedTransactions, records } = read
     const batches = shadowBatchesOf(records ?? Buffer.alloc(0))
     const stable = { highWatermark, lastStableOffset, aborted: abortedTransactions ?? [], batches }
-    client.cluster.transactions.read({ partition: name, fetchOffset, ...stable, endedBefore })
+    const { retainedFrom } = client.cluster.replication.truth.of(info.topicId, topic, partition)
+    client.cluster.transactions.read({ partition: name, fetchOffset, ...stable, endedBefore, retainedFrom })
     const end = (batches.at(-1)?.last ?? fetchOffset - 1) + 1
     this.#positions.set(name, client.random.unit() < 0.05 ? client.random.below(end + 1) : end)
   }

@@ -8,6 +8,7 @@ const PRODUCER = 7
 interface Story {
   readonly world: World
   readonly checks: TransactionChecks
+  readonly committed: readonly ShadowBatch[]
   begin(from: number, to: number, producerEpoch: number, flow?: Flow): Attempt
   /** Commits a batch at the partition's next offset. */
   write(partition: string, attempt: Attempt): void
@@ -19,6 +20,7 @@ function story(): Story {
   const world = new World({ seed: 1 })
   const checks = new TransactionChecks(world)
   const ends = new Map<string, number>()
+  const committed: ShadowBatch[] = []
   let crc = 0
   const commit = (partition: string, batch: Partial<ShadowBatch>): void => {
     const base = ends.get(partition) ?? 0
@@ -34,14 +36,13 @@ function story(): Story {
       timestampMs: 0,
       isTransactional: true,
     }
-    checks.committed(
-      { topic: 'p', partition: Number(partition.slice('p-'.length)) },
-      { ...plain, base, last: base, ...batch },
-    )
+    committed.push({ ...plain, base, last: base, ...batch })
+    checks.committed({ topic: 'p', partition: Number(partition.slice('p-'.length)) }, committed.at(-1)!)
   }
   return {
     world,
     checks,
+    committed,
     begin: (from, to, producerEpoch, flow = 'newer') =>
       checks.begin({ pipeline: 'a', flow, producerId: PRODUCER, producerEpoch, from, to }),
     write: (partition, attempt) => {
@@ -202,6 +203,26 @@ test.each([
   }
   it.checks.read({ partition: 'p-0', fetchOffset: 0, batches: [batch], endedBefore: new Set(), ...answer })
   expect(it.world.violation?.name).toBe(predicate)
+})
+
+test.each([
+  { retainedFrom: 0, fetchOffset: 2, firstOffsets: [], violation: 'T6 AbortedTold' },
+  { retainedFrom: 2, fetchOffset: 2, firstOffsets: [], violation: undefined },
+  { retainedFrom: 1, fetchOffset: 1, firstOffsets: [1], violation: undefined },
+  { retainedFrom: 1, fetchOffset: 1, firstOffsets: [], violation: 'T6 ReadsCommitted' },
+])('a replica that starts inside an aborted transaction must still hide its records: %j', (example) => {
+  const { retainedFrom, fetchOffset, firstOffsets, violation } = example
+  const it = story()
+  const attempt = it.begin(0, 1, 0)
+  it.write('p-0', attempt)
+  it.write('p-0', attempt)
+  it.end(attempt, 'abort')
+  it.mark('p-0', 'abort', 1)
+  const batches = it.committed.slice(fetchOffset)
+  const aborted = firstOffsets.map((firstOffset) => ({ producerId: PRODUCER, firstOffset }))
+  const ends = { lastStableOffset: 3, highWatermark: 3, endedBefore: new Set<number>() }
+  it.checks.read({ partition: 'p-0', fetchOffset, batches, aborted, retainedFrom, ...ends })
+  expect(it.world.violation?.name).toBe(violation)
 })
 
 test('a leader may treat a transaction as ended if it recovered the uncommitted marker', () => {

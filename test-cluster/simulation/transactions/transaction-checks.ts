@@ -23,6 +23,8 @@ export interface StableRead {
    * snapshot does not record whether a marker was replicated.
    */
   readonly endedBefore: ReadonlySet<number>
+  /** See `PartitionTruth.retainedFrom`. */
+  readonly retainedFrom?: number
 }
 
 interface Pipeline {
@@ -159,8 +161,16 @@ export class TransactionChecks {
     })
     // The outcomes of those transactions are unknown here until their markers are committed.
     if (batches.length === 0 || endedBefore.size > 0) return
-    const expected = namesOf(history.abortedIn(fetchOffset, last + 1))
-    const told = namesOf(read.aborted)
+    const aborted = history.abortedIn(fetchOffset, last + 1)
+    // A replica that starts inside a transaction lists it from its first local record, or not at all if it has only
+    // the marker. `#judgeVisible` still checks that consumers skip the right records.
+    const cut = aborted.filter(({ firstOffset }) => firstOffset < (read.retainedFrom ?? 0))
+    const isWhole = ({ producerId, firstOffset }: StableRead['aborted'][number]): boolean =>
+      !cut.some(
+        (one) => one.producerId === producerId && one.firstOffset <= firstOffset && firstOffset < one.lastOffset,
+      )
+    const expected = namesOf(aborted.filter(isWhole))
+    const told = namesOf(read.aborted.filter(isWhole))
     this.#world.judge('T6 AbortedTold', told === expected, { partition, fetchOffset, last, told, expected })
     this.#judgeVisible(read)
   }
