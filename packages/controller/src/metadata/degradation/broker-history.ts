@@ -94,8 +94,10 @@ export class BrokerHistory {
     this.#enter({ ...this.#state, kind: 'demoted' })
   }
 
+  /** The broker has not recovered, so its next demotion is no relapse. */
   reinstate(): void {
     assert(this.#state.kind === 'demoted', 'only a demoted broker is reinstated')
+    this.#demotionsMs = this.#demotionsMs.slice(0, -1)
     this.#enter({ ...this.#state, kind: 'degraded' })
   }
 

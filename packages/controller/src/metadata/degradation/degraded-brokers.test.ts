@@ -293,6 +293,27 @@ test('a broker in its stable period gives way to one that is unwell now', () => 
   expect(after(4_000, { 3: HUNG })).toBe('3 disk-hung demoted')
 })
 
+test.each<[string, Reports]>([
+  ['both are silent', { 1: stalls({ 2: 3_000, 3: 3_000 }), 2: 'silent', 3: 'silent' }],
+  ['they follow different leaders', { 1: stalls({ 2: 3_000 }), 2: 'silent', 3: 'silent', 4: stalls({ 3: 3_000 }) }],
+  ['a third one keeps up', { 1: stalls({ 2: 3_000, 3: 3_000, 4: 0 }), 2: 'silent', 3: 'silent' }],
+])('two stalled followers do not take turns at the only demotion if %s', (_, reports) => {
+  const { after } = watched(4)
+  after(3_000, { 2: 'silent', 3: 'silent' })
+  const states = Array.from({ length: 24 }, () => after(250, reports)).slice(8)
+  expect([...new Set(states)]).toEqual(['2 replication, 3 replication demoted'])
+  expect(after(15_000, {})).toBe('')
+})
+
+test('a stalled follower gives way to a hung disk, and its next demotion is no relapse', () => {
+  const { after } = watched()
+  const stalled: Reports = { 1: stalls({ 2: 3_000 }), 2: 'silent' }
+  expect(after(4_000, stalled)).toBe('2 replication demoted')
+  expect(after(2_000, { ...stalled, 3: HUNG })).toBe('2 replication, 3 disk-hung demoted')
+  expect(after(4_000, stalled)).toBe('2 replication demoted')
+  expect(after(15_000, {})).toBe('')
+})
+
 test('a demotion moves from the follower to the leader when a second follower stalls', () => {
   const { after } = watched(3, true)
   expect(after(1_000, { 2: stalls({ 1: 0, 3: 3_000 }) })).toBe('3 replication demoted')

@@ -110,7 +110,17 @@ export class DegradedBrokers {
     const withVerdict = (kind: Finding['kind']): ObservedBroker[] =>
       [...demoted, ...brokers].filter((one) => historyOf(one).verdict === kind)
     const stillLate = demoted.filter(({ id }) => isLate(id, shares))
-    const ranked = new Set([...withVerdict('halted'), ...stillLate, ...withVerdict('slow'), ...demoted])
+    // A demoted broker's links yield no verdict, so two stalled brokers would otherwise take turns. A halted leader
+    // explains the stall of its follower.
+    const stillStalled = demoted.filter((one) =>
+      shares.some(
+        ({ suspect, causes, stallMs }) =>
+          suspect === one && stallMs > 0 && causes.every((end) => end === one || historyOf(end).verdict !== 'halted'),
+      ),
+    )
+    const halted = withVerdict('halted')
+    const withCause = halted.filter((one) => historyOf(one).degradation?.cause !== 'replication')
+    const ranked = new Set([...withCause, ...stillStalled, ...halted, ...stillLate, ...withVerdict('slow'), ...demoted])
     const hosts = [...new Set(Array.from(ranked, ({ host }) => host))].slice(0, hostsMax)
     for (const broker of ranked) {
       const history = historyOf(broker)
