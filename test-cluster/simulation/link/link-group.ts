@@ -52,6 +52,10 @@ export class LinkGroup {
     const rewindCount = rewinds.length
     const raisesOffsets = this.#raisesOffsets(id)
     const offset = await this.committed(id)
+    const leaderEpoch = (await this.#client.infoOf(id))?.leaderEpoch ?? -1
+    // An isolated former leader still serves the replaced records. A consumer finds that out when it validates its
+    // position (KIP-320). This one does not validate, so that the check sees the offsets as they are stored.
+    if (leaderEpoch < (rewinds.at(-1)?.epoch ?? 0)) return this.#client.stale(id)
     const key = `${id.topicId}/${id.partition}/${rewindCount}`
     const content = await readPartition(this.#site, this.#client, id, this.#checked.get(key))
     this.#checked.set(key, Math.min(offset ?? 0, content?.endOffset ?? 0))
