@@ -101,7 +101,7 @@ export interface PartitionHistory {
   highWatermark: number
   /** The latest leader epoch that has raised it. */
   highWatermarkEpoch?: number
-  /** The highest log start offset while the topic was linked. Records in a tier count as part of the log. */
+  /** A leader's highest log start offset while the topic was linked. Records in a tier count as part of the log. */
   copiedStartOffset?: number
   /** An unclean election in this cluster may have lowered it. */
   mayHaveShrunk?: boolean
@@ -148,8 +148,10 @@ export class LinkHistory {
       const { lineage, copiedStartOffset = 0 } = history()
       const tier = tierOf(cluster.image, log.topicId)?.partitions.get(topicPartition.partition)
       const startOffset = Math.min(log.logStartOffset, tier?.startOffset ?? Infinity)
-      if (isLinked()) history().copiedStartOffset = Math.max(copiedStartOffset, startOffset)
-      else lineage.trimmedOffset = Math.max(lineage.trimmedOffset, log.logStartOffset)
+      // A follower can repeat a deletion from after the cutover before it learns of the cutover.
+      const isFollower = node?.replicas?.partition(topicPartition)?.role === 'follower'
+      if (!isLinked()) lineage.trimmedOffset = Math.max(lineage.trimmedOffset, log.logStartOffset)
+      else if (!isFollower) history().copiedStartOffset = Math.max(copiedStartOffset, startOffset)
       return result
     }
     const { appendAsLeader, appendAsFollower, updateHighWatermark, advanceLogStartOffset, applyRetention } =
