@@ -43,6 +43,15 @@ test.each([
   expect(world.violation?.name).toBe(violation)
 })
 
+test('only one append of a log may store a rebuilt transaction index', () => {
+  const { world, block, watch } = servingNode()
+  const log = watch({ appendAsFollower: () => block('sync', 1, '/data/orders-0/00000000000000000000.txnindex.tmp') })
+  append(log)
+  expect(world.violation).toBeNull()
+  append(log)
+  expect(world.violation?.name).toBe('S17 AppendsNeverSync')
+})
+
 const shortages = {
   nothing: () => {},
   bytes: (disk: MemoryFileSystem) => disk.otherProgram.takeAll('bytes'),

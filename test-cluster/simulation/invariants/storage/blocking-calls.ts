@@ -43,6 +43,7 @@ export class BlockingCalls {
   readonly #disk: MemoryFileSystem
   readonly #isServing: () => boolean
   readonly #watched = new WeakSet<PartitionLog>()
+  readonly #withRebuiltIndex = new WeakSet<PartitionLog>()
   #tick = { callbacks: 0, atMs: 0, calls: 0, syncs: 0 }
   /** Non-null during an append. */
   #append: Append | null = null
@@ -150,10 +151,18 @@ export class BlockingCalls {
       // These appends also repair or truncate the log.
       const isRestarted = log.logStartOffset === logEndOffset && batches > 0 && records.readBigInt64BE() < logEndOffset
       const hasLoss = seen.synced.some((path) => path.includes('lost-offsets-checkpoint'))
-      const isExempt = corruption !== null || isRestarted || hasLoss
+      const isExempt = corruption !== null || isRestarted || hasLoss || this.#storesRebuiltIndex(log, seen)
       const isQuick = seen.synced.length === 0 && seen.calls <= CALLS_PER_BATCH_MAX * batches
       this.#world.judge('S17 AppendsNeverSync', isQuick || isExempt, () => ({ directory, batches, ...seen }))
     }
+  }
+
+  /** A power failure can tear the transaction index of the active segment. The next roll stores the rebuilt one. */
+  #storesRebuiltIndex(log: PartitionLog, { synced }: Append): boolean {
+    const isStored = countOf(synced, '.txnindex.tmp') === 1 && ownSyncsOf(synced) <= 2
+    if (!isStored || this.#withRebuiltIndex.has(log)) return false
+    this.#withRebuiltIndex.add(log)
+    return true
   }
 }
 
