@@ -15,6 +15,8 @@ const HEARTBEATS: Partial<Record<string, `${'Consumer' | 'Share' | 'Streams'}Gro
   share: 'ShareGroupHeartbeat',
   streams: 'StreamsGroupHeartbeat',
 }
+/** In each partition. */
+const WIDE_BATCHES = 3
 const CONCURRENCY = 20
 const CREATED_AT_ONCE = 5_000
 
@@ -45,13 +47,7 @@ export class LargeState {
     const assignments = times(size / 2, (partitionIndex) => ({ partitionIndex, brokerIds: [1, 2] }))
     await this.must('CreateTopics', { topics: [{ name: WIDE, numPartitions: -1, replicationFactor: -1, assignments }] })
     await this.must('CreatePartitions', { topics: [{ name: WIDE, count: size, assignments }] })
-    const records = this.batch()
-    const partitionData = times(size, (index) => ({ index, records }))
-    await this.retry('Produce', {
-      acks: -1,
-      timeoutMs: 60_000,
-      topicData: [{ topicId: this.idOf(WIDE), partitionData }],
-    })
+    await this.#fillWideTopic()
     await this.#secure()
     await this.each(size, (index) => this.commit(`group-${index}`, `topic-${index}`, 1))
     await this.each(size, async (index) => {
@@ -213,6 +209,16 @@ export class LargeState {
       protocolType: 'sweep',
       protocols: [{ name: 'range', metadata: Buffer.alloc(100) }],
     })
+  }
+
+  /** A retry would write again to the partitions that were ready, so the records would grow faster than the size. */
+  async #fillWideTopic(): Promise<void> {
+    const partitions = times(this.size, (partitionIndex) => ({ partitionIndex, timestamp: -1 }))
+    await this.retry('ListOffsets', { replicaId: -1, topics: [{ name: WIDE, partitions }] })
+    const records = this.batch()
+    const topicData = [{ topicId: this.idOf(WIDE), partitionData: times(this.size, (index) => ({ index, records })) }]
+    for (let count = 0; count < WIDE_BATCHES; count++)
+      await this.must('Produce', { acks: -1, timeoutMs: 60_000, topicData })
   }
 
   async #secure(): Promise<void> {
