@@ -24,6 +24,7 @@ const REVOKED = /^The link deletes \d+/
 const DIFFERENT = /^These topics failed a verification/
 const UNCHECKED = /^These followers in the source are out of sync/
 const IDLE = /^These groups may have been idle during an unclean election in this cluster/
+const FENCED = /^These brokers are fenced/
 const LIKE_A_DRILL = /^This cluster has failed over from the source/
 const REPEATED = /^From an earlier attempt/
 const MOVED_SHARE_GROUP = new RegExp(`may keep their own offsets and settings: [^.]*${SHARE_GROUP}`)
@@ -143,7 +144,7 @@ export class LinkOperator {
         this.#skippedTopics = result?.skippedTopics ?? this.#skippedTopics
         this.hasMovedShareGroup ||= result?.warnings.some((text) => MOVED_SHARE_GROUP.test(text)) ?? false
         isDone = (result?.warnings ?? [this.#error]).every((text) =>
-          [IRREVERSIBLE, ABORTED, REVOKED, DIFFERENT, REPEATED, UNCHECKED, IDLE].some((one) => one.test(text)),
+          [IRREVERSIBLE, ABORTED, REVOKED, DIFFERENT, REPEATED, UNCHECKED, IDLE, FENCED].some((one) => one.test(text)),
         )
       },
     )

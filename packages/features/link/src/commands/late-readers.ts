@@ -7,6 +7,7 @@ import { topicPartitionName } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import { FIRST_ASSIGNMENT_EPOCH, groupsOf, isShareGroup } from '../source/group-offsets.ts'
 import type { Command } from './command.ts'
+import { fencedReplicaWarnings } from './fenced-replicas.ts'
 import { activeReaders, localGroups } from './rewound-groups.ts'
 import type { Rewind } from './rewound-groups.ts'
 
@@ -14,19 +15,25 @@ type ShareEpochs = ReadonlyMap<string, number>
 
 /** Call it before the groups are rewound. Call its result after the partitions are, to get the warnings. */
 export async function watchReaders(command: Command): Promise<(rewinds: readonly Rewind[]) => Promise<string[]>> {
-  if (command.request.validateOnly) return () => Promise.resolve([])
-  const before = await shareEpochs(command.ports.local)
+  const before = command.request.validateOnly ? null : await shareEpochs(command.ports.local)
+  // A `recopy` creates the topic again, with other replicas.
+  const { topics } = command.ports.image()
   return async (rewinds) => {
     const replaced = rewinds.filter(({ records }) => records > 0)
-    const found = await attempt(async () => (replaced.length === 0 ? [] : lateReaders(command, replaced, before)))
-    const remedy = remedyFor(replaced)
-    if (!found.ok)
-      return [`Failed to check for groups that ran during the command (${found.error.message}). If any did: ${remedy}`]
-    // A repeated command cannot find these groups again, so their list is complete.
-    return found.value.length === 0
-      ? []
-      : [`These groups ran during the command, so they can skip records: ${found.value.join(', ')}. ${remedy}`]
+    const ofGroups = before === null || replaced.length === 0 ? [] : await groupWarnings(command, replaced, before)
+    return [...ofGroups, ...fencedReplicaWarnings({ ...command.ports.image(), topics }, replaced)]
   }
+}
+
+async function groupWarnings(command: Command, replaced: readonly Rewind[], before: ShareEpochs): Promise<string[]> {
+  const found = await attempt(() => lateReaders(command, replaced, before))
+  const remedy = remedyFor(replaced)
+  if (!found.ok)
+    return [`Failed to check for groups that ran during the command (${found.error.message}). If any did: ${remedy}`]
+  // A repeated command cannot find these groups again, so their list is complete.
+  return found.value.length === 0
+    ? []
+    : [`These groups ran during the command, so they can skip records: ${found.value.join(', ')}. ${remedy}`]
 }
 
 /** The warning to store until the check is made. */
