@@ -91,6 +91,7 @@ test('records that replace truncated ones do not count as committed', async () =
 
 test.each<[string, (log: DiskLog) => void]>([
   ['truncation', (log) => log.truncateTo(at(1))],
+  ['truncation of the whole log', (log) => log.truncateTo(at(0))],
   ['restart after the tier', (log) => log.truncateFullyAndStartAt(at(9), 'tier-divergence', 1)],
   ['removal of the first segments', (log) => log.tiering.setAsideBefore(5, 1)],
   ['reset', (log) => log.truncateFullyAndStartAt(at(1), 'compacted-log-reset')],
@@ -112,6 +113,13 @@ test('a full disk stops a truncation before it drops a committed record', async 
   fixture.fs.inject({ operation: 'write', code: 'ENOSPC', pathIncludes: '.log.tmp' })
   log.truncateTo(at(5))
   expect(offsetsIn(fixture, log.directory)).toContain(5)
+})
+
+test('setting the whole log aside needs no room for a copy', async () => {
+  const { fixture, log } = await filledLog(6)
+  fixture.fs.inject({ operation: 'write', code: 'ENOSPC', pathIncludes: '.log.tmp' })
+  log.truncateTo(at(0))
+  expect([log.logEndOffset, setAside(fixture)]).toEqual([0, [0, 1, 2, 3, 4, 5]])
 })
 
 test('the size of set-aside records survives a restart, until the operator removes them', async () => {

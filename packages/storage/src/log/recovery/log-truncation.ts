@@ -135,6 +135,8 @@ export class LogTruncation {
     // replacements are now truncated.
     if (cut.endOffset < log.logStartOffset || cut.endOffset < replacedEndOffset)
       return this.startAt(log.logStartOffset, log.logStartOffset, reason)
+    // Emptying the log moves the first segment aside. A cut would copy it, and the disk may have no room for that.
+    if (cut.endOffset === 0 && this.#acknowledgedEndOffset > 0) return this.startAt(0, 0, reason)
     // Corrupt indexes of a sealed segment were rebuilt only in memory. Write them now, or recovery would trust a prefix
     // of the corrupt files.
     cut.segment.writeRebuiltIndexes()
