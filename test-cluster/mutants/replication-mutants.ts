@@ -174,8 +174,8 @@ export const replicationMutants: readonly Mutant[] = [
   {
     name: 'a leader that was elected with an empty log lets a follower erase newer records',
     file: 'packages/replication/src/core/divergence.ts',
-    find: 'lastFetchedEpoch < uncleanEpoch',
-    replace: 'uncleanEpoch < 0',
+    find: 'lastFetchedEpoch < lossyEpoch',
+    replace: 'lossyEpoch < 0',
     test: 'test-cluster/simulation/operator/unclean-election.test.ts',
     title: 'the other log runs from 10 to 10',
   },
@@ -186,6 +186,14 @@ export const replicationMutants: readonly Mutant[] = [
     replace: 'fetchOffset < hosted.store.startOffset ? 0',
     test: 'test-cluster/simulation/operator/unclean-election.test.ts',
     title: 'whose offsets are deleted after an unclean election',
+  },
+  {
+    name: 'a follower keeps expired records after an election that has lost nothing',
+    file: 'packages/replication/src/streams/follower-position.ts',
+    find: 'hosted.registration.lossyEpoch',
+    replace: 'hosted.registration.uncleanEpoch',
+    test: 'test-cluster/simulation/operator/unclean-election.test.ts',
+    title: 'a follower erases the records that are deleted while',
   },
   {
     name: 'a tiered follower erases diverged records above its high watermark',

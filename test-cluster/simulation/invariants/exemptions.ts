@@ -21,7 +21,7 @@ export const exemptionNames = [
   'trim lost with its replicas',
   /** A fault has destroyed the replica's data, and the controller or the leader has yet to act on that. */
   'replica corrupted',
-  /** The replica has missed an unclean election, and the leader has deleted all of its offsets with their epochs. */
+  /** The replica has missed a lossy election, and the leader has deleted all of its offsets with their epochs. */
   'epochs of deleted records',
   /** A fault kept the leader from the controller or from its successor for the whole timeout of the handover. */
   'handover timed out',

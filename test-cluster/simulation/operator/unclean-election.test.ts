@@ -131,6 +131,50 @@ test.each([false, true])(
     }),
 )
 
+/** The second replica stays down. The election compares logs, and finds that the first one is complete. */
+async function recoverWithoutLoss(cluster: TieredCluster, how: 'kill' | 'power'): Promise<void> {
+  const partition = () => cluster.hosts.image.topics.byName.get('orders')!.partitions[0]!
+  const { leaderEpoch } = partition()
+  cluster.hosts.crashAll(how)
+  await cluster.sleep(1_000)
+  for (const id of [1 as NodeId, FIRST]) cluster.hosts.start(id)
+  await cluster.until(() => cluster.hosts.isCurrent(FIRST) && (partition().uncleanEpoch ?? 0) > leaderEpoch)
+  await cluster.until(() => cluster.hosts.isCurrent(cluster.leaderOf('orders')))
+}
+
+describe.each(['kill', 'power'] as const)('after a crash of all nodes (%s) that has lost nothing', (how) => {
+  test.each([
+    ['is still down', false],
+    ['has returned, and is down again', true],
+  ])('a follower erases the records that are deleted while it %s', (_, returns) =>
+    withTieredCluster(OPTIONS, async (cluster) => {
+      await cluster.createTopic('orders', {}, [FIRST, 1, SECOND])
+      await cluster.produce('orders', 3, { value: Buffer.from(LOST) })
+      await recoverWithoutLoss(cluster, how)
+      if (returns) {
+        await cluster.heal()
+        await cluster.hosts.stop(SECOND, 'clean')
+      } else await cluster.produce('orders', 2)
+      await deleteBefore(cluster, returns ? 3 : 4)
+      await cluster.heal()
+      expect(countSetAside(cluster, SECOND)).toBe(0)
+    }),
+  )
+
+  test('a follower that has missed an earlier lossy election sets its records aside', () =>
+    withTieredCluster(OPTIONS, async (cluster) => {
+      await cluster.createTopic('orders', {}, [SECOND, FIRST])
+      await cluster.hosts.stop(FIRST, 'clean')
+      await cluster.produce('orders', 3, { value: Buffer.from(LOST) })
+      await electUncleanly(cluster, FIRST)
+      await cluster.produce('orders', 5)
+      await recoverWithoutLoss(cluster, how)
+      await deleteBefore(cluster, 4)
+      await cluster.heal()
+      expect(countSetAside(cluster, SECOND)).toBe(3)
+    }))
+})
+
 test.each([0, 6_000])('records whose offsets the bucket has reused are set aside (checkpoint after %d ms)', (waitMs) =>
   withTieredCluster({ nodeCount: 3, segmentBytes: 2_500 }, async (cluster) => {
     await leaveFirstAlone(cluster, { ...TIERED, 'local.retention.ms': '-2' })

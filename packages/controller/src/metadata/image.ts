@@ -55,6 +55,8 @@ export interface PartitionRegistration {
   readonly partitionEpoch: PartitionEpoch
   /** The leader epoch of the latest election outside the ISR and ELR. Absent if there was none. */
   readonly uncleanEpoch?: LeaderEpoch
+  /** That of the latest such election that may have lost committed records. At most `uncleanEpoch`. */
+  readonly lossyEpoch?: LeaderEpoch
   readonly handover?: Handover
 }
 

@@ -112,6 +112,8 @@ export interface PartitionChangeRecord {
   readonly addingReplicas: readonly NodeId[] | null
   readonly removingReplicas: readonly NodeId[] | null
   readonly leaderRecovery: 'recovered' | 'recovering' | null
+  /** The unclean election has chosen a replica that is known to have all committed records. */
+  readonly isLossless?: true
   /** Unchanged if absent, except that a change of the leader ends the handover. */
   readonly handover?: Handover | 'none'
 }

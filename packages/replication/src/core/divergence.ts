@@ -37,12 +37,12 @@ export function validatePosition(log: EpochHistory, fetchOffset: number, lastFet
  * be the records that the leader has deleted. Such a follower must truncate, which sets the records aside, and not
  * start over, which erases them. Returns null if the deletion covers the records.
  *
- * `uncleanEpoch` is the epoch of the last unclean election, or 0.
+ * `lossyEpoch` is the epoch of the last unclean election that may have lost committed records, or 0.
  */
 export function divergenceBelowStart(
   log: EpochHistory,
   follower: { readonly logStartOffset: number; readonly fetchOffset: number; readonly lastFetchedEpoch: number },
-  uncleanEpoch: number,
+  lossyEpoch: number,
 ): PositionVerdict | null {
   const { logStartOffset, fetchOffset, lastFetchedEpoch } = follower
   if (fetchOffset > log.logStartOffset || logStartOffset >= fetchOffset || lastFetchedEpoch < 0) return null
@@ -50,7 +50,7 @@ export function divergenceBelowStart(
   if (known === null) return null
   if (known.epoch < lastFetchedEpoch) return { kind: 'diverging', ...known }
   // The leader has discarded the epochs of its deleted records, so it cannot tell where the logs diverge.
-  const isUnknown = known.endOffset === log.logStartOffset && lastFetchedEpoch < uncleanEpoch
+  const isUnknown = known.endOffset === log.logStartOffset && lastFetchedEpoch < lossyEpoch
   return isUnknown ? { kind: 'diverging', epoch: lastFetchedEpoch, endOffset: 0 } : null
 }
 

@@ -245,9 +245,9 @@ export class ServedPosition implements FollowerPositionListener, PartitionKey, B
     // An electable replica has all committed records that were not deleted, and must keep its log end offset.
     const isElectable = hosted.isElectable(this.#owner.followerId)
     // If the bucket still has the follower's last offset, the follower compares its log with the bucket.
-    const uncleanEpoch = fetchOffset > hosted.store.startOffset ? 0 : (hosted.registration.uncleanEpoch ?? 0)
+    const lossyEpoch = fetchOffset > hosted.store.startOffset ? 0 : (hosted.registration.lossyEpoch ?? 0)
     const verdict =
-      (isElectable ? null : divergenceBelowStart(hosted.log, this.announced, uncleanEpoch)) ??
+      (isElectable ? null : divergenceBelowStart(hosted.log, this.announced, lossyEpoch)) ??
       validatePosition(hosted.log, fetchOffset, lastFetchedEpoch)
     switch (verdict.kind) {
       case 'consistent':

@@ -540,6 +540,7 @@ export interface PartitionRecord {
   readonly directories: readonly Uint8Array[]
   readonly uncleanEpoch: number | null
   readonly handover: Handover | null
+  readonly lossyEpoch: number | null
 }
 
 export function encodePartitionRecord(message: PartitionRecord, writer: Writer): Writer {
@@ -582,6 +583,7 @@ export function encodePartitionRecord(message: PartitionRecord, writer: Writer):
   for (const element of message.directories) writer.uint32(106).bytes(element)
   if (message.uncleanEpoch !== null) writer.uint32(112).uint32(message.uncleanEpoch)
   if (message.handover !== null) encodeHandover(message.handover, writer.uint32(122).fork()).ldelim()
+  if (message.lossyEpoch !== null) writer.uint32(128).uint32(message.lossyEpoch)
   return writer
 }
 
@@ -601,6 +603,7 @@ export function decodePartitionRecord(reader: Reader, end: number): PartitionRec
   const directories: Uint8Array[] = []
   let uncleanEpoch: number | null = null
   let handover: Handover | null = null
+  let lossyEpoch: number | null = null
   while (reader.pos < end) {
     const tag = reader.uint32()
     switch (tag) {
@@ -679,12 +682,15 @@ export function decodePartitionRecord(reader: Reader, end: number): PartitionRec
       case 122:
         handover = decodeHandover(reader, reader.uint32() + reader.pos)
         break
+      case 128:
+        lossyEpoch = reader.uint32()
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   exactEnd(reader, end)
-  return { topicId, partition, replicas, isr, elr, lastKnownElr, addingReplicas, removingReplicas, leader, leaderRecovery, leaderEpoch, partitionEpoch, directories, uncleanEpoch, handover }
+  return { topicId, partition, replicas, isr, elr, lastKnownElr, addingReplicas, removingReplicas, leader, leaderRecovery, leaderEpoch, partitionEpoch, directories, uncleanEpoch, handover, lossyEpoch }
 }
 
 export interface Handover {
@@ -765,6 +771,7 @@ export interface PartitionChangeRecord {
   readonly leaderRecovery: LeaderRecovery | null
   readonly directories: UuidList | null
   readonly handover: Handover | null
+  readonly isLossless: boolean
 }
 
 export function encodePartitionChangeRecord(message: PartitionChangeRecord, writer: Writer): Writer {
@@ -780,6 +787,7 @@ export function encodePartitionChangeRecord(message: PartitionChangeRecord, writ
   if (message.leaderRecovery !== null) writer.uint32(80).int32(leaderRecoveryNumbers[message.leaderRecovery])
   if (message.directories !== null) encodeUuidList(message.directories, writer.uint32(90).fork()).ldelim()
   if (message.handover !== null) encodeHandover(message.handover, writer.uint32(98).fork()).ldelim()
+  if (message.isLossless) writer.uint32(104).bool(message.isLossless)
   return writer
 }
 
@@ -796,6 +804,7 @@ export function decodePartitionChangeRecord(reader: Reader, end: number): Partit
   let leaderRecovery: LeaderRecovery | null = null
   let directories: UuidList | null = null
   let handover: Handover | null = null
+  let isLossless: boolean = false
   while (reader.pos < end) {
     const tag = reader.uint32()
     switch (tag) {
@@ -835,12 +844,15 @@ export function decodePartitionChangeRecord(reader: Reader, end: number): Partit
       case 98:
         handover = decodeHandover(reader, reader.uint32() + reader.pos)
         break
+      case 104:
+        isLossless = reader.bool()
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   exactEnd(reader, end)
-  return { topicId, partition, leader, isr, elr, lastKnownElr, replicas, addingReplicas, removingReplicas, leaderRecovery, directories, handover }
+  return { topicId, partition, leader, isr, elr, lastKnownElr, replicas, addingReplicas, removingReplicas, leaderRecovery, directories, handover, isLossless }
 }
 
 export interface RemoveTopicRecord {

@@ -103,6 +103,7 @@ const records: readonly MetadataRecord[] = [
     leaderEpoch: 5 as LeaderEpoch,
     partitionEpoch: 6 as PartitionEpoch,
     uncleanEpoch: 5 as LeaderEpoch,
+    lossyEpoch: 4 as LeaderEpoch,
     handover: { successor: 0 as NodeId, completesReassignment: false },
   },
   ...(['none', 'unchanged', 0 as NodeId, 9 as NodeId] as const).map((leader): MetadataRecord => ({
@@ -119,7 +120,7 @@ const records: readonly MetadataRecord[] = [
     removingReplicas: [],
     leaderRecovery: null,
     ...(leader === 'unchanged' && { handover: { successor: 0 as NodeId, completesReassignment: true } }),
-    ...(leader === 9 && { handover: 'none' }),
+    ...(leader === 9 && { handover: 'none', isLossless: true }),
   })),
   {
     kind: 'partition-change',
@@ -187,6 +188,7 @@ test('record fields map to the .proto fields of the same name', () => {
           leaderEpoch: 5,
           partitionEpoch: 6,
           uncleanEpoch: 5,
+          lossyEpoch: 4,
           handover: { successor: 0 },
         },
       },

@@ -138,6 +138,7 @@ function partition(value: wire.PartitionRecord): PartitionRecord {
     leaderEpoch: int32(value.leaderEpoch) as LeaderEpoch,
     partitionEpoch: int32(value.partitionEpoch) as PartitionEpoch,
     ...(value.uncleanEpoch !== null && { uncleanEpoch: int32(value.uncleanEpoch) as LeaderEpoch }),
+    ...(value.lossyEpoch !== null && { lossyEpoch: int32(value.lossyEpoch) as LeaderEpoch }),
     ...(handover !== null && { handover }),
   }
 }
@@ -156,6 +157,7 @@ function partitionChange(value: wire.PartitionChangeRecord): PartitionChangeReco
     addingReplicas: list(value.addingReplicas),
     removingReplicas: list(value.removingReplicas),
     leaderRecovery: value.leaderRecovery,
+    ...(value.isLossless && { isLossless: true }),
     ...(value.handover !== null && { handover: handoverOf(value.handover) ?? 'none' }),
   }
 }

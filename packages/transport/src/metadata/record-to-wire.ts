@@ -72,6 +72,7 @@ function partition(record: PartitionRecord): wire.PartitionRecord {
     topicId: uuidToBytes(record.topicId),
     directories: isSaid ? directories(record.directories) : [],
     uncleanEpoch: record.uncleanEpoch ?? null,
+    lossyEpoch: record.lossyEpoch ?? null,
     handover: record.handover ?? null,
   }
 }
@@ -90,6 +91,7 @@ function partitionChange(record: PartitionChangeRecord): wire.PartitionChangeRec
     addingReplicas: list(record.addingReplicas),
     removingReplicas: list(record.removingReplicas),
     leaderRecovery: record.leaderRecovery,
+    isLossless: record.isLossless ?? false,
     directories: record.directories === null ? null : { ids: directories(record.directories) },
   }
 }

@@ -223,7 +223,7 @@ describe('P10 TruncationSafety', () => {
    * A leader in epoch 5 commits a batch that a follower also has. The follower then truncates that batch while it
    * follows the leader of epoch `followed`.
    */
-  function cutInEpoch(followed: number, { logStart = 0, uncleanEpoch = 0 } = {}): string | undefined {
+  function cutInEpoch(followed: number, { logStart = 0, lossyEpoch = 0 } = {}): string | undefined {
     const world = new World({ seed: 1 })
     const views = new Map([
       [1, { role: 'leader', leaderEpoch: 5, topicId: TOPIC_ID }],
@@ -240,7 +240,7 @@ describe('P10 TruncationSafety', () => {
     const replica = { topicPartition, topicId: TOPIC_ID, log, shadow } as unknown as ObservedReplica
     checks.highWatermark({ ...replica, nodeId: NODE }, 1)
     truth.logStart = logStart
-    const byId = new Map([[TOPIC_ID, { partitions: [{ isr: [NODE], elr: [], uncleanEpoch }] }]])
+    const byId = new Map([[TOPIC_ID, { partitions: [{ isr: [NODE], elr: [], lossyEpoch }] }]])
     Object.assign(cluster, { image: { topics: { byId } } })
     checks.truncating({ ...replica, nodeId: 2 as NodeId }, 0, 'cut')
     return world.violation?.name
@@ -254,10 +254,10 @@ describe('P10 TruncationSafety', () => {
     expect(cutInEpoch(4)).toBeUndefined()
   })
 
-  test('allows truncation of a deleted batch only after a missed unclean election', () => {
-    expect(cutInEpoch(5, { logStart: 1, uncleanEpoch: 5 })).toBeUndefined()
+  test('allows truncation of a deleted batch only after a missed lossy election', () => {
+    expect(cutInEpoch(5, { logStart: 1, lossyEpoch: 5 })).toBeUndefined()
     expect(cutInEpoch(5, { logStart: 1 })).toBe('P10 TruncationSafety')
-    expect(cutInEpoch(5, { uncleanEpoch: 5 })).toBe('P10 TruncationSafety')
+    expect(cutInEpoch(5, { lossyEpoch: 5 })).toBe('P10 TruncationSafety')
   })
 })
 

@@ -96,8 +96,8 @@ export class TruncationChecks {
     const { nodeId, shadow } = replica
     if (this.#disks.isCorrupt(nodeId)) return 'replica corrupted'
     // The registration of a deleted topic is unknown.
-    const uncleanEpoch = truth.isDeleted ? Infinity : (truth.registrationIn(this.#cluster.image)?.uncleanEpoch ?? 0)
-    const hasMissedElection = (shadow.batches.at(-1)?.epoch ?? Infinity) < uncleanEpoch
+    const lossyEpoch = truth.isDeleted ? Infinity : (truth.registrationIn(this.#cluster.image)?.lossyEpoch ?? 0)
+    const hasMissedElection = (shadow.batches.at(-1)?.epoch ?? Infinity) < lossyEpoch
     const isDeleted = shadow.end <= Math.max(truth.logStart, truth.retainedFrom)
     return hasMissedElection && isDeleted && !shortensCandidate ? 'epochs of deleted records' : null
   }

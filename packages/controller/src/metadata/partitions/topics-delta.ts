@@ -118,6 +118,7 @@ function createdPartition(record: PartitionRecord): PartitionRegistration {
     leaderEpoch: record.leaderEpoch,
     partitionEpoch: record.partitionEpoch,
     ...(record.uncleanEpoch !== undefined && { uncleanEpoch: record.uncleanEpoch }),
+    ...(record.lossyEpoch !== undefined && { lossyEpoch: record.lossyEpoch }),
     ...(record.handover !== undefined && { handover: record.handover }),
   }
 }
@@ -130,7 +131,9 @@ function shared(ids: readonly NodeId[]): readonly NodeId[] {
 export function changedPartition(before: PartitionRegistration, record: PartitionChangeRecord): PartitionRegistration {
   const elects = record.leader !== 'unchanged'
   const leaderEpoch = (before.leaderEpoch + (elects ? 1 : 0)) as LeaderEpoch
-  const uncleanEpoch = elects && record.leaderRecovery === 'recovering' ? leaderEpoch : before.uncleanEpoch
+  const isUnclean = elects && record.leaderRecovery === 'recovering'
+  const uncleanEpoch = isUnclean ? leaderEpoch : before.uncleanEpoch
+  const lossyEpoch = isUnclean && record.isLossless !== true ? leaderEpoch : before.lossyEpoch
   const leader = leaderAfter(before, record)
   const handover = record.handover ?? (leader === before.leader ? before.handover : undefined) ?? 'none'
   return {
@@ -147,6 +150,7 @@ export function changedPartition(before: PartitionRegistration, record: Partitio
     leaderEpoch,
     partitionEpoch: (before.partitionEpoch + 1) as PartitionEpoch,
     ...(uncleanEpoch !== undefined && { uncleanEpoch }),
+    ...(lossyEpoch !== undefined && { lossyEpoch }),
     ...(handover !== 'none' && { handover }),
   }
 }

@@ -23,7 +23,7 @@ import { canServe, isActive, partitionDecision } from '../partitions/partition-c
 import type { MetadataRecord, PartitionChangeRecord } from '../records.ts'
 import { partitionChange } from '../records.ts'
 import { chooseLeader, GRACE_MS } from './choose-leader.ts'
-import type { RecoveryFacts } from './choose-leader.ts'
+import type { Choice, RecoveryFacts } from './choose-leader.ts'
 import { describeReplicas, waitEvent } from './recovery-events.ts'
 import { EPOCHS_AHEAD_MAX, replicaFacts } from './recovery-facts.ts'
 import type { Report } from './recovery-facts.ts'
@@ -130,7 +130,7 @@ export class UncleanRecovery {
     const facts = { ...replicas, consent, waitedMs, timeoutMs: settings.config.kavkaUncleanRecoveryTimeoutMs }
     const choice = chooseLeader(facts)
     if (choice.kind === 'elect') {
-      const records = electionOf(context, located, choice.leader, (id) => reportOf(image, attempt, id))
+      const records = electionOf(context, located, choice, (id) => reportOf(image, attempt, id))
       const description = `${choice.why} (${describeReplicas(facts)})`
       this.#verdicts.set(records.at(-1)!, { isComplete: choice.isComplete, description })
       return choice.isComplete ? records : [...lostSchemasGap(context, located.topic.name), ...records]
@@ -171,7 +171,7 @@ function reportOf(image: MetadataImage, { reports }: Attempt, replica: NodeId): 
 function electionOf(
   context: DecisionContext,
   located: LocatedPartition,
-  leader: NodeId,
+  { leader, isComplete }: Extract<Choice, { kind: 'elect' }>,
   reportOfReplica: (replica: NodeId) => Report | null,
 ): PartitionChangeRecord[] {
   const { partition, replicas, directories, leaderEpoch } = located.registration
@@ -187,5 +187,6 @@ function electionOf(
   const gaps = replicas.map((id) => (reportOfReplica(id)?.lastEpoch ?? 0) - leaderEpoch)
   const length = Math.max(0, ...gaps.filter((gap) => gap <= EPOCHS_AHEAD_MAX))
   const bumps = Array.from({ length }, () => partitionChange(located.topic.id, partition, { leader: 'none' }))
-  return [...bumps, assertPresent(election, 'an election changes the leader')]
+  const change = assertPresent(election, 'an election changes the leader')
+  return [...bumps, isComplete ? { ...change, isLossless: true } : change]
 }
