@@ -8,6 +8,7 @@ import {
   BlockingCalls,
   CALLS_PER_BATCH_MAX,
   CALLS_PER_TICK_MAX,
+  CALLS_PER_TRUNCATED_SEGMENT,
   SYNCS_PER_EVICTION,
   SYNCS_PER_TICK_MAX,
   SYNCS_PER_TRUNCATED_SEGMENT,
@@ -104,6 +105,24 @@ test.each([
     },
   }
   watch(log).truncateTo(0 as Offset)
+  expect(world.violation?.name).toBe(violation)
+})
+
+test.each([
+  [0, 0, undefined],
+  [1, 0, 'S18 TicksAreShort'],
+  [0, 1, 'S18 TicksAreShort'],
+])('a long truncation with %i calls too many, and %i after it, violates %s', (inside, after, violation) => {
+  const { world, block, watch } = servingNode()
+  const log = {
+    segmentCount: 201,
+    truncateTo: () => {
+      log.segmentCount = 1
+      block('call', CALLS_PER_TICK_MAX + CALLS_PER_TRUNCATED_SEGMENT * 200 + inside)
+    },
+  }
+  watch(log).truncateTo(0 as Offset)
+  block('call', after)
   expect(world.violation?.name).toBe(violation)
 })
 

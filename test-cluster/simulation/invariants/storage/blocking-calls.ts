@@ -15,6 +15,8 @@ export const SYNCS_PER_TICK_MAX = 200
 export const SYNCS_PER_TRUNCATION = 50
 /** Three syncs set a segment aside. The fourth makes its removal durable, so that a crash leaves no gap. */
 export const SYNCS_PER_TRUNCATED_SEGMENT = 4
+/** Finding, renaming and removing the files of one segment. A truncation gets them in addition to its tick's limit. */
+export const CALLS_PER_TRUNCATED_SEGMENT = 24
 /** An unreadable segment gets a set-aside directory of its own. */
 const SYNCS_PER_ASIDE_DIRECTORY = 3
 /** One sync before a topic's files are erased, and one after its manifest is removed. */
@@ -37,6 +39,11 @@ interface Append {
   readonly hadSpaceFault: boolean
 }
 
+interface Truncation {
+  readonly synced: string[]
+  readonly removedSegments: () => number
+}
+
 export class BlockingCalls {
   readonly #world: World
   readonly #process: SimulatedProcess
@@ -47,8 +54,8 @@ export class BlockingCalls {
   #tick = { callbacks: 0, atMs: 0, calls: 0, syncs: 0 }
   /** Non-null during an append. */
   #append: Append | null = null
-  /** The synced paths. Non-null during a truncation. */
-  #truncation: string[] | null = null
+  /** Non-null during a truncation. */
+  #truncation: Truncation | null = null
   /** The synced paths. Non-null during an eviction from the trash. */
   #eviction: string[] | null = null
 
@@ -69,10 +76,11 @@ export class BlockingCalls {
     const tick = this.#tick
     const [append, truncation] = this.#eviction === null ? [this.#append, this.#truncation] : [null, null]
     if (kind === 'sync') {
-      for (const synced of [append?.synced, truncation, this.#eviction]) synced?.push(path)
-      if ((truncation?.length ?? 0) <= SYNCS_PER_TRUNCATION) tick.syncs++
+      for (const synced of [append?.synced, truncation?.synced, this.#eviction]) synced?.push(path)
+      if ((truncation?.synced.length ?? 0) <= SYNCS_PER_TRUNCATION) tick.syncs++
     } else (append ?? tick).calls++
-    const isBounded = tick.syncs <= SYNCS_PER_TICK_MAX && tick.calls <= CALLS_PER_TICK_MAX
+    const callsMax = CALLS_PER_TICK_MAX + CALLS_PER_TRUNCATED_SEGMENT * (this.#truncation?.removedSegments() ?? 0)
+    const isBounded = tick.syncs <= SYNCS_PER_TICK_MAX && tick.calls <= callsMax
     this.#world.judge('S18 TicksAreShort', isBounded, () => ({ process: name, path, ...tick }))
   }
 
@@ -103,13 +111,15 @@ export class BlockingCalls {
   #truncating(log: PartitionLog, truncate: () => void): void {
     if (this.#truncation !== null) return truncate()
     const { segmentCount, directory } = log
-    const synced: string[] = (this.#truncation = [])
+    const removedSegments = (): number => Math.max(0, segmentCount - log.segmentCount)
+    const { synced }: Truncation = (this.#truncation = { synced: [], removedSegments })
     try {
       truncate()
     } finally {
       this.#truncation = null
+      this.#tick.calls = Math.max(0, this.#tick.calls - CALLS_PER_TRUNCATED_SEGMENT * removedSegments())
       // The last segment is cut or replaced, which leaves the count unchanged.
-      const segments = Math.max(0, segmentCount - log.segmentCount) + 1
+      const segments = removedSegments() + 1
       const asideDirectories = Math.min(segments, countOf(synced, '-aside/partition.metadata'))
       const syncsMax =
         SYNCS_PER_TRUNCATION + SYNCS_PER_TRUNCATED_SEGMENT * segments + SYNCS_PER_ASIDE_DIRECTORY * asideDirectories
