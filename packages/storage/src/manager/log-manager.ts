@@ -122,7 +122,8 @@ export class LogManager {
     this.#removals = new DelayedRemovals({ fs, scheduler, logger })
     this.readCache = new ReadCache(options.readCache, { scheduler })
     this.#memory = createRecordMemory(options)
-    const gate = new DeletionGate({ fs, files: this.#files, random, logger })
+    const removeSoon = (path: string): void => this.#removals.files([path], 0)
+    const gate = new DeletionGate({ fs, files: this.#files, random, logger, removeSoon })
     const producerLimit = nodeProducerLimit(() => this.#logs.all().map(({ log }) => log), options.producersMax)
     const shared = { ...this.#memory, files: this.#files, readCache: this.readCache, producerLimit }
     const ports = createLogPorts(options, stores, { ...shared, gate, fs, scheduler, logger, tickEnd, batchWorkers })

@@ -115,6 +115,19 @@ test('a full disk stops a truncation before it drops a committed record', async 
   expect(offsetsIn(fixture, log.directory)).toContain(5)
 })
 
+test.each<[string, (log: DiskLog) => void, number]>([
+  ['a truncation', (log) => log.truncateTo(at(1)), 2],
+  ['a restart after retention', (log) => log.truncateFullyAndStartAt(at(9), 'out-of-range'), 3],
+  ['a repair', (log) => log.truncateFullyAndStartAt(at(0), 'repair'), 3],
+])('%s frees the space of its segments in the background', async (_, drop, segments) => {
+  const { fixture, log } = await filledLog(0)
+  const marked = () => fixture.fs.list(log.directory).filter((name) => name.endsWith('.log.deleted'))
+  drop(log)
+  expect(marked()).toHaveLength(segments)
+  await fixture.settle()
+  expect(marked()).toEqual([])
+})
+
 test('setting the whole log aside needs no room for a copy', async () => {
   const { fixture, log } = await filledLog(6)
   fixture.fs.inject({ operation: 'write', code: 'ENOSPC', pathIncludes: '.log.tmp' })

@@ -44,10 +44,15 @@ interface FirstKept {
   readonly offset: number
 }
 
-export class DeletionGate {
-  readonly #ports: SetAsidePorts
+interface GatePorts extends SetAsidePorts {
+  /** Removes a marked file in the background, after the current tick. */
+  readonly removeSoon: (path: string) => void
+}
 
-  constructor(ports: SetAsidePorts) {
+export class DeletionGate {
+  readonly #ports: GatePorts
+
+  constructor(ports: GatePorts) {
     this.#ports = ports
   }
 
@@ -62,7 +67,8 @@ export class DeletionGate {
    */
   truncation(log: LogIdentity, reason: TruncationReason, dropped: DroppedRecords): Truncation {
     const erasing: Truncation = {
-      deleteSegment: (segment) => this.#deleteSegment(segment, reason),
+      // Freeing a large file can take half a second, and one truncation can drop hundreds of them.
+      deleteSegment: (segment) => this.#deleteSegment(segment, reason, this.#ports.removeSoon),
       truncateSegment: (segment, position) => this.#truncateSegment(segment, position, reason),
       copySegment: () => {},
     }
@@ -101,7 +107,7 @@ export class DeletionGate {
 
   /** Removes the files of a segment immediately. The caller must sync the partition directory. */
   deleteSegment(segment: Segment, reason: ErasureReason): void {
-    this.#deleteSegment(segment, reason)
+    this.#deleteSegment(segment, reason, (path) => this.#ports.fs.removeFile(path))
   }
 
   /** Durably shortens the `.log` file of a segment. */
@@ -156,8 +162,9 @@ export class DeletionGate {
     return marked
   }
 
-  #deleteSegment(segment: Segment, reason: string): void {
-    for (const path of this.#markFiles(segment, ['.log', ...INDEX_SUFFIXES], reason)) this.#ports.fs.removeFile(path)
+  #deleteSegment(segment: Segment, reason: string, removeLogFile: (path: string) => void): void {
+    for (const path of this.#markFiles(segment, ['.log'], reason)) removeLogFile(path)
+    for (const path of this.#markFiles(segment, INDEX_SUFFIXES, reason)) this.#ports.fs.removeFile(path)
   }
 
   #truncateSegment({ logPath, sizeBytes }: Segment, position: number, reason: string): void {
