@@ -157,16 +157,28 @@ export class Shortage {
 
   #judgeReadable(): Promise<void> {
     const { records, otherUnreadable } = this.#deps
-    return this.#eventually('F1 FullNodeServes', async () => (await records.firstUnreadable()) ?? otherUnreadable())
+    const { faults } = this.#deps.scene.world.bucket
+    const attempt = async () => (await records.firstUnreadable()) ?? otherUnreadable()
+    // Tiered records are unreadable while the bucket is, and the workload's outages can fill most of the wait.
+    return this.#eventually('F1 FullNodeServes', attempt, () => faults.outage || faults.denied)
   }
 
-  /** Repeats `attempt` while it describes a problem or throws a ClientError. */
-  async #eventually(predicate: PredicateName, attempt: () => Promise<unknown>): Promise<void> {
+  /**
+   * Repeats `attempt` while it describes a problem or throws a ClientError. The time of an attempt does not count if
+   * `isExcused` holds at its start.
+   */
+  async #eventually(predicate: PredicateName, attempt: () => Promise<unknown>, isExcused = () => false): Promise<void> {
     const { scene } = this.#deps
     const { world, cluster } = scene
-    const untilMs = world.nowMs + PATIENCE_MS
-    let problem = await problemOf(attempt)
-    for (; problem !== null && world.nowMs < untilMs; problem = await problemOf(attempt)) await scene.sleep(RETRY_MS)
+    let untilMs = world.nowMs + PATIENCE_MS
+    let problem: string | null
+    for (;;) {
+      const [startMs, wasExcused] = [world.nowMs, isExcused()]
+      problem = await problemOf(attempt)
+      if (problem === null || (!wasExcused && world.nowMs >= untilMs)) break
+      await scene.sleep(RETRY_MS)
+      if (wasExcused) untilMs += world.nowMs - startMs
+    }
     world.judge(predicate, problem === null, () => ({
       problem,
       full: this.fullIds,
