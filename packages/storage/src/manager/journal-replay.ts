@@ -15,7 +15,7 @@ import type { OpenFiles } from '../files/open-files.ts'
 import { isCorruptTopicId } from '../files/partition-metadata.ts'
 import { manifestPath, readManifest, trashedDirectoryName } from '../files/trash-manifest.ts'
 import { listJournalFiles, removeJournal } from '../log/journal/journal-files.ts'
-import { decodeAddress, logKey, matchesChecksum } from '../log/journal/journal-frame.ts'
+import { decodeAddress, hasCorruptBatch, logKey, matchesChecksum } from '../log/journal/journal-frame.ts'
 import type { JournalEntry, SegmentAddress } from '../log/journal/journal-frame.ts'
 import { journalFilesIn, readJournal } from '../log/journal/journal-reader.ts'
 import {
@@ -176,11 +176,13 @@ class Replay {
     assert(position >= (target.knownEnd ?? 0), 'the entries of a segment do not overlap', { path: target.path })
     const problem = conflictWith(file, { ...entry, records, isIntact }, target)
     if (problem !== null) return void this.conflicts.set(target.log, { path: target.path, problem })
+    target.endOffset = entry.endOffset
+    // An offset or a leader epoch is corrupt, which the recovery could not see. It finds the gap instead.
+    if (!isIntact && !hasCorruptBatch(records)) return
     // Bytes that the file already has are written too, because a failed sync leaves them only in the page cache.
     file.writevSync([records], position)
     target.knownEnd = position + records.length
     target.sizeBytes = Math.max(target.sizeBytes, target.knownEnd)
-    target.endOffset = entry.endOffset
     this.#bytes += records.length
   }
 

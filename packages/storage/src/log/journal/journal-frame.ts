@@ -116,8 +116,13 @@ function prefixChecksum(batches: Buffer, start: number, end: number): number {
 
 /** Whether these are the bytes that an entry with this checksum was written for. */
 export function matchesChecksum(records: Buffer, crc: number): boolean {
-  for (const step of batchesIn(records)) if (step.kind !== 'complete' || !verifyBatchCrc(records, step.at)) return false
-  return prefixChecksum(records, 0, records.length) === crc
+  return !hasCorruptBatch(records) && prefixChecksum(records, 0, records.length) === crc
+}
+
+/** The checksum of a batch does not cover its base offset and its leader epoch. */
+export function hasCorruptBatch(records: Buffer): boolean {
+  for (const step of batchesIn(records)) if (step.kind !== 'complete' || !verifyBatchCrc(records, step.at)) return true
+  return false
 }
 
 function grown(buffer: Buffer, sizeBytes: number): Buffer {

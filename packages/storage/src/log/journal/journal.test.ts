@@ -206,6 +206,7 @@ describe('corruption', () => {
     fixture.partitions.map((partition) => fixture.logOf(partition).corruption?.found)
   const TO_RECORD = 1
   const TO_LEADER_EPOCH = -57
+  const TO_BASE_OFFSET = -64
   const TO_TABLE = -90
 
   test.each([TO_RECORD, TO_TABLE])('a torn last frame is dropped without an error (%i)', async (distance) => {
@@ -217,6 +218,8 @@ describe('corruption', () => {
 
   test.each([
     ['record', TO_RECORD, undefined],
+    ['leader epoch', TO_LEADER_EPOCH, undefined],
+    ['base offset', TO_BASE_OFFSET, undefined],
     ['table', TO_TABLE, 'missing-tail'],
   ])('a corrupt %s loses only its own offsets, which are reported', async (_, distance, ofOthers) => {
     const fixture = await crashed()
@@ -227,7 +230,7 @@ describe('corruption', () => {
     expect(fixture.fs.list(LOG_DIR).filter((name) => name.endsWith('.corrupt'))).toHaveLength(2)
   })
 
-  test.each([TO_RECORD, TO_TABLE])(
+  test.each([TO_RECORD, TO_LEADER_EPOCH, TO_BASE_OFFSET, TO_TABLE])(
     'corruption in the last frame of an idle journal is not taken for a torn write (%i)',
     async (distance) => {
       const fixture = await JournalFixture.start()
