@@ -40,6 +40,9 @@ function boundDisk() {
 const changes: Record<string, (fs: BoundFileSystem) => unknown> = {
   create: (fs) => fs.open(`${DATA}/new`, 'create'),
   open: (fs) => fs.open(`${DATA}/file`, 'read-write'),
+  'open to read': (fs) => fs.open(`${DATA}/file`, 'read'),
+  readFile: (fs) => fs.readFile(`${DATA}/file`),
+  'read of a missing file': (fs) => fs.readFile(`${DATA}/new`),
   writeFile: (fs) => fs.writeFile(`${DATA}/file`, 'changed'),
   makeDirectory: (fs) => fs.makeDirectory(`${DATA}/new`),
   createDirectory: (fs) => fs.createDirectory(`${DATA}/new`),

@@ -2,8 +2,8 @@
  * A file system that writes only to the directories that a node identified at its start. After a mount, an unmount or a
  * rename, the same path can lead to another directory, whose files the node has neither locked nor recovered.
  *
- * Every change by path first compares the directory's device and inode. A write to an open file cannot reach another
- * directory, so writes and reads repeat the comparison only after `RECHECK_MS`. A mismatch is permanent, and fails with
+ * Every change or read by path first compares the directory's device and inode. A write to an open file cannot reach
+ * another directory, so it repeats the comparison only after `RECHECK_MS`. A mismatch is permanent, and fails with
  * ESTALE.
  */
 import { ForwardingFile, ForwardingFileSystem, isDiskError } from '@kavka/kernel'
@@ -85,15 +85,13 @@ export class BoundFileSystem extends ForwardingFileSystem {
 
   override open: FileSystem['open'] = (path, mode) => {
     const binding = this.#bindingOf(path)
-    binding?.verify(mode === 'read' ? RECHECK_MS : 0)
+    binding?.verify(0)
     const file = this.disk.open(path, mode)
     return binding === undefined || mode === 'read' ? file : new BoundFile(file, binding)
   }
 
-  override readFile: FileSystem['readFile'] = (path) => {
-    this.#bindingOf(path)?.verify(RECHECK_MS)
-    return this.disk.readFile(path)
-  }
+  /** Without the comparison, a transaction index would seem to be missing, and so to list no aborted records. */
+  override readFile: FileSystem['readFile'] = (path) => this.#diskFor(path).readFile(path)
 
   /** Callers expect no error. A wrong answer is harmless, because the change that depends on it then fails. */
   override exists: FileSystem['exists'] = (path) => {
