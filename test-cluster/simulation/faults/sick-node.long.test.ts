@@ -20,6 +20,26 @@ test.each(['another node', 'the active controller'])('writes continue within 5 s
   }),
 )
 
+describe.each([
+  ['a voter', 3],
+  ['an observer', 1],
+])('the disk of %s hangs', (_, voterCount) => {
+  test.each([0, 500, 1_500])('writes continue within 5 s if the metadata changes %d ms later', (delayMs) =>
+    withThreeNodes(
+      async (scene) => {
+        const { test, controller, others } = scene
+        const sick = others[1]
+        makeSick(test.cluster, 'hung-disk', sick, sick)
+        const body = { topics: [{ name: 'new', numPartitions: 1, replicationFactor: 1 }], timeoutMs: 1_000 }
+        const changed = test.sleep(delayMs).then(() => test.ask(controller, ApiKey.CreateTopics, 7, body))
+        expect(await scene.write(7_000)).toBeLessThan(5_000)
+        await changed
+      },
+      { voterCount },
+    ),
+  )
+})
+
 test('one end of a broken link is demoted, and stays so while the cluster is idle', () =>
   withThreeNodes(async (scene) => {
     const cure = makeSick(scene.test.cluster, 'broken-link', ...scene.others)

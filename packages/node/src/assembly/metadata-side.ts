@@ -33,8 +33,10 @@ import { protobufRecordCodec } from '@kavka/transport'
 import type { NodeAddress } from '@kavka/transport'
 import { CorruptStoreError, logManagerDefaults, noteOwner, openWithReserve, readOwner } from '@kavka/storage'
 import type { DiskAccountants } from '@kavka/storage'
+import type { DiskMeter } from '../vitals/disk-meter.ts'
 import type { ControllerTransport, NodeTransport, QuorumTransport } from '../world/node-transport.ts'
 import type { World } from '../world/world.ts'
+import { ControllerChoice } from './controller-choice.ts'
 import { handOver } from './controller-hand-over.ts'
 import { logIdNoter, setAsideCorruptLog } from './corrupt-metadata.ts'
 import { keptLogsIn } from './kept-metadata-logs.ts'
@@ -88,6 +90,7 @@ interface MetadataSideDependencies
   readonly transport: NodeTransport
   readonly clusterClock: ClusterClock
   readonly audit: AuditTrail
+  readonly disks: DiskMeter
   readonly accountants: DiskAccountants
   readonly heapBudget: HeapBudget
   readonly incarnation: { readonly id: Uuid; readonly brokerEpoch: number }
@@ -103,11 +106,15 @@ export async function createMetadataSide(
   const { store, isNew } = await openStore(settings, deps)
   const loaderLog = loggers.get('org.apache.kafka.image.loader.MetadataLoader')
   const roleChanges = new Signal()
-  const onRoleChange = ({ leaderId, epoch }: RoleState): void => {
+  const choose = ({ leaderId, epoch }: RoleState): void => {
     remote.setLeader(leaderId, epoch)
     channel.setLeader(leaderId)
-    peers.setLeader(leaderId)
-    detector.setEpoch(epoch)
+  }
+  const choice = new ControllerChoice({ sessionTimeoutMs: settings.config.brokerSessionTimeoutMs }, { ...deps, choose })
+  const onRoleChange = (role: RoleState): void => {
+    choice.roleChanged(role)
+    peers.setLeader(role.leaderId)
+    detector.setEpoch(role.epoch)
     roleChanges.notify()
   }
   const loader = new MetadataLoader({ codec: protobufRecordCodec, scheduler, log: loaderLog, onRoleChange })
@@ -157,6 +164,7 @@ export async function createMetadataSide(
       membership.stop()
       detector.stop()
       await quorum.stop()
+      choice.cancel()
       controller?.stop()
       peers.stop()
       remote.close()

@@ -47,6 +47,8 @@ interface DiskVitals extends Pick<Vitals, 'diskStallMs' | 'diskDelayMs' | 'diskP
 }
 
 export class DiskMeter {
+  /** The longest stall of any disk at the last sample. */
+  stallMs = 0
   readonly metadataWrites: OperationMeter
   readonly #prefixes: readonly string[]
   /** In the order of `#prefixes`. */
@@ -74,11 +76,12 @@ export class DiskMeter {
     const slow = all.filter(({ syncs, reads }) => Math.max(syncs.delayMs, syncs.stallMs, reads.stallMs) >= LATE_MS)
     // The work of fast disks shows the controller whether the load of a slow peer can be carried.
     const working = slow.length > 0 ? slow : all
+    this.stallMs = Math.max(
+      this.metadataWrites.stallMs,
+      ...all.flatMap((one) => [one.syncs.stallMs, one.reads.stallMs]),
+    )
     return {
-      diskStallMs: Math.max(
-        this.metadataWrites.stallMs,
-        ...all.flatMap((one) => [one.syncs.stallMs, one.reads.stallMs]),
-      ),
+      diskStallMs: this.stallMs,
       diskDelayMs: Math.max(...all.map((one) => one.syncs.delayMs)),
       diskPauseMs: Math.max(...all.map((one) => one.syncs.delays.pauseMs)),
       diskBytesPerSecond: Math.max(0, ...slow.map((one) => one.bytesPerSecond)),
