@@ -56,6 +56,18 @@ test('a failed removal does not block the others, and cancel leaves the rest for
   expect([fs.exists(DIRECTORIES[0]!), leftIn(fs)]).toEqual([true, left])
 })
 
+test('a power failure during the delay does not restore the old name of a directory', async () => {
+  const scheduler = new VirtualScheduler()
+  const fs = new MemoryFileSystem({}, { scheduler })
+  fs.makeDirectory('/data/orders-0')
+  for (const path of ['/', '/data']) fs.syncDirectory(path)
+  fs.rename('/data/orders-0', '/data/orders-0.1f-delete')
+  new DelayedRemovals({ fs, scheduler, logger: silentLogger }).directory('/data/orders-0.1f-delete', DELAY_MS)
+  await scheduler.advance(10)
+  fs.crash()
+  expect(fs.list('/data')).toEqual(['orders-0.1f-delete'])
+})
+
 test('a power failure during the removal of a renamed directory does not restore its old name', async () => {
   const scheduler = new VirtualScheduler()
   const fs = new MemoryFileSystem({}, { scheduler })

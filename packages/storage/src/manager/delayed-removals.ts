@@ -37,12 +37,17 @@ export class DelayedRemovals {
 
   /**
    * The rename is synced before any file is removed. Otherwise a power failure could restore the log with files
-   * missing.
+   * missing. The sync does not wait for the delay, because a log that returns would be kept as a stray.
    */
   directory(path: string, delayMs: number): void {
     this.#unsyncedNames.add(path)
-    this.#later(path, delayMs, async () => {
+    const syncName = async (): Promise<string[]> => {
       if (this.#unsyncedNames.has(path)) await this.#syncNamesBeside(path)
+      return []
+    }
+    if (delayMs > 0) this.#later(path, 0, syncName)
+    this.#later(path, delayMs, async () => {
+      await syncName()
       return this.#fs.exists(path) ? [...this.#fs.list(path).map((name) => `${path}/${name}`), path] : []
     })
   }

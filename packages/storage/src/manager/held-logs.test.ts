@@ -98,6 +98,9 @@ test('selects the new log after a power failure undoes the deletion of the old o
   const fixture = new LogFixture({ manager: { logDirs: ['/a', '/b'] } })
   await fixture.open()
   await logOf(fixture, OLD, 1)
+  // The power fails before the rename is synced.
+  const sync = fixture.fs.syncDirectoryInBackground.bind(fixture.fs)
+  fixture.fs.syncDirectoryInBackground = (path) => (path === '/a' ? Promise.resolve() : sync(path))
   fixture.manager.delete(PARTITION, 'purge')
   fixture.manager.getOrCreate({ topic: 'other', partition: 0 }, NEWEST, fixture.config)
   expect(await logOf(fixture, NEW, 2)).toMatchObject({ directory: `/b/${NAME}` })
