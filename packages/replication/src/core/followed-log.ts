@@ -28,6 +28,22 @@ export function unacknowledgedCommitted(log: FollowedLog): FollowedLog {
   }
 }
 
+/**
+ * The position of a log in which recovery has found corruption. It acknowledges no records, because its log end offset
+ * can be a guess, even inside a batch. A leader that has not yet learned of the restart would commit up to there.
+ */
+export function unacknowledged(log: FollowedLog): FollowedLog {
+  const { logStartOffset, logEndOffset, highWatermark, latestEpoch } = log
+  return {
+    logStartOffset,
+    logEndOffset,
+    durableEndOffset: logStartOffset,
+    highWatermark,
+    latestEpoch,
+    endOffsetForEpoch: (epoch) => log.endOffsetForEpoch(epoch),
+  }
+}
+
 /** Returns the leader epoch of the record before `endOffset`. */
 export function epochBefore(log: FollowedLog, endOffset: number): LeaderEpoch | null {
   let epoch = log.latestEpoch

@@ -314,6 +314,17 @@ test('a log that has lost its synced tail is not reported as intact for an elect
   expect([before.state, partition.integrity.logReport.state]).toEqual([ReplicaLogState.INTACT, ReplicaLogState.CORRUPT])
 })
 
+test.each([
+  ['at-start', 0],
+  ['missing-tail', 5],
+  ['by-read', 5],
+] as const)('a follower with corruption of the kind %s acknowledges offset %d', async (found, offset) => {
+  const { cluster } = await start(2)
+  const partition = cluster.broker(2).manager.partition(orders) as Partition
+  reportCorruption(partition.log, found)
+  expect(partition.integrity.announcedLog).toMatchObject({ logEndOffset: 5, durableEndOffset: offset })
+})
+
 test('a log that recovery could not read is reported as offline for an election', async () => {
   const { cluster } = await start(2)
   const partition = cluster.broker(1).manager.partition(orders) as Partition

@@ -8,7 +8,7 @@ import { ErrorCode } from '@kavka/protocol'
 import type { LeaderEpoch, NodeId, Uuid } from '@kavka/protocol'
 import type { PartitionLog } from '@kavka/storage'
 import type { FollowOutcome } from './follow-leader.ts'
-import { unacknowledgedCommitted } from '../core/followed-log.ts'
+import { unacknowledged, unacknowledgedCommitted } from '../core/followed-log.ts'
 import type { FollowedLog } from '../core/followed-log.ts'
 import { LeaderRepair } from './leader-repair.ts'
 import { LeaderVerification } from './leader-verification.ts'
@@ -90,7 +90,9 @@ export class ReplicaIntegrity<Replica extends HostedReplica> {
 
   /** The log state that this replica reports to its leader. */
   get announcedLog(): FollowedLog {
-    return this.#health.isAwaitingResync ? unacknowledgedCommitted(this.#replica.log) : this.#replica.log
+    const { log } = this.#replica
+    if (this.#health.isAwaitingResync) return unacknowledgedCommitted(log)
+    return log.corruption?.found === 'at-start' ? unacknowledged(log) : log
   }
 
   /**
