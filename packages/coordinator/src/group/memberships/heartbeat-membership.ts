@@ -149,7 +149,8 @@ export class HeartbeatMembership implements Membership {
     this.nextAtMs = this.#mustSayAll ? 0 : askedAtMs + heartbeatIntervalMs
     if (heard === null) return
     this.#assigned = heard.assigned
-    if (this.revoked.length > 0) this.#revokingSinceMs ??= heardBeforeMs
+    // The rebalance timeout also runs while a standby or warm-up task is revoked.
+    if (this.revoked.length > 0 || heard.mustConfirm) this.#revokingSinceMs ??= heardBeforeMs
     this.owned = new Set([...this.owned, ...this.#assigned])
   }
 
