@@ -195,6 +195,16 @@ test.each<[string, Reports, string]>([
   expect(watched().after(4_000, reports)).toBe(expected)
 })
 
+test.each(['diskStallMs', 'diskDelayMs', 'diskPauseMs'])(
+  'a stall demotes nobody if %s is high on all disks',
+  (meter) => {
+    const slow = { [meter]: 1_200 }
+    expect(watched().after(2_000, { 1: { ...slow, ...stalls({ 3: 2_500 }) }, 2: slow, 3: slow })).not.toContain(
+      'demoted',
+    )
+  },
+)
+
 test('a short stall demotes nobody', () => {
   const { after } = watched()
   expect([after(1_000, { 2: { diskStallMs: 1_750 }, 1: stalls({ 3: 1_750 }) }), after(3_000, {})]).toEqual(['', ''])

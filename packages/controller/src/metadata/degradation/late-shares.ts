@@ -56,6 +56,6 @@ export function* lateShares(brokers: readonly ObservedBroker[], stallMsMin: numb
 /** A stream that waits for a CPU or a disk says nothing about the link. */
 function isBusy({ vitals }: ObservedBroker): boolean {
   if (vitals === null) return false
-  const waitsForDisk = Math.max(vitals.diskStallMs, vitals.diskDelayMs) >= SUSPECT_STALL_MS
+  const waitsForDisk = Math.max(vitals.diskStallMs, vitals.diskDelayMs, vitals.diskPauseMs) >= SUSPECT_STALL_MS
   return waitsForDisk || vitals.work.isSaturated || hasSymptom(LATE_LOOP, vitals)
 }
