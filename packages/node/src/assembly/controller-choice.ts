@@ -5,8 +5,9 @@
  */
 import { scaledStallMs, SUSPECT_STALL_MS } from '@kavka/controller'
 import type { RoleState } from '@kavka/controller'
-import type { Scheduler, TimerHandle } from '@kavka/kernel'
+import type { BrokerConfig, Scheduler, TimerHandle } from '@kavka/kernel'
 import type { DiskMeter } from '../vitals/disk-meter.ts'
+import type { ControllerTransport } from '../world/node-transport.ts'
 
 /** Covers the detection of a hung disk, the handover, and the two heartbeats that end the lease. */
 const DEMOTED_WITHIN_MS = 5_000
@@ -14,7 +15,7 @@ const DEMOTED_WITHIN_MS = 5_000
 interface ControllerChoiceDependencies {
   readonly scheduler: Scheduler
   readonly disks: Pick<DiskMeter, 'stallMs' | 'metadataWrites'>
-  readonly choose: (role: RoleState) => void
+  readonly channels: readonly Pick<ControllerTransport, 'setLeader'>[]
 }
 
 export class ControllerChoice implements TimerHandle {
@@ -22,17 +23,20 @@ export class ControllerChoice implements TimerHandle {
   readonly #deps: ControllerChoiceDependencies
   #timer: TimerHandle | null = null
 
-  constructor(options: { readonly sessionTimeoutMs: number }, deps: ControllerChoiceDependencies) {
-    this.#demotedWithinMs = scaledStallMs(DEMOTED_WITHIN_MS, options.sessionTimeoutMs)
+  constructor(config: Pick<BrokerConfig, 'brokerSessionTimeoutMs'>, deps: ControllerChoiceDependencies) {
+    this.#demotedWithinMs = scaledStallMs(DEMOTED_WITHIN_MS, config.brokerSessionTimeoutMs)
     this.#deps = deps
   }
 
-  roleChanged(role: RoleState): void {
-    const { scheduler, disks, choose } = this.#deps
+  roleChanged({ leaderId, epoch }: RoleState): void {
+    const { scheduler, disks, channels } = this.#deps
+    const choose = (): void => {
+      for (const channel of channels) channel.setLeader(leaderId, epoch)
+    }
     this.cancel()
     const delayMs = this.#demotedWithinMs - disks.stallMs
-    if (role.leaderId !== null || disks.metadataWrites.stallMs < SUSPECT_STALL_MS || delayMs <= 0) choose(role)
-    else this.#timer = scheduler.after(delayMs, () => choose(role))
+    if (leaderId !== null || disks.metadataWrites.stallMs < SUSPECT_STALL_MS || delayMs <= 0) choose()
+    else this.#timer = scheduler.after(delayMs, choose)
   }
 
   cancel(): void {

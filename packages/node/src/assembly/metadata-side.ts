@@ -106,11 +106,6 @@ export async function createMetadataSide(
   const { store, isNew } = await openStore(settings, deps)
   const loaderLog = loggers.get('org.apache.kafka.image.loader.MetadataLoader')
   const roleChanges = new Signal()
-  const choose = ({ leaderId, epoch }: RoleState): void => {
-    remote.setLeader(leaderId, epoch)
-    channel.setLeader(leaderId)
-  }
-  const choice = new ControllerChoice({ sessionTimeoutMs: settings.config.brokerSessionTimeoutMs }, { ...deps, choose })
   const onRoleChange = (role: RoleState): void => {
     choice.roleChanged(role)
     peers.setLeader(role.leaderId)
@@ -128,6 +123,7 @@ export async function createMetadataSide(
   const controller = createController(settings, deps, { loader, probe: transport.probe, quorum, addresses })
   const remote: ControllerTransport = transport.controllerChannel(controller)
   const channel = new FailoverChannel(remote)
+  const choice = new ControllerChoice(settings.config, { ...deps, channels: [remote, channel] })
   const detector: SilentHostDetector = createDetector(settings, deps, { peers, quorum, controller, loader })
   const { clusterId, config } = settings
   const membership = new VoterMembership(
