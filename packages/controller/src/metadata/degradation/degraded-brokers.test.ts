@@ -196,7 +196,7 @@ test.each<[string, Reports, string]>([
 })
 
 test.each(['diskStallMs', 'diskDelayMs', 'diskPauseMs'])(
-  'a stall demotes nobody if %s is high on all disks',
+  'a stalled stream demotes no broker if %s is high on all disks',
   (meter) => {
     const slow = { [meter]: 1_200 }
     expect(watched().after(2_000, { 1: { ...slow, ...stalls({ 3: 2_500 }) }, 2: slow, 3: slow })).not.toContain(
